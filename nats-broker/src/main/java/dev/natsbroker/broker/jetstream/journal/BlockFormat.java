@@ -12,19 +12,19 @@ package dev.natsbroker.broker.jetstream.journal;
  *         │ 512 bytes    │         │     │         │     │ an older generation │
  *         └──────────────┴─────────┴─────┴─────────┴─────┴─────────────────────┘
  *         each block begins at a multiple of 512, so that a later write never touches a sector that is durable; one that is
- *         written past the page cache at a multiple of 4096, and zeros fill its last page
+ *         written with direct I/O begins at a multiple of 4096, and zeros fill its last page
  *
  * header   0      8      12    16           24     32
  *         ┌──────┬──────┬─────┬────────────┬──────┐
  *         │magic │vers. │crc  │generation  │salt  │  crc: CRC-32C of the 32 bytes with crc = 0
- *         └──────┴──────┴─────┴────────────┴──────┘  magic: "NATSJRNL"; magic, version and crc stand here in every version
+ *         └──────┴──────┴─────┴────────────┴──────┘  magic: "NATSJRNL"; magic, version and crc are at these offsets in every version
  *
  * block    0    4      8            16     24       32        40       48      52         56
  *         ┌────┬──────┬────────────┬──────┬────────┬─────────┬────────┬───────┬──────────┬─────────┐
  *         │crc │length│generation  │salt  │offset  │position │forced  │count  │reserved  │ entries │
  *         └────┴──────┴────────────┴──────┴────────┴─────────┴────────┴───────┴──────────┴─────────┘
  *         crc: CRC-32C of everything after it; length: bytes of the entries; offset: of the block in its file;
- *         position: of its first entry; forced: up to which position the device had everything when it was written
+ *         position: of its first entry; forced: the synced position at the time the block was written
  *
  * entry    0      4    5      13
  *         ┌──────┬────┬──────┬───────────┐
@@ -33,10 +33,10 @@ package dev.natsbroker.broker.jetstream.journal;
  * </pre>
  *
  * <p>A <em>position</em> counts the bytes of entries (with their 13 bytes), not those of headers and padding; the blocks of a lane
- * follow each other without a gap in it, whatever files they lie in. Positions only grow, over the whole life of a store.
+ * have contiguous positions, across files too. Positions only grow, over the whole life of a store.
  *
  * <p>A file is reused under another generation and salt. A block counts only if it names both and its own offset, so the remains of
- * an older generation never do; and since clients do not know the salt, no message can hold bytes that pass for a block after a
+ * an older generation never do; and since clients do not know the salt, no message can contain bytes that are mistaken for a block after a
  * torn write.
  */
 final class BlockFormat {
@@ -44,7 +44,7 @@ final class BlockFormat {
     static final int VERSION = 1;
 
     static final int SECTOR_BYTES = 512;
-    /** What is written past the page cache begins and ends at multiples of this. */
+    /** The alignment of direct I/O: such writes begin and end at multiples of this. */
     static final int PAGE_BYTES = 4096;
 
     static final int FILE_HEADER_BYTES = SECTOR_BYTES;
@@ -76,7 +76,7 @@ final class BlockFormat {
     static final String IN_USE = ".journal";
     static final String SPARE = ".spare";
     static final String DAMAGED = ".damaged";
-    /** An empty file beside one that is in use, which shows that it is missing if it is. */
+    /** The suffix of an empty marker file beside each file in use, which reveals when that file is missing. */
     static final String BEGUN = ".begun";
 
     private BlockFormat() {}

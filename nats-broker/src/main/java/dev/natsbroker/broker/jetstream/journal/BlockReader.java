@@ -25,10 +25,10 @@ final class BlockReader implements AutoCloseable {
     private int mended;
     private boolean hasItsHeader;
 
-    /** A block that was begun, but is not whole; its header may be damaged, too. */
+    /** An incomplete block; its header may be damaged too. */
     record Begun(Path path, long offset, int length, long position) {}
 
-    /** A block that is whole. */
+    /** An intact block. */
     record Block(FileId file, Path path, long offset, int length, long position, long forced, int count) {
         long end() {
             return position + length;
@@ -43,21 +43,21 @@ final class BlockReader implements AutoCloseable {
         this.window = ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, size));
     }
 
-    /** The blocks of this file that {@link #scan} has found begun, but not whole. */
+    /** The incomplete blocks that {@link #scan} has found in this file. */
     List<Begun> incomplete() {
         return incomplete;
     }
 
-    /** In how many blocks one bit was wrong, and turned back. */
+    /** The number of blocks in which a flipped bit was corrected. */
     int mended() {
         return mended;
     }
 
     /**
-     * Finds all blocks that are whole and belong to this use of the file. Where there is none, it looks at each following sector:
-     * no other bytes can pass for one, because they would have to name the file's salt and their own offset.
+     * Finds all intact blocks that belong to this use of the file. Where there is none, it probes each following sector: other bytes cannot be
+     * mistaken for a block, because they would have to contain the file's salt and their own offset.
      *
-     * @throws JournalFormatException if the file is none of ours, or one of a newer version
+     * @throws JournalFormatException if the file is not a journal file, or has a newer version
      */
     List<Block> scan() throws IOException {
         checkHeader();
@@ -74,15 +74,15 @@ final class BlockReader implements AutoCloseable {
         }
         if (blocks.isEmpty() && isForeign()) {
             throw new JournalFormatException(
-                    path + " bears the name of a journal file, but is none: move it away, or restore "
-                            + "what stood there, and start again. It was left untouched");
+                    path + " is named like a journal file, but is not one: move it away, or restore "
+                            + "the original file, and start again. It was left untouched");
         }
         return blocks;
     }
 
     /**
-     * Whether the file does not end as the journal leaves it: with a whole sector, with the last block, or within the zeros that are written
-     * ahead and may have found no space. Without any block it was just begun.
+     * Whether the file ends unlike any that the journal leaves: on a sector boundary, with the last block, or within preallocated zeros that
+     * may have run out of space. A file without blocks was just started.
      */
     boolean isBroken(List<Block> found) throws IOException {
         if (found.isEmpty() && !hasItsHeader) {
@@ -121,7 +121,7 @@ final class BlockReader implements AutoCloseable {
             hasItsHeader = window.getLong(BlockFormat.FILE_GENERATION) == id.generation()
                     && window.getLong(BlockFormat.FILE_SALT) == id.salt();
         }
-        // A header that is torn, or of an older use, says nothing: the file's name tells which blocks count.
+        // A torn or stale header is ignored: the file name determines which blocks are valid.
     }
 
     static void checkVersion(Path path, int version) throws JournalFormatException {
@@ -186,7 +186,7 @@ final class BlockReader implements AutoCloseable {
         return length > 0 && length <= size - at - BlockFormat.BLOCK_HEADER_BYTES;
     }
 
-    /** Turns a wrong bit back in the window; returns the length of the block, which that bit may have been in, or -1. */
+    /** Corrects a flipped bit in the window; returns the length of the block, which may itself have held that bit, or -1. */
     private int withOneBitMended(long at, int length) throws IOException {
         for (int bit = 0; bit < Integer.SIZE; bit++) {
             int other = length ^ 1 << bit;
@@ -209,11 +209,11 @@ final class BlockReader implements AutoCloseable {
         if (isMended && hasEntries(at, length)) {
             return length;
         }
-        windowBytes = 0; // what was turned in vain is read again
+        windowBytes = 0; // reread the bytes to undo the failed correction
         return -1;
     }
 
-    /** Whether the header names this place, and the entries follow each other up to the end. */
+    /** Whether the header identifies this location, and the entries are contiguous up to the end. */
     private boolean hasEntries(long at, int length) throws IOException {
         int header = load(at, BlockFormat.BLOCK_HEADER_BYTES + length);
         int count = window.getInt(header + BlockFormat.BLOCK_COUNT);
@@ -248,9 +248,9 @@ final class BlockReader implements AutoCloseable {
     }
 
     /**
-     * Feeds the entries of a block that {@link #scan} has found.
+     * Passes on the entries of a block that {@link #scan} has found.
      *
-     * @throws JournalFormatException if the device gives other bytes than before
+     * @throws JournalFormatException if the disk returns different bytes than before
      */
     void feed(Block block, EntryTarget target) throws IOException {
         if (wholeBlockAt(block.offset()) != block.length()) {
@@ -274,12 +274,12 @@ final class BlockReader implements AutoCloseable {
         }
     }
 
-    /** Takes entries; the bytes are valid during the call only. */
+    /** Receives entries; the bytes are valid during the call only. */
     interface EntryTarget {
         void entry(long asset, byte type, byte[] bytes, int offset, int length, long position);
     }
 
-    /** Has {@code length} bytes from {@code offset} on in the window, and returns where they begin there. */
+    /** Loads {@code length} bytes at {@code offset} into the window, and returns their offset in it. */
     private int load(long offset, int length) throws IOException {
         if (offset < windowFrom || offset + length > windowFrom + windowBytes) {
             if (length > window.capacity()) {

@@ -7,11 +7,11 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers entries, frames them as a block ({@link BlockFormat}) and writes it. Allocates nothing per entry or block, but for entries that
- * are larger than the usual block. Owned by the lane; between {@link #place} and {@link #clear} by the thread that writes it.
+ * Buffers entries, frames them as a block ({@link BlockFormat}) and writes it. Allocates nothing per entry or block, except for entries larger
+ * than the usual block. Owned by the lane; between {@link #place} and {@link #clear}, by the thread that writes it.
  */
 final class BlockWriter {
-    /** So much may wait for space on the device: the largest entry, and many small ones. */
+    /** The most that may be buffered while waiting for disk space: the largest entry, and many small ones. */
     private static final int GATHERED_BYTES_MAX = 2 * BlockFormat.ENTRY_BYTES_MAX;
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(BlockFormat.PAGE_BYTES);
@@ -32,7 +32,7 @@ final class BlockWriter {
         buffer = allocate(blockBytes);
     }
 
-    /** Memory that can be written past the page cache: from the start of a page on, and up to the end of one. */
+    /** Allocates page-aligned memory in whole pages, as direct I/O requires. */
     private static ByteBuffer allocate(int bytes) {
         int page = BlockFormat.PAGE_BYTES;
         return ByteBuffer.allocateDirect((int) BlockFormat.pageUp(bytes) + 2 * page)
@@ -48,15 +48,15 @@ final class BlockWriter {
         return end;
     }
 
-    /** Whether an entry fits into what is free. */
+    /** Whether an entry fits into the remaining capacity. */
     boolean fits(int entryLength) {
         return capacity - end - BlockFormat.ENTRY_HEADER_BYTES >= entryLength;
     }
 
     /**
-     * Makes the buffer so large that an entry fits into what is free: a large one, or one that waits for space on the device with others.
+     * Grows the buffer to fit an entry: a large one, or one that waits for disk space along with others.
      *
-     * @return whether it may be so large
+     * @return false if the buffer may not grow that large
      */
     boolean growFor(int entryLength) {
         long needed = (long) end + BlockFormat.ENTRY_HEADER_BYTES + entryLength;
@@ -72,9 +72,9 @@ final class BlockWriter {
     }
 
     /**
-     * Adds the entries of a block that was gathered after this one.
+     * Appends the entries of a later block.
      *
-     * @return whether they may be so many
+     * @return false if they would exceed the size limit
      */
     boolean addAll(BlockWriter later) {
         int bytes = later.end - BlockFormat.BLOCK_HEADER_BYTES;
@@ -98,7 +98,7 @@ final class BlockWriter {
         count++;
     }
 
-    /** Says where the block goes: to the offset that {@code target} is at. No more can be added until {@link #clear}. */
+    /** Assigns the block to the current offset of {@code target}. No more entries can be added until {@link #clear}. */
     void place(JournalFile target, long start, long forced) {
         file = target;
         position = start;
@@ -113,7 +113,7 @@ final class BlockWriter {
         buffer.putInt(BlockFormat.BLOCK_RESERVED, 0);
     }
 
-    /** The position of the first entry of a block that has its place. */
+    /** The position of the first entry of a placed block. */
     long position() {
         return position;
     }
@@ -123,14 +123,14 @@ final class BlockWriter {
         return position + end - BlockFormat.BLOCK_HEADER_BYTES;
     }
 
-    /** How much memory it has. */
+    /** The capacity of the buffer. */
     int bufferBytes() {
         return buffer.capacity();
     }
 
     /**
-     * Writes the block to its place, through the page cache. If there is no space, it can be written again. Where the file is also written past
-     * the cache, zeros follow up to the end of the page: of one that is written in part the rest would be read from the device first.
+     * Writes the block at its offset, through the page cache. Can be retried if there is no space. If the file is also written with direct
+     * I/O, the last page is padded with zeros: otherwise the rest of a partly written page would be read from disk first.
      */
     void write() throws IOException {
         int padding = (int) (Objects.requireNonNull(file).endOfWrite(offset + end) - offset) - end;
@@ -138,7 +138,7 @@ final class BlockWriter {
         write(end + padding, false);
     }
 
-    /** The same past the page cache where the file can be written so, in whole pages. */
+    /** Writes the block in whole pages, with direct I/O if the file supports it. */
     void writeThrough() throws IOException {
         int padding = (int) BlockFormat.pageUp(end) - end;
         buffer.put(end, ZEROS, 0, padding);
@@ -163,7 +163,7 @@ final class BlockWriter {
         }
     }
 
-    /** Forgets what was gathered; keeps the memory. */
+    /** Discards the entries but keeps the buffer. */
     void clear() {
         count = 0;
         end = BlockFormat.BLOCK_HEADER_BYTES;

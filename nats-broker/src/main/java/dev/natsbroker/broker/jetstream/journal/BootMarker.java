@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * Notes in which run of the operating system the journals are written. If it is the same when they are recovered, only the process has ended,
- * and the page cache has outlived it: nothing is torn, and whatever is missing is damage.
+ * Records the boot of the operating system during which the journals are written. If it is unchanged at recovery, only the process has died
+ * and the page cache has survived: no write is torn, and anything missing is damage.
  */
 final class BootMarker {
     static final String NAME = "boot";
@@ -17,7 +17,7 @@ final class BootMarker {
 
     private BootMarker() {}
 
-    /** Whether the operating system has run without a break since {@link #write}. */
+    /** Whether the operating system has not rebooted since {@link #write}. */
     static boolean isOfThisBoot(Disk disk, Path journals) throws IOException {
         Path path = journals.resolve(NAME);
         if (disk.bootId().isEmpty() || !disk.exists(path)) {
@@ -30,7 +30,7 @@ final class BootMarker {
         }
     }
 
-    /** Not forced: a loss of power that takes it away begins another run anyway. */
+    /** Not synced: a power loss that loses the marker causes a reboot anyway. */
     static void write(Disk disk, Path journals) throws IOException {
         Path path = journals.resolve(NAME);
         disk.delete(path);

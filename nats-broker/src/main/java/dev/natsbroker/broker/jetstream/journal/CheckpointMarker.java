@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * The file that says up to which position a lane's journal is not needed any more.
+ * The file that stores the position up to which a lane's journal is no longer needed.
  *
  * <pre>
  *  0       8      12    16        24
@@ -36,7 +36,7 @@ final class CheckpointMarker {
         SmallFiles.replaceDurably(disk, directory.resolve(NAME), TEMPORARY, marker);
     }
 
-    /** What the marker says: the position, {@link #MISSING} or {@link #DAMAGED}. */
+    /** Reads the marker: the position, {@link #MISSING} or {@link #DAMAGED}. */
     static long read(Disk disk, Path directory) throws IOException {
         Path path = directory.resolve(NAME);
         if (!disk.exists(path)) {

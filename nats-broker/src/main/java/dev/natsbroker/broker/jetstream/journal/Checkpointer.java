@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * <p>Owned by the lane; only {@link #step} and what it calls run on the sync thread, on the work that was handed to it.
  */
 final class Checkpointer {
-    /** Not more, so that a force of the journal does not wait long for them. */
+    /** Limited so that a sync of the journal is not delayed for long. */
     private static final int AT_THE_SAME_TIME = 32;
 
     private final JournalSetup setup;
@@ -48,13 +48,13 @@ final class Checkpointer {
     /** Whether it began as an ordinary one. */
     private boolean wasConverted;
 
-    /** Noted by the sync thread, for the end of the checkpoint. */
+    /** Set by the sync thread, and read at the end of the checkpoint. */
     private volatile boolean foundNoSpace;
     /** Whether the disk was full when it began. */
     private boolean oneByOne;
     /** Whether it frees space. */
     private boolean freesSpace;
-    /** Whether assets were left out, so that the journal is needed for them. */
+    /** Whether assets were skipped, so that the journal is needed for them. */
     private boolean leavesOut;
 
     private boolean again;
@@ -99,12 +99,12 @@ final class Checkpointer {
         return running;
     }
 
-    /** Whether the one that runs waits for the journal to be forced. */
+    /** Whether the running checkpoint is waiting for the journal to be synced. */
     boolean awaitsForce() {
         return awaitsForce;
     }
 
-    /** Up to where the journal is not needed any more. */
+    /** The position up to which the journal is no longer needed. */
     long finished() {
         return finished;
     }
@@ -119,14 +119,14 @@ final class Checkpointer {
         return again && !running;
     }
 
-    /** Lets all assets log what they have not logged yet. */
+    /** Has all assets log their pending changes. */
     void logAll() {
         assets.forEach(JournaledAsset::logAll);
     }
 
     /**
-     * Captures a checkpoint, or has another one follow the one that is running. Everything that was appended must have been applied and placed
-     * in a file. A failed capture fails the journal.
+     * Captures a checkpoint, or queues another one if one is running. Everything that was appended must have been applied and placed in a
+     * file. A failed capture fails the journal.
      *
      * @return whether it has begun, and now waits for {@link #writeIfForced}
      */
@@ -139,7 +139,7 @@ final class Checkpointer {
         return awaitsForce;
     }
 
-    /** Starts to write the checkpoint that {@link #awaitsForce} if the journal is synced up to it; returns whether it is. */
+    /** Starts to write the checkpoint that {@link #awaitsForce} if the journal is synced up to it; returns whether it has started. */
     boolean writeIfForced(long forced) {
         if (forced < target) {
             return false;
@@ -185,13 +185,13 @@ final class Checkpointer {
             captureAll(space.isFull());
             return true;
         } catch (RuntimeException | Error e) {
-            // what was captured is half taken out of the assets: only the next start has it all
+            // the capture has partly removed state from the assets: only a restart recovers all of it
             status.fail("capture", e);
             return false;
         }
     }
 
-    /** On a full disk every other checkpoint has only the assets that free space, so that they get all that is left. Not so when closing. */
+    /** On a full disk, alternate checkpoints include only the assets that free space, so that those get all the remaining space. Not when closing. */
     private void captureAll(boolean full) {
         oneByOne = full;
         List<JournaledAsset> dirty =
@@ -210,12 +210,12 @@ final class Checkpointer {
         works.add(new Work(asset, asset.checkpoint(target)));
     }
 
-    /** Whether another one can succeed at once: the last one left assets out, or was captured before the disk was full. */
+    /** Whether an immediate retry can succeed: the last checkpoint skipped assets, or was captured before the disk was full. */
     boolean isWorthRepeating() {
         return leavesOut || wasConverted;
     }
 
-    /** Whether the last checkpoint would have freed space if there had been some for it. */
+    /** Whether the last checkpoint would have freed space, but lacked the space to be written. */
     boolean lackedSpaceToFree() {
         return foundNoSpace && (freesSpace || files.inUseCount() > 1);
     }
@@ -225,7 +225,7 @@ final class Checkpointer {
         return isBehind() || assets.stream().anyMatch(JournaledAsset::isDirty);
     }
 
-    /** Ends the checkpoint that runs after its current step: from then on the assets' files belong to whoever recovers them. */
+    /** Stops the running checkpoint after its current step; from then on the assets' files belong to the next recovery. */
     void stop() {
         stopped = true;
     }
@@ -252,7 +252,7 @@ final class Checkpointer {
         }
     }
 
-    /** Some at the same time, unless there is no space: then the first ones make it for the others. */
+    /** Writes several assets in parallel. On a full disk it writes them one by one, so that the first free space for the others. */
     private void writeNext() throws IOException {
         Executor helpers = oneByOne ? null : setup.sync().helpers();
         if (helpers == null) {
@@ -268,7 +268,7 @@ final class Checkpointer {
         SideBySide.run(helpers, next);
     }
 
-    /** One that finds no space does not keep the others from freeing some. */
+    /** An asset that runs out of space does not prevent the others from freeing some. */
     private void write(Work work) throws IOException {
         try {
             work.write();
@@ -293,9 +293,9 @@ final class Checkpointer {
     }
 
     /**
-     * How a checkpoint has ended.
+     * The outcome of a checkpoint.
      *
-     * @param success false if it found no space or left assets out, so that the journal is still needed
+     * @param success false if it ran out of space or skipped assets, so that the journal is still needed
      * @param replacedJournal whether it was a {@link FullDiskCheckpoint}
      * @param works the assets' parts
      */
@@ -312,7 +312,7 @@ final class Checkpointer {
         private final JournaledAsset asset;
         private final JournaledAsset.CheckpointWork work;
 
-        /** Set by the lane when the asset is deleted, while the sync thread may be in the work. */
+        /** Set by the lane when the asset is deleted, while the sync thread may be running the work. */
         private volatile boolean gone;
 
         /** Set by the sync thread, read by the lane at the end of the checkpoint. */

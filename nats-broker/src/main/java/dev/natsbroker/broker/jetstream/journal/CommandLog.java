@@ -1,24 +1,24 @@
 package dev.natsbroker.broker.jetstream.journal;
 
 /**
- * Where a stream writes its changes ("effects") before it applies them. Owned by one lane. {@link SharedLog} is the same log as the lane
- * sees it.
+ * The log to which a stream writes its changes ("effects") before it applies them. Owned by one lane. {@link SharedLog} is the lane's view of
+ * the same log.
  */
 public interface CommandLog {
     /**
      * Appends one effect of {@code asset}. Copies the bytes.
      *
-     * @param asset the number of the stream that the effect belongs to
+     * @param asset the id of the stream that the effect belongs to
      * @param type a type that the asset's {@link JournaledAsset#replay} understands
      * @return the position after the entry
-     * @throws JournalFailedException if the log takes no more entries; nothing is appended then
+     * @throws JournalFailedException if the log accepts no more entries; nothing is appended then
      */
     long append(long asset, byte type, byte[] bytes, int offset, int length);
 
     /** The position after the last entry. */
     long position();
 
-    /** Whether there is no space at the moment, so that callers should refuse what they can. */
+    /** Whether the disk is currently full, so that callers should reject what they can. */
     default boolean isFull() {
         return false;
     }
@@ -31,10 +31,10 @@ public interface CommandLog {
         return false;
     }
 
-    /** Notifies the log that a store has failed and takes no more changes. Any thread may call it. */
+    /** Notifies the log that a store has failed and accepts no more changes. Any thread may call it. */
     default void assetFailed(Throwable cause) {}
 
-    /** Whether other servers hold the same stores. A store then gives up nothing that is damaged: it notes it as missing, to be repaired. */
+    /** Whether other servers hold replicas of the stores. If so, a store does not discard damaged data but marks it as missing, to be repaired. */
     default boolean hasReplicas() {
         return false;
     }
@@ -42,7 +42,7 @@ public interface CommandLog {
     /**
      * Notifies a log with replicas that a store in use has found damage.
      *
-     * @param isInGroup whether changes are half done that belong together
+     * @param isInGroup whether an atomic group of changes is partly applied
      */
     default void assetDamaged(long asset, boolean isInGroup) {}
 }

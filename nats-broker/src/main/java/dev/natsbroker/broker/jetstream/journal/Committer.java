@@ -7,8 +7,8 @@ import java.time.Duration;
 /**
  * Decides when the pending entries are written and synced, and when a checkpoint begins, and reports what is durable. Owned by the lane.
  *
- * <p>Entries that a client waits for are written past the page cache by the next sync. Other entries, and with a sync interval all, are written
- * into the page cache by the lane and synced later.
+ * <p>Entries that a client waits for are written with direct I/O by the next sync. Other entries, and all entries if there is a sync interval,
+ * are written into the page cache by the lane and synced later.
  */
 final class Committer {
     /** How long entries that no client waits for stay unsynced. */
@@ -27,7 +27,7 @@ final class Committer {
     private final DelayedTask checkpointRetry;
     private long durable;
 
-    /** Up to where a client waits for the sync. */
+    /** The highest position for whose sync a client waits. */
     private long awaitedPosition;
 
     private boolean checkpointDue;
@@ -65,7 +65,7 @@ final class Committer {
         return !setup.options().syncPolicy().isAlways();
     }
 
-    /** Makes space in the pending block for an entry that does not fit; throws if the journal fails at that. */
+    /** Makes space in the pending block for an entry that does not fit; throws if the journal fails in the attempt. */
     void ensureCapacity(int length) {
         try {
             if (!isBlocked()) {
@@ -82,7 +82,7 @@ final class Committer {
     }
 
     static IOException overflow() {
-        return new IOException("Too much data waits for space on the device");
+        return new IOException("Too much data is waiting for disk space");
     }
 
     /** See {@link SharedLog#commit}. */
@@ -155,7 +155,7 @@ final class Committer {
         }
     }
 
-    /** A sync has ended, and everything up to {@code forced} is on the disk. */
+    /** Called when a sync has finished and everything up to {@code forced} is on disk. */
     void onForced(long forced) {
         resumeCheckpoint(forced);
         fullDisk.replaceJournalIfDue();
@@ -180,7 +180,7 @@ final class Committer {
         return space.isJournalFull() || checkpointer.replacesJournal();
     }
 
-    /** Syncs what is left, at once if a client waits for it. A sync that is running calls this again at its end. */
+    /** Syncs the remaining entries, immediately if a client waits for them. A running sync calls this again when it finishes. */
     private void forceTheRest() {
         if (group.isRunning() || isBlocked() || status.hasFailed()) {
             return;
@@ -230,7 +230,7 @@ final class Committer {
         }
     }
 
-    /** Gives the pending block its place in a file, and writes it now or with the next sync. */
+    /** Assigns the pending block its offset in a file, and writes it now or with the next sync. */
     private void place(boolean writeNow) throws IOException {
         try {
             if (writeNow) {

@@ -11,8 +11,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A piece of the journal without a whole block. Entries in it may be intact: they are found by the numbers of their assets, which are random
- * and not known to clients, and offered to these. Used by the recovering thread, once.
+ * A range of the journal without an intact block. Entries in it may still be intact: they are located by their asset ids, which are random and
+ * unknown to clients, and offered to those assets. Used once, by the recovering thread.
  */
 final class DamagedRange {
     /** A part of a file. */
@@ -27,7 +27,7 @@ final class DamagedRange {
     /**
      * @param from the position where it begins
      * @param to the position where it ends; {@code from} if nothing shows that there was anything
-     * @param places where its bytes lie, in their order
+     * @param places the file ranges that hold its bytes, in order
      */
     DamagedRange(long from, long to, List<Place> places) {
         this.from = from;
@@ -36,9 +36,9 @@ final class DamagedRange {
     }
 
     /**
-     * Offers what looks like an entry, and notifies the assets that it may concern what is missing.
+     * Offers each candidate entry to its asset, and notifies the possibly affected assets of the loss.
      *
-     * @param active assets with entries before it; those that are found here are added
+     * @param active the assets with entries before this range; those found here are added
      */
     void salvage(Disk disk, LongFunction<? extends @Nullable JournaledAsset> assets, Set<JournaledAsset> active)
             throws IOException {
@@ -53,7 +53,7 @@ final class DamagedRange {
         active.forEach(asset -> asset.endSalvage(Math.max(0, length - intact), unknown()));
     }
 
-    /** How many bytes may have been entries of any asset. */
+    /** The number of bytes that may have belonged to any asset. */
     long unknown() {
         return Math.max(0, to - from - attributed);
     }
@@ -72,7 +72,7 @@ final class DamagedRange {
         }
     }
 
-    /** Returns by how much to go on. */
+    /** Returns the number of bytes to advance. */
     private int offer(
             ByteBuffer bytes,
             int at,
@@ -97,6 +97,6 @@ final class DamagedRange {
             intact += whole;
             return whole;
         }
-        return 1; // its length may be what is wrong
+        return 1; // its length field may be the damaged part
     }
 }

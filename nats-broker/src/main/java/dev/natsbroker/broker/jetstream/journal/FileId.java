@@ -9,9 +9,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What distinguishes one use of a file from every other.
+ * Identifies one use of a recycled file.
  *
- * @param generation never the same twice in a store
+ * @param generation unique within a store
  * @param salt random, so that it cannot be guessed
  */
 record FileId(long generation, long salt) {

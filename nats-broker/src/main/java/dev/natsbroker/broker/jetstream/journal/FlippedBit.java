@@ -3,26 +3,26 @@ package dev.natsbroker.broker.jetstream.journal;
 import java.util.zip.CRC32C;
 
 /**
- * Finds the one bit that is wrong in a block. Each single bit changes a CRC-32C in a way of its own, up to 2^31 bits, so that the difference
- * between the checksum that stands there and the one that it has tells which it is. More damage than that has no such bit, but for one case
- * in thousands; what is mended so must therefore make sense as well.
+ * Corrects a single flipped bit in a block. Up to 2^31 bits, each bit changes a CRC-32C in a unique way, so the difference between the stored
+ * and the computed checksum identifies it. Heavier damage matches a single bit in only one case in thousands, so a corrected block must also
+ * be validated structurally.
  */
 final class FlippedBit {
-    /** The polynomial of CRC-32C, the lowest bit first. */
+    /** The CRC-32C polynomial, least significant bit first. */
     private static final int POLYNOMIAL = 0x82F63B78;
 
-    /** Larger blocks are rare, and the search looks at each bit. */
+    /** Larger blocks are rare, and the search tests every bit. */
     private static final int BYTES_MAX = 4 << 20;
 
     private FlippedBit() {}
 
     /**
-     * Turns the wrong bit back, in the bytes or in their checksum.
+     * Corrects the flipped bit, in the bytes or in their checksum.
      *
-     * @param checksumAt where the checksum stands, big-endian
+     * @param checksumAt the offset of the big-endian checksum
      * @param from the first byte that it covers
-     * @param to after the last
-     * @return whether there is one
+     * @param to the end of the covered bytes, exclusive
+     * @return whether a flipped bit was found
      */
     static boolean mend(byte[] bytes, int checksumAt, int from, int to) {
         CRC32C crc = new CRC32C();
@@ -34,7 +34,7 @@ final class FlippedBit {
             return true;
         }
         long bits = to - from > BYTES_MAX ? 0 : 8L * (to - from);
-        int effect = POLYNOMIAL; // of the last bit; that of the one before is a step further
+        int effect = POLYNOMIAL; // the effect of the last bit; each earlier bit is one more shift
         for (long back = 0; back < bits; back++) {
             if (effect == difference) {
                 bytes[(int) (to - 1 - back / 8)] ^= (byte) (0x80 >>> back % 8);

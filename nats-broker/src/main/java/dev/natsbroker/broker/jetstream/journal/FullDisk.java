@@ -3,8 +3,8 @@ package dev.natsbroker.broker.jetstream.journal;
 import java.io.IOException;
 
 /**
- * Recovers from a full disk: deletes the spare files and the store's {@link SpaceReserve} if a write or a checkpoint needs their space, and makes
- * checkpoints, which free the space of deleted messages. The disk counts as full until the reserve is restored. Owned by the lane.
+ * Recovers from a full disk: deletes the spare files and the store's {@link SpaceReserve} if a write or a checkpoint needs their space, and
+ * runs checkpoints, which free the space of deleted messages. The disk counts as full until the reserve is restored. Owned by the lane.
  */
 final class FullDisk {
     private final JournalSetup setup;
@@ -48,8 +48,8 @@ final class FullDisk {
     }
 
     /**
-     * The journal found no space. The pending entries wait and nothing can overtake them, not even a purge. So a checkpoint replaces them,
-     * which needs little space: most of them are in the streams' files already.
+     * Handles a journal that is out of space. The pending entries wait and nothing can overtake them, not even a purge. So a checkpoint
+     * replaces them, which needs little space: most of them are already in the streams' files.
      */
     void journalLacksSpace() {
         space.journalLacksSpace();
@@ -73,7 +73,7 @@ final class FullDisk {
         }
     }
 
-    /** Every entry has its place in a file. */
+    /** Called when every entry has been placed in a file. */
     void journalHasSpace() {
         space.journalHasSpace();
         if (space.isFull()) {
@@ -134,7 +134,7 @@ final class FullDisk {
         }
     }
 
-    /** Deletes the surplus spares and the reserve. Returns whether there was a reserve; only then {@code then} runs, when it is deleted. */
+    /** Deletes the surplus spares and the reserve. Returns whether there was a reserve; if so, {@code then} runs after its deletion. */
     private boolean freeSpace(Runnable then) {
         recycler.dropSurplus();
         boolean hasReserve = !status.hasFailed() && setup.reserve().announceGivingUp();
@@ -151,7 +151,7 @@ final class FullDisk {
         return hasReserve;
     }
 
-    /** The stores have written everything; what is left is to get the reserve back. */
+    /** Restores the reserve, the last step after the stores have written everything. */
     private void restoreReserve() {
         space.storesHaveSpace();
         setup.sync().executeLater(() -> {

@@ -35,7 +35,7 @@ final class FullDiskCheckpoint {
         group.coveredUpTo(checkpointer.finished());
     }
 
-    /** It found no space either, so the entries are pending again; false if they are too many to keep in memory. */
+    /** Makes the entries pending again after the checkpoint ran out of space too; false if they are too many to keep in memory. */
     boolean failed() {
         return pendingBlock.rejoin();
     }

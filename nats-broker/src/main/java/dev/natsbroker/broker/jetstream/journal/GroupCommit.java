@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * Writes and syncs the blocks that have their place in a file: one sync at a time, while further blocks collect for the next. Owned by the lane;
+ * Writes and syncs the blocks that were placed in a file: one sync at a time, while further blocks collect for the next. Owned by the lane;
  * only {@link #force} runs on the sync thread, on the lists that were handed to it.
  */
 final class GroupCommit {
-    /** How much memory is kept for the next blocks. */
+    /** The total buffer memory retained for reuse. */
     private static final int SPARE_BYTES_MAX = 16 << 20;
-    /** A larger buffer is not kept. */
+    /** A larger buffer is not reused. */
     private static final int SPARE_BYTES = 4 << 20;
 
     private final JournalSetup setup;
@@ -35,11 +35,11 @@ final class GroupCommit {
     private long syncs;
     private long syncNanos;
     private long longestSyncNanos;
-    /** Handed over by the sync thread with the end of a force. */
+    /** Handed over by the sync thread at the end of a sync. */
     private long lastSyncNanos;
-    /** The same: how many of the blocks were written. */
+    /** Handed over likewise: the number of blocks written. */
     private int blocksWritten;
-    /** The same: up to where everything is synced. */
+    /** Handed over likewise: the synced position. */
     private long reached;
 
     /** @param onForced gets the synced position at the end of each sync, unless the journal has failed */
@@ -52,12 +52,12 @@ final class GroupCommit {
         forced = position;
     }
 
-    /** Up to where everything is synced. */
+    /** The position up to which everything is synced. */
     long forced() {
         return forced;
     }
 
-    /** Up to where everything has its place in a file, and was written there or is about to be. */
+    /** The position up to which everything is placed in a file, and written or about to be. */
     long placed() {
         return placed;
     }
@@ -67,12 +67,12 @@ final class GroupCommit {
         return new JournalFigures(syncs, syncNanos, longestSyncNanos, waitingBytes, overloaded, full);
     }
 
-    /** Whether a force is on the sync thread. */
+    /** Whether a sync is in progress. */
     boolean isRunning() {
         return running;
     }
 
-    /** Whether blocks wait to be written by the next force. */
+    /** Whether blocks wait to be written by the next sync. */
     boolean hasWaiting() {
         return !waiting.isEmpty();
     }
@@ -82,18 +82,18 @@ final class GroupCommit {
         return !waiting.isEmpty() || !writing.isEmpty();
     }
 
-    /** Whether the last force has found no space for all blocks; the next one tries the others again. */
+    /** Whether the last sync ran out of space before writing all blocks; the next one retries the rest. */
     boolean lacksSpace() {
         return lacksSpace;
     }
 
-    /** A block up to {@code position} was written to {@code file}. */
+    /** Records that a block ending at {@code position} was written to {@code file}. */
     void written(JournalFile file, long position) {
         placed = position;
         touch(file);
     }
 
-    /** A block up to {@code position} is to be written to {@code file}, where it has its place, by the next force. */
+    /** Queues a block that ends at {@code position} and is placed in {@code file}, to be written by the next sync. */
     void add(BlockWriter block, JournalFile file, long position) {
         waiting.add(block);
         written(file, position);
@@ -109,7 +109,7 @@ final class GroupCommit {
         return spare;
     }
 
-    /** The block that {@link #nextBlock} gave was not needed. */
+    /** Returns an unused block from {@link #nextBlock}. */
     void giveBack(BlockWriter unused) {
         spares.add(unused);
         spareBytes += unused.bufferBytes();
@@ -121,7 +121,7 @@ final class GroupCommit {
         }
     }
 
-    /** Writes and forces everything that was placed, unless a force runs. */
+    /** Writes and syncs everything that was placed, unless a sync is in progress. */
     void request() {
         if (running || touched.isEmpty() || status.hasFailed()) {
             return;
@@ -162,7 +162,7 @@ final class GroupCommit {
         setup.lane().execute(forceDone);
     }
 
-    /** As many as there is space for. */
+    /** Writes as many blocks as there is space for. */
     private void writeBlocks() throws IOException {
         try {
             while (blocksWritten < writing.size()) {
@@ -174,7 +174,7 @@ final class GroupCommit {
         }
     }
 
-    /** A checkpoint holds everything up to {@code position}: what waits to be written up to there is not needed any more. */
+    /** Drops the unwritten blocks up to {@code position}, which a checkpoint covers. */
     void coveredUpTo(long position) {
         int covered = 0;
         while (covered < waiting.size() && waiting.get(covered).endPosition() <= position) {
@@ -182,7 +182,7 @@ final class GroupCommit {
         }
         reuse(waiting.subList(0, covered));
         lacksSpace = !waiting.isEmpty();
-        touched.removeIf(file -> file.untouchIfNeedless(position)); // it is about to be deleted, or to be used again
+        touched.removeIf(file -> file.untouchIfNeedless(position)); // the file is about to be deleted or recycled
         placed = Math.max(placed, position);
         forced = Math.max(forced, position);
     }
@@ -207,7 +207,7 @@ final class GroupCommit {
         onForced.accept(forced);
     }
 
-    /** Empties blocks, and keeps them for the next if they are not too many or too large. */
+    /** Clears blocks and pools them for reuse, unless they are too many or too large. */
     void reuse(List<BlockWriter> blocks) {
         for (int i = 0; i < blocks.size(); i++) {
             BlockWriter block = blocks.get(i);
@@ -221,7 +221,7 @@ final class GroupCommit {
         blocks.clear();
     }
 
-    /** The block for what follows one that the lane has written: the same, unless its buffer is not worth keeping. */
+    /** The buffer to use after one that the lane has written: the same one, unless it is not worth keeping. */
     BlockWriter after(BlockWriter written) {
         if (written.bufferBytes() > SPARE_BYTES) {
             return nextBlock();

@@ -7,19 +7,19 @@ import java.security.SecureRandom;
 import java.util.Objects;
 
 /**
- * The write-ahead log of a lane; {@link BlockFormat} has the layout of its files. While the sync thread writes and syncs one block, the entries of
- * all streams of the lane collect in the next, so that one write and one sync make them durable. This class wires the parts, and passes on the end
- * of their background work; {@link Committer} decides when to write.
+ * The write-ahead log of a lane; {@link BlockFormat} has the layout of its files. While the sync thread writes and syncs one block, the
+ * entries of all streams of the lane collect in the next, so that one write and one sync make them durable. This class wires the parts, and
+ * forwards the completion of their background work; {@link Committer} decides when to write.
  *
- * <p>Owned by the lane; every method must be called there. Work that blocks on the disk runs on the {@link SyncExecutor}.
+ * <p>Owned by the lane; every method must be called there. Work that blocks on disk I/O runs on the {@link SyncExecutor}.
  *
- * <p>Errors. A failed write, sync or checkpoint is fatal: the listener is notified, {@link #append} throws from then on, and nothing is retried. A
- * full disk is different, because such a write has not happened: a checkpoint replaces the pending entries ({@link FullDiskCheckpoint}), and
- * {@link #isFull} asks the caller to reject more meanwhile.
+ * <p>Errors. A failed write, sync or checkpoint is fatal: the listener is notified, {@link #append} throws from then on, and nothing is
+ * retried. A full disk is different, because such a write has not happened: a checkpoint replaces the pending entries
+ * ({@link FullDiskCheckpoint}), and {@link #isFull} asks the caller to reject more meanwhile.
  */
 public final class Journal implements SharedLog {
 
-    /** The most unsynced bytes in memory before the journal is overloaded. */
+    /** The maximum of unsynced bytes in memory before the journal is overloaded. */
     private static final long UNFORCED_BYTES_MAX = 32 << 20;
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -55,11 +55,11 @@ public final class Journal implements SharedLog {
     }
 
     /**
-     * Opens a lane's journal after the store was recovered, and makes its directory if there is none. Waits for the device.
-     * The store's directory must be durable itself.
+     * Opens a lane's journal after the store was recovered, and creates its directory if necessary. Blocks on disk I/O. The store's directory
+     * must be durable itself.
      *
      * @param directory {@code <store>/journal/lane-<n>}
-     * @param startPosition what {@link JournalRecovery#startPosition} says, the same for all lanes
+     * @param startPosition the result of {@link JournalRecovery#startPosition}, the same for all lanes
      * @param reserve deleted when the disk is full
      * @throws IllegalStateException if the directory holds files that have not been recovered
      */
@@ -102,7 +102,7 @@ public final class Journal implements SharedLog {
     }
 
     /**
-     * {@inheritDoc} If it is the one that fails, the listener is called before it throws.
+     * {@inheritDoc} If this call fails the journal, the listener is called before it throws.
      *
      * @throws IllegalArgumentException if the entry is larger than 65 MiB
      */
@@ -133,7 +133,7 @@ public final class Journal implements SharedLog {
         return committer.durable();
     }
 
-    /** Up to where everything is synced; with a sync interval it lags behind the durable position. */
+    /** The position up to which everything is synced; with a sync interval it lags behind the durable position. */
     public long forcedPosition() {
         return group.forced();
     }
@@ -164,8 +164,8 @@ public final class Journal implements SharedLog {
     }
 
     /**
-     * {@inheritDoc} That is, checkpoints do not keep up (more files are in use than the options
-     * allow; {@link #append} goes on and makes more), the device does not, or the disk is full.
+     * {@inheritDoc} That is, checkpoints do not keep up (more files are in use than the options allow; {@link #append} continues and creates
+     * more), the disk does not keep up, or the disk is full.
      */
     @Override
     public boolean isOverloaded() {
@@ -184,8 +184,8 @@ public final class Journal implements SharedLog {
     }
 
     /**
-     * Writes everything, makes a last checkpoint, closes the files and calls {@code whenClosed} on the lane. No more may be appended. If
-     * there is no space for the checkpoint, or the journal has failed, the files stay for the next recovery.
+     * Writes everything, runs a final checkpoint, closes the files and calls {@code whenClosed} on the lane. No more may be appended. If there
+     * is no space for the checkpoint, or the journal has failed, the files stay for the next recovery.
      */
     @Override
     public void close(Runnable whenClosed) {
@@ -197,7 +197,7 @@ public final class Journal implements SharedLog {
         return status.hasFailed();
     }
 
-    // --- the ends of background work, on the lane. Each of them may be what a close waits for.
+    // --- Completions of background work, on the lane. A close may be waiting for any of them.
 
     private void onForced(long forced) {
         committer.onForced(forced);

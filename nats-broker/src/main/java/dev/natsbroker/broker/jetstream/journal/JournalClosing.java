@@ -55,15 +55,15 @@ final class JournalClosing {
             return;
         }
         status.markClosed();
-        checkpointer.stop(); // if the journal has failed, one may still run
-        // After whatever of this journal may still be on the sync thread.
+        checkpointer.stop(); // if the journal has failed, a checkpoint may still be running
+        // The files are closed after this journal's remaining tasks on the sync thread.
         setup.sync().executeLater(() -> {
             closeFiles();
             setup.lane().execute(then);
         });
     }
 
-    /** Tries one more checkpoint for what the last one lacks, then one that replaces the journal. What is left was never acknowledged. */
+    /** Tries one more checkpoint for what the last one missed, then one that replaces the journal. Anything left was never acknowledged. */
     private boolean beginsAnother() {
         if (checkpointer.isBehind() && !lastCheckpointTried) {
             lastCheckpointTried = true;
@@ -85,7 +85,7 @@ final class JournalClosing {
         try {
             files.close();
         } catch (IOException e) {
-            // Everything that matters was forced, or the journal has failed before.
+            // Everything that matters was synced, or the journal has failed before.
         }
     }
 }

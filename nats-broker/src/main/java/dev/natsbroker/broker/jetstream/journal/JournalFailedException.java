@@ -1,10 +1,10 @@
 package dev.natsbroker.broker.jetstream.journal;
 
-/** The journal could not write or sync; it takes nothing more until the broker is restarted. */
+/** Thrown when the journal could not write or sync. It accepts no more entries until the broker is restarted. */
 public final class JournalFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** With what failed. */
+    /** Creates the exception with a message that names the failed operation. */
     public JournalFailedException(String message, Throwable cause) {
         super(message, cause);
     }

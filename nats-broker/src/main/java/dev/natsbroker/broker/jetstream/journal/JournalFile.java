@@ -10,13 +10,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of a journal. The lane owns the fields and writes blocks into the page cache; the sync thread writes the others past it, forces
- * the file, writes zeros ahead, and makes it a spare when the lane has released it.
+ * A file of a journal. The lane owns the fields and writes some blocks into the page cache. The sync thread writes the others with direct I/O,
+ * syncs the file, preallocates zeros, and turns it into a spare once the lane has released it.
  */
 final class JournalFile {
     private final Disk disk;
     private final DiskFile file;
-    /** The same file past the page cache, null if it is not or cannot be opened so. */
+    /** The same file opened for direct I/O; null if it is not or cannot be. */
     private final @Nullable DiskFile uncached;
 
     private Path path;
@@ -25,25 +25,25 @@ final class JournalFile {
     private long offset = BlockFormat.FILE_HEADER_BYTES;
     private long endPosition;
 
-    /** Up to where the file has been written before, by blocks or by zeros. */
+    /** The offset up to which the file has ever been written, with blocks or zeros. */
     private long writtenTo;
 
     private long zeroingFrom;
     private long zeroingTo;
     private boolean touched;
 
-    /** The sync thread's: whether the file's present name is durable. */
+    /** Owned by the sync thread: whether the file's current name is durable. */
     private boolean nameForced;
 
-    /** The sync thread's: whether something was written past the page cache, or refused. */
+    /** Owned by the sync thread: whether a direct write has succeeded, or was rejected. */
     private boolean takesPages;
 
     private boolean refusesPages;
 
-    /** How long the file was when it became a spare. */
+    /** The length of the file when it became a spare. */
     private long allocated;
 
-    /** @param through whether it is written past the page cache where the disk can do so */
+    /** @param through whether to use direct I/O where the disk supports it */
     JournalFile(Disk disk, Path path, FileId id, long capacity, boolean through) throws IOException {
         this.disk = disk;
         this.path = path;
@@ -55,7 +55,7 @@ final class JournalFile {
         this.writtenTo = alignUp(file.size(), true);
     }
 
-    /** Cuts off what an earlier use has left of a sector: its end would be taken for that of a journal that somebody has cut short. */
+    /** Cuts off a partial sector left by an earlier use, which would look like a journal that was truncated. */
     private void endWithASector(long most) throws IOException {
         long size = file.size();
         long kept = Math.min(size, most) / BlockFormat.SECTOR_BYTES * BlockFormat.SECTOR_BYTES;
@@ -64,14 +64,14 @@ final class JournalFile {
         }
     }
 
-    /** The next offset at which a block, written past the page cache or not, can begin or end. */
+    /** The next offset at which a block can begin or end, depending on whether it uses direct I/O. */
     private long alignUp(long at, boolean through) {
         return through && uncached != null ? BlockFormat.pageUp(at) : BlockFormat.alignUp(at);
     }
 
     /**
-     * Begins the file, or begins it again under another identity. Neither header nor name is durable before the first force. Whenever the
-     * process ends, a file with the name of one in use has its header.
+     * Starts the file, or restarts it with a new identity. Neither header nor name is durable before the first sync. Whenever the process
+     * dies, a file that is named as in use has its header.
      */
     void begin(FileId next, long nextCapacity) throws IOException {
         file.write(next.header(), 0);
@@ -96,7 +96,7 @@ final class JournalFile {
         return capacity;
     }
 
-    /** Where the next block goes. */
+    /** The offset of the next block. */
     long offset() {
         return offset;
     }
@@ -106,32 +106,32 @@ final class JournalFile {
         return endPosition;
     }
 
-    /** Up to where the file has been written before. */
+    /** The offset up to which the file has ever been written. */
     long writtenTo() {
         return writtenTo;
     }
 
     /**
-     * Finds the place for a block, and tells whether there is one.
+     * Finds the offset for a block; returns whether it fits.
      *
-     * @param through whether it will be written past the page cache
+     * @param through whether it will be written with direct I/O
      */
     boolean ensureCapacity(long blockBytes, boolean through) {
         offset = alignUp(offset, through);
-        // Zeros are on their way there at this moment and would wipe the block out.
-        // The gap costs nothing but space: the reader goes by positions.
+        // Zeros are being written there and would overwrite the block. The gap only costs space: the reader follows
+        // positions.
         if (offset < zeroingTo && offset + blockBytes > zeroingFrom) {
             offset = zeroingTo;
         }
         return offset + blockBytes <= capacity;
     }
 
-    /** Whether a force that runs, or zeros on their way, are written past the page cache. */
+    /** Whether a running sync or preallocation is writing with direct I/O. */
     boolean isWrittenPastCache(boolean forceRuns) {
         return uncached != null && (forceRuns || zeroingTo > 0);
     }
 
-    /** Up to where a block that ends at {@code end} is written into the page cache. */
+    /** The end of the buffered write of a block that ends at {@code end}. */
     long endOfWrite(long end) {
         return uncached != null ? BlockFormat.pageUp(end) : end;
     }
@@ -146,7 +146,7 @@ final class JournalFile {
         }
     }
 
-    /** The part of a block that there was space for would be taken for damage by the next start. */
+    /** Invalidates a block that was only partly written for lack of space, which the next start would take for damage. */
     private void forget(long at) throws IOException {
         if (file.size() >= at + BlockFormat.BLOCK_HEADER_BYTES) {
             file.write(ByteBuffer.allocate(BlockFormat.BLOCK_HEADER_BYTES), at);
@@ -154,10 +154,10 @@ final class JournalFile {
     }
 
     /**
-     * Writes a block past the page cache, if that is possible.
+     * Writes a block with direct I/O, if possible.
      *
-     * @param wholePages the block with what fills its last page
-     * @param length of the block alone
+     * @param wholePages the block, padded to whole pages
+     * @param length the length without padding
      */
     void writeThrough(ByteBuffer wholePages, long at, int length) throws IOException {
         if (!writePages(wholePages, at)) {
@@ -165,7 +165,7 @@ final class JournalFile {
         }
     }
 
-    /** On the sync thread: writes past the page cache; false if the file system refuses that, though it has opened the file for it. */
+    /** On the sync thread: writes with direct I/O; false if the file system rejects the write although it accepted the open option. */
     private boolean writePages(ByteBuffer pages, long at) throws IOException {
         if (uncached == null || refusesPages) {
             return false;
@@ -185,14 +185,14 @@ final class JournalFile {
         return takesPages;
     }
 
-    /** The block at {@link #offset} has its place. */
+    /** Advances past the block that was placed at {@link #offset}. */
     void advance(long blockBytes, boolean through, long position) {
         offset = alignUp(offset + blockBytes, through);
         writtenTo = Math.max(writtenTo, alignUp(offset, true));
         endPosition = position;
     }
 
-    /** Marks the file for the next force; false if it was. */
+    /** Marks the file for the next sync; false if it was already marked. */
     boolean touch() {
         boolean first = !touched;
         touched = true;
@@ -203,13 +203,13 @@ final class JournalFile {
         touched = false;
     }
 
-    /** Takes the mark away if the file holds nothing after {@code position}; whether it was so. */
+    /** Clears the mark if the file holds nothing after {@code position}; returns whether that is the case. */
     boolean untouchIfNeedless(long position) {
         touched &= endPosition > position;
         return !touched;
     }
 
-    /** Plans to write the next chunk with zeros, if there is less than {@code ahead} left before space that was never written. */
+    /** Plans to zero the next chunk if less than {@code ahead} of preallocated space is left. */
     boolean planZeros(long chunk, long ahead) {
         if (zeroingTo > 0 || writtenTo >= capacity || writtenTo - offset >= ahead) {
             return false;
@@ -219,7 +219,7 @@ final class JournalFile {
         return true;
     }
 
-    /** On the sync thread: does what was planned. */
+    /** On the sync thread: writes the planned zeros. */
     void writeZeros(ByteBuffer zeros) throws IOException {
         for (long at = zeroingFrom; at < zeroingTo; at += zeros.capacity()) {
             zeros.clear().limit((int) Math.min(zeros.capacity(), zeroingTo - at));
@@ -229,7 +229,7 @@ final class JournalFile {
         }
     }
 
-    /** What was planned is over. */
+    /** Called when the planned zeroing has finished. */
     void zerosDone(boolean written) {
         if (written) {
             writtenTo = Math.max(writtenTo, zeroingTo);
@@ -238,7 +238,7 @@ final class JournalFile {
         zeroingTo = 0;
     }
 
-    /** On the sync thread: makes everything that was written before durable, with the name. */
+    /** On the sync thread: makes all earlier writes and the file name durable. */
     void force() throws IOException {
         file.force();
         if (!nameForced) {
@@ -247,7 +247,7 @@ final class JournalFile {
         }
     }
 
-    /** On the sync thread: takes the name of a spare, of which no more than {@code most} bytes are kept. */
+    /** On the sync thread: renames the file to a spare, keeping at most {@code most} bytes. */
     void retire(long most) throws IOException {
         endWithASector(most);
         allocated = file.size();
@@ -257,12 +257,12 @@ final class JournalFile {
         disk.delete(path.resolveSibling(id.name(BlockFormat.BEGUN)));
     }
 
-    /** The file is a spare: what was to be written may have found no space, or was cut off. */
+    /** Called once the file is a spare: planned writes may have run out of space, or been truncated. */
     void retired() {
         writtenTo = Math.min(writtenTo, alignUp(allocated, true));
     }
 
-    /** On the sync thread, or when it has ended. */
+    /** On the sync thread, or after it has terminated. */
     void close() throws IOException {
         if (uncached != null) {
             uncached.close();

@@ -17,7 +17,7 @@ final class JournalFiles {
     private final Path directory;
     private final JournalOptions options;
     private final LongSupplier salts;
-    /** With an interval what is written counts, and the page cache takes it without waiting. */
+    /** False with a sync interval: a write then counts as durable, and the page cache accepts it without blocking. */
     private final boolean through;
 
     private final Deque<JournalFile> inUse = new ArrayDeque<>();
@@ -66,7 +66,7 @@ final class JournalFiles {
         return inUse.peekLast();
     }
 
-    /** Whether the sync thread writes past the page cache at this moment: who writes through it then waits for the device. */
+    /** Whether the sync thread is writing with direct I/O right now, so that a buffered write would block on the disk. */
     boolean areWrittenPastCache(boolean forceRuns) {
         JournalFile current = current();
         return current != null && current.isWrittenPastCache(forceRuns);
@@ -76,7 +76,7 @@ final class JournalFiles {
         return inUse.size();
     }
 
-    /** Begins the next file, with space for a block. Nothing of it is durable before it was forced. */
+    /** Starts the next file, with space for a block. Nothing of it is durable until it is synced. */
     JournalFile next(long blockBytes) throws IOException {
         long capacity = Math.max(options.fileBytes(), BlockFormat.alignUp(BlockFormat.FILE_HEADER_BYTES + blockBytes));
         FileId id = new FileId(nextGeneration, salts.getAsLong());
@@ -114,13 +114,13 @@ final class JournalFiles {
         return released;
     }
 
-    /** How many more spares are welcome; {@code few}: because there is no space. */
+    /** How many more spares to keep; {@code few} is set when the disk is full. */
     int sparesWanted(boolean few) {
         int max = few ? Math.min(1, options.sparesMax()) : options.sparesMax();
         return Math.max(0, max - spares.size());
     }
 
-    /** Takes out all spares but one. */
+    /** Removes all spares but one. */
     List<JournalFile> takeSurplusSpares() {
         List<JournalFile> surplus = new ArrayList<>();
         while (spares.size() > 1) {
@@ -134,7 +134,7 @@ final class JournalFiles {
     }
 
     /**
-     * On the sync thread: makes spares of {@code released}, at most {@code wanted} of the usual size, and deletes the others.
+     * On the sync thread: turns at most {@code wanted} of the {@code released} files of the usual size into spares, and deletes the others.
      *
      * @param most how many bytes of a spare are kept
      */

@@ -6,13 +6,13 @@ import java.time.Duration;
  * The sizes of a journal.
  *
  * @param fileBytes the size of a file, at least 4 KiB; an entry that does not fit gets a larger file of its own
- * @param blockBytes the size of a buffer in which a batch is gathered, at least 1 KiB; a larger batch becomes several blocks, in as many
+ * @param blockBytes the size of a buffer in which a batch is collected, at least 1 KiB; a larger batch becomes several blocks, in as many
  *     buffers
- * @param zeroChunkBytes how much of a fresh file is written with zeros at a time, ahead of use
- * @param filesMax from how many files in use on the journal is overloaded
+ * @param zeroChunkBytes how much of a new file is preallocated with zeros at a time
+ * @param filesMax the number of files in use at which the journal is overloaded
  * @param sparesMax how many files are kept for reuse
  * @param syncPolicy when an entry is durable
- * @param retryDelay how long after a full disk a checkpoint or write is tried again
+ * @param retryDelay the delay before a checkpoint or write is retried on a full disk
  */
 public record JournalOptions(
         int fileBytes,
@@ -29,7 +29,7 @@ public record JournalOptions(
     /** A message of the default {@code max_payload} with its subject and headers. */
     private static final int BLOCK_BYTES = (1 << 20) + (128 << 10);
 
-    /** Files of 64 MiB, at most 8 of them, blocks of 1.1 MiB, forced always. */
+    /** Files of 64 MiB, at most 8 of them, blocks of 1.1 MiB, always synced. */
     public static final JournalOptions DEFAULTS =
             new JournalOptions(64 << 20, BLOCK_BYTES, 1 << 20, 8, 2, SyncPolicy.ALWAYS, Duration.ofSeconds(1));
 
@@ -51,18 +51,18 @@ public record JournalOptions(
         }
     }
 
-    /** The same for a disk with {@code usableBytes} left: on a small one the files are smaller, so that they leave space for data. */
+    /** Adapts the options to a disk with {@code usableBytes} free: on a small disk the files are smaller, to leave space for data. */
     public JournalOptions forDiskOf(long usableBytes) {
         int most = (int) Math.min(fileBytes, Math.max(SMALL_FILE_BYTES, usableBytes / FILES_PER_DISK));
         return new JournalOptions(most, blockBytes, zeroChunkBytes, filesMax, sparesMax, syncPolicy, retryDelay);
     }
 
-    /** How much is kept for the case that the disk is full: a checkpoint must find space for what the streams hold in memory. */
+    /** The space reserved for a full disk: a checkpoint must have space for what the streams hold in memory. */
     public long reserveBytes() {
         return Math.max(zeroChunkBytes, fileBytes / RESERVE_PART);
     }
 
-    /** The same with another policy. */
+    /** Returns a copy with another sync policy. */
     public JournalOptions withSyncPolicy(SyncPolicy policy) {
         return new JournalOptions(fileBytes, blockBytes, zeroChunkBytes, filesMax, sparesMax, policy, retryDelay);
     }

@@ -13,22 +13,22 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the journals of all lanes after a crash or a stop. Use: {@link #replay}, then {@link #finish}, then {@link Journal#open} for
- * each lane from {@link #startPosition}. Owned by the thread that starts the server; nothing is changed on the disk before
- * {@code finish}, so that a crash in between only means to begin again.
+ * Recovers the journals of all lanes after a crash or a shutdown. Usage: {@link #replay}, then {@link #finish}, then {@link Journal#open} for
+ * each lane at {@link #startPosition}. Owned by the thread that starts the server. Nothing on disk is changed before {@code finish}, so after
+ * a crash in between the recovery simply starts over.
  *
  * <p>Rules, per lane:
  *
  * <ul>
- *   <li>Entries up to the checkpoint's position are left out; those after it are fed in order, each once.
- *   <li>Positions of blocks follow each other without a gap. A gap is <em>damage</em> as far as a later block says that the device
- *       had everything there ("forced"): it is reported, and what follows is replayed. Beyond that a gap is the <em>torn tail</em>
- *       of a loss of power: no client has an answer for it, and everything from there on is cut, even whole blocks.
- *   <li>Hence what was damaged in the very last forces before a loss of power counts as torn, with what follows it: the report
- *       tells how much was cut.
- *   <li>If only the process has ended ({@link BootMarker}), nothing is torn: every gap is damage.
- *   <li>In damage, entries that can be proven intact are fed as well ({@link DamagedRange}).
- *   <li>A file that is none of ours, or of a newer version, ends the recovery with a {@link JournalFormatException}.
+ *   <li>Entries up to the checkpoint's position are skipped; later ones are replayed in order, each once.
+ *   <li>Block positions are contiguous. A gap is <em>damage</em> if a later block shows that it had been synced (the field "forced"): it is
+ *       reported, and what follows is replayed. Any later gap is the <em>torn tail</em> of a power loss: nothing in it was acknowledged to a
+ *       client, and everything from there on is discarded, even intact blocks.
+ *   <li>Hence damage within the very last syncs before a power loss counts as torn, along with what follows it; the report says how much was
+ *       discarded.
+ *   <li>If only the process has died ({@link BootMarker}), nothing is torn: every gap is damage.
+ *   <li>Entries within damage that can be proven intact are replayed too ({@link DamagedRange}).
+ *   <li>A file that is not a journal file, or has a newer version, fails the recovery with a {@link JournalFormatException}.
  * </ul>
  */
 public final class JournalRecovery implements LogRecovery {
@@ -37,7 +37,7 @@ public final class JournalRecovery implements LogRecovery {
     /** Each start begins at a multiple of this, far beyond what a crash can have hidden: no position is used twice. */
     private static final long START_STEP = 1L << 40;
 
-    /** With less left on the device, spare files are not worth their space. */
+    /** With less free disk space than this, spare files are not kept. */
     private static final long LITTLE_SPACE = 16 << 20;
 
     private final Disk disk;
@@ -51,21 +51,21 @@ public final class JournalRecovery implements LogRecovery {
     private long skippedEntries;
     private long startPosition = START_STEP;
 
-    /** A recovery of the store's journals in {@code directory} ({@code <store>/journal}). */
+    /** Creates a recovery of the store's journals in {@code directory} ({@code <store>/journal}). */
     public JournalRecovery(Disk disk, Path directory) {
         this.disk = disk;
         this.directory = directory;
     }
 
-    /** Whether {@code position} was given before the start that {@code checkpoint} was made in or after: that start has decided about it. */
+    /** Whether {@code position} was assigned before the server start that {@code checkpoint} belongs to, whose recovery has already settled it. */
     public static boolean isOfEarlierStart(long position, long checkpoint) {
         return position / START_STEP < checkpoint / START_STEP;
     }
 
     /**
-     * Feeds every entry after the checkpoints to its asset.
+     * Replays every entry after the checkpoints to its asset.
      *
-     * @param assets the asset of a number, or null if there is none (any more): its entries are skipped
+     * @param assets looks up an asset by id; if it returns null, the entries are skipped
      * @throws JournalFormatException if a file cannot be read by this version
      */
     @Override
@@ -90,9 +90,9 @@ public final class JournalRecovery implements LogRecovery {
     }
 
     /**
-     * Looks at all files, before the first entry is fed: one that cannot be read leaves the assets as they are.
+     * Scans all files before the first entry is replayed, so that an unreadable file leaves the assets unchanged.
      *
-     * @return whether everything is there that an asset may need
+     * @return whether all entries that an asset may need are present
      * @throws JournalFormatException if a file cannot be read by this version
      */
     @Override
@@ -118,13 +118,13 @@ public final class JournalRecovery implements LogRecovery {
         return lanes.stream().allMatch(lane -> lane.damages().isEmpty());
     }
 
-    /** Whether the last file of a lane is missing, so that any of its streams may lack what came last. */
+    /** Whether the last file of a lane is missing, so that any of its streams may lack its latest changes. */
     @Override
     public boolean lacksItsEnd() {
         return lanes.stream().anyMatch(LaneRecovery::lacksItsEnd);
     }
 
-    /** How many bytes of damaged pieces may have been entries of any asset; known when everything was replayed. */
+    /** The number of damaged bytes that may have belonged to any asset; known after the replay. */
     @Override
     public long unknownBytes() {
         return lanes.stream().mapToLong(LaneRecovery::unknownBytes).sum();
@@ -145,19 +145,19 @@ public final class JournalRecovery implements LogRecovery {
         return new RecoveryReport(entries, skippedEntries, damages, mended, torn, cut, foreign);
     }
 
-    /** Whether there is nothing of a journal at all. */
+    /** Whether no journal exists at all. */
     @Override
     public boolean isMissing() {
         return startPosition == START_STEP && entries == 0 && lanes.stream().allMatch(LaneRecovery::isMissing);
     }
 
-    /** Makes the journals start after {@code position}, which an asset knows of: it may have outlived its journal. */
+    /** Makes the journals start after {@code position}, which an asset has recorded: the asset may have outlived its journal. */
     @Override
     public void startBehind(long position) {
         startPosition = Math.max(startPosition, (position / START_STEP + 1) * START_STEP);
     }
 
-    /** Where the journals begin now: higher than every position before. */
+    /** The position at which the journals now start: higher than any earlier one. */
     @Override
     public long startPosition() {
         return startPosition;
@@ -172,18 +172,18 @@ public final class JournalRecovery implements LogRecovery {
         }
     }
 
-    /** The same, on the calling thread alone. */
+    /** Finishes the recovery on the calling thread alone. */
     void finish(Iterable<? extends JournaledAsset> assets, int laneCount) throws IOException {
         finish(assets, laneCount, task -> {});
     }
 
     /**
-     * Makes the replayed state durable, so that the old journals are not needed any more. Files of a lane with damage are kept under another name
+     * Makes the replayed state durable, so that the old journals are no longer needed. Files of a lane with damage are kept under another name
      * ({@code .damaged}).
      *
-     * @param assets all assets; the dirty ones are checkpointed here and now
+     * @param assets all assets; the dirty ones are checkpointed by this call
      * @param laneCount how many lanes there will be; files of others are deleted
-     * @param helpers do that for several assets at the same time, with the calling thread
+     * @param helpers checkpoint several assets in parallel, along with the calling thread
      */
     @Override
     public void finish(Iterable<? extends JournaledAsset> assets, int laneCount, Executor helpers) throws IOException {
@@ -203,6 +203,6 @@ public final class JournalRecovery implements LogRecovery {
         for (int i = 0; i < lanes.size(); i++) {
             lanes.get(i).finish(startPosition, laneNumbers.get(i) < laneCount);
         }
-        BootMarker.write(disk, directory); // last: what a loss of power has torn must never seem to be of this run
+        BootMarker.write(disk, directory); // last: writes torn by a power loss must never appear to belong to this boot
     }
 }

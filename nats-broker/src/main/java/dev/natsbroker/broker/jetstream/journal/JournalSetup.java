@@ -3,11 +3,11 @@ package dev.natsbroker.broker.jetstream.journal;
 import java.util.function.LongSupplier;
 
 /**
- * What a journal is opened with.
+ * The settings and collaborators of a journal.
  *
  * @param options its sizes and sync policy
  * @param lane the thread that owns it
- * @param sync runs what blocks on the disk
+ * @param sync runs blocking disk I/O
  * @param listener is notified on the lane
  * @param reserve deleted when the disk is full
  * @param salts a random number for each use of a file

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.journal;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a journal has failed, is closing or is closed. None of these is undone. Owned by the lane, except for {@link #failFromSync}. */
+/** Whether a journal has failed, is closing or is closed. These states are irreversible. Owned by the lane, except for {@link #failFromSync}. */
 final class JournalStatus {
     private final JournalSetup setup;
     private final Path directory;

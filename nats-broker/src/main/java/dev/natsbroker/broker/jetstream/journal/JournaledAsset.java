@@ -5,10 +5,10 @@ import java.io.IOException;
 
 /** A stream (with its consumers) whose effects go through a {@link CommandLog}. Its lane calls every method. */
 public interface JournaledAsset {
-    /** The number of its entries; never used again for another asset. */
+    /** The id in its entries; never reused for another asset. */
     long assetId();
 
-    /** Logs what was applied already and is still to be logged: called before {@link #isDirty} and {@link #checkpoint}. */
+    /** Logs changes that were applied but not yet logged. Called before {@link #isDirty} and {@link #checkpoint}. */
     default void logAll() {}
 
     /** Whether it has changed since its last checkpoint. */
@@ -20,29 +20,28 @@ public interface JournaledAsset {
     }
 
     /**
-     * Captures everything that was applied so far, and returns the work that makes it durable without the journal: forcing files,
-     * writing snapshots. The work runs on the sync thread; the asset may change meanwhile.
+     * Captures everything that was applied so far, and returns the work that makes it durable without the journal: syncing files, writing
+     * snapshots. The work runs on the sync thread; the asset may change meanwhile.
      *
-     * @param position the journal's position now; a snapshot notes it, so that a replay knows what it holds already
+     * @param position the journal's current position; a snapshot records it, so that a replay can skip what the snapshot contains
      */
     CheckpointWork checkpoint(long position);
 
     /**
-     * Makes durable what was found when it was opened: after a kill the operating system may show changes, above all of names, that a loss
-     * of power would still undo. Called in a recovery, before the journal is released.
+     * Syncs the state that was found at opening: after a kill, the operating system may show changes, especially to directories, that a power
+     * loss would still undo. Called during recovery, before the journal is released.
      */
     default void secure() throws IOException {}
 
-    /** Applies an entry again after a crash. An entry that the asset holds already changes nothing. */
+    /** Replays an entry after a crash. An entry that the asset already contains has no effect. */
     void replay(byte type, byte[] bytes, int offset, int length, long position);
 
     /**
-     * Looks at what may be an entry in a damaged piece of the journal, between entries that are replayed, and applies it if it proves to be
-     * intact.
+     * Examines a candidate entry from a damaged range of the journal, in replay order, and applies it if it proves to be intact.
      *
-     * @param position about where it stood
-     * @param isMissing whether something shows that entries are missing there; otherwise it came after the last block, and most likely was
-     *     never durable, or is from an older use of the file
+     * @param position its approximate position
+     * @param isMissing whether entries are known to be missing there; otherwise it follows the last block, and most likely was never durable
+     *     or is from an earlier use of the file
      * @return whether it was intact
      */
     default boolean salvage(byte type, byte[] bytes, int offset, int length, long position, boolean isMissing) {
@@ -50,29 +49,27 @@ public interface JournaledAsset {
     }
 
     /**
-     * A damaged piece of the journal is over, with which entries of this asset may be lost.
+     * Called at the end of a damaged range in which entries of this asset may have been lost.
      *
-     * @param lost how many bytes of entries were not intact, whosever they were
-     * @param unknown how many of them may have been of any asset
+     * @param lost the bytes of entries that were not intact, of whichever asset
+     * @param unknown how many of those may have belonged to any asset
      */
     default void endSalvage(long lost, long unknown) {}
 
-    /** What has to be written for a checkpoint. */
+    /** The writes of one asset for a checkpoint. */
     interface CheckpointWork {
         /**
-         * Makes it durable. Called on the sync thread, when the journal is durable up to the checkpoint's position.
+         * Makes the captured state durable. Called on the sync thread, when the journal is durable up to the checkpoint's position.
          *
-         * @throws DiskFullException if there is no space: it is abandoned, and another one made later
+         * @throws DiskFullException if there is no space: the checkpoint is abandoned and retried later
          * @throws IOException is fatal for the journal
          */
         void write() throws IOException;
 
-        /** Called on the lane after {@link #write} has succeeded; that of other assets may have found no space. */
+        /** Called on the lane after {@link #write} has succeeded; other assets may have run out of space. */
         default void done() {}
 
-        /**
-         * Called on the lane instead of {@link #done} if there was no space. The asset stays dirty; the next checkpoint asks it again.
-         */
+        /** Called on the lane instead of {@link #done} if there was no space. The asset stays dirty; the next checkpoint captures it again. */
         default void abandoned() {}
     }
 }

@@ -21,24 +21,24 @@ import org.jspecify.annotations.Nullable;
 /** Reads one lane's directory; see {@link JournalRecovery} for the rules. Owned by the recovering thread. */
 final class LaneRecovery {
     private static final String CHANGES_LOST =
-            ". Streams say which messages are lost with it, as far as later ones tell. The last ones of other streams may be lost,"
-                    + " deleted messages may be back, and consumers may deliver again what was acknowledged";
+            ". Streams report their lost messages where later ones reveal the gap. The last messages of other streams may be lost,"
+                    + " deleted messages may reappear, and consumers may redeliver acknowledged messages";
 
     private final Disk disk;
     private final Path directory;
     private final List<Path> files = new ArrayList<>();
     private final List<Path> foreignFiles = new ArrayList<>();
     private final List<Damage> damages = new ArrayList<>();
-    /** Those that may be told more of when the rest was salvaged. */
+    /** The reported damages whose descriptions may be extended after salvage. */
     private final Map<DamagedRange, Integer> holes = new HashMap<>();
 
     private final List<String> mended = new ArrayList<>();
     private final List<Block> blocks = new ArrayList<>();
-    /** What is before the block with that number. */
+    /** The damaged range that precedes each block, by block number. */
     private final Map<Integer, DamagedRange> lostPieces = new HashMap<>();
 
     private final UncoveredRanges places = new UncoveredRanges();
-    /** Whether only the process has ended, so that nothing can be torn. */
+    /** Whether only the process has died, so that nothing can be torn. */
     private final boolean isOfThisBoot;
 
     private boolean lacksItsEnd;
@@ -63,7 +63,7 @@ final class LaneRecovery {
         return lacksItsEnd;
     }
 
-    /** How many bytes of damaged pieces may have been entries of any asset, once they were replayed. */
+    /** The number of damaged bytes that may have belonged to any asset; known after the replay. */
     long unknownBytes() {
         return unknownBytes;
     }
@@ -84,7 +84,7 @@ final class LaneRecovery {
         return places.incomplete().size();
     }
 
-    /** Makes durable what was read: after a kill it may be in the page cache only. */
+    /** Syncs the files that were read: after a kill their content may be only in the page cache. */
     void force() throws IOException {
         for (Path path : files) {
             try (DiskFile file = disk.openExisting(path)) {
@@ -101,7 +101,7 @@ final class LaneRecovery {
         return highest == 0 && files.isEmpty();
     }
 
-    /** No position or generation of this lane is higher. */
+    /** The highest position or generation of this lane. */
     long highest() {
         return highest;
     }
@@ -149,7 +149,8 @@ final class LaneRecovery {
                 blocks.addAll(found);
                 places.add(id, path, reader.incomplete(), reader.isBroken(found));
                 if (reader.mended() > 0) {
-                    mended.add(path + " had " + reader.mended() + " blocks with one wrong bit each, which was found");
+                    mended.add(path + " had " + reader.mended()
+                            + " blocks with one flipped bit each, which was corrected");
                 }
             }
         } else if (!isOurs(name, id)) {
@@ -166,7 +167,7 @@ final class LaneRecovery {
                                 || name.endsWith(BlockFormat.BEGUN));
     }
 
-    /** Goes along the positions and decides what a gap means. */
+    /** Walks the blocks by position and classifies each gap. */
     private void keepWhatFollows(long checkpoint, @Nullable Block last) throws IOException {
         long forced = isOfThisBoot ? Long.MAX_VALUE : checkpoint;
         for (Block block : blocks) {
@@ -178,7 +179,7 @@ final class LaneRecovery {
         for (Block block : blocks) {
             if (block.position() < expected) {
                 throw new JournalFormatException("The block at " + block.offset() + " of " + block.path()
-                        + " overlaps the one before it: files of different journals lie in " + directory
+                        + " overlaps the one before it: files of different journals are in " + directory
                         + ". They were left untouched");
             }
             if (block.position() > expected) {
@@ -206,7 +207,7 @@ final class LaneRecovery {
         }
     }
 
-    /** The last block may be damaged as well: then nothing follows that shows it. */
+    /** Searches after the last intact block: if the final block is damaged, no later block reveals it. */
     private void lookBehind(@Nullable Block last, long expected) {
         Begun begun = places.begunAt(expected);
         long to = begun == null ? expected : expected + begun.length();
@@ -215,7 +216,7 @@ final class LaneRecovery {
         Path broken = places.brokenEnd();
         if (broken != null) {
             lostPieces.put(blocks.size(), piece);
-            lacksEnd(broken, "cut short or wiped out");
+            lacksEnd(broken, "truncated or wiped");
         } else if (begun == null) {
             lostPieces.put(blocks.size(), piece); // most likely there is nothing
         } else {
@@ -236,7 +237,7 @@ final class LaneRecovery {
                         + " cannot be read as a whole (positions " + from + " to " + to + ")"));
     }
 
-    /** A missing file in the middle is noticed by the files after it, a missing last one only by its empty companion. */
+    /** A missing file in the middle is noticed by the files after it, a missing last one only by its empty marker file. */
     private void noteMissingFiles(List<Path> names) {
         long latest = files.stream()
                 .mapToLong(file -> Objects.requireNonNull(FileId.parse(file)).generation())
@@ -260,10 +261,10 @@ final class LaneRecovery {
                 highest,
                 highest,
                 "The journal's last file " + file + " is " + how
-                        + ": what streams were given last is lost, unless they had" + " written it"));
+                        + ": the latest changes of streams are lost, unless their own files have them"));
     }
 
-    /** Feeds what was found, in order. */
+    /** Replays the blocks that were found, in order. */
     void replay(BlockReader.EntryTarget target, LongFunction<? extends @Nullable JournaledAsset> assets)
             throws IOException {
         Set<JournaledAsset> active = new HashSet<>();
@@ -310,13 +311,14 @@ final class LaneRecovery {
     }
 
     /**
-     * Everything before {@code position} is not needed any more. The files are not used again: they may hold entries that were not applied,
-     * torn ones or those of a group without its end, and the next recovery could find them after its last block. The same goes for spares after a
-     * loss of power: one may have been in use, and have lost its new name.
+     * Discards everything before {@code position}. The files are not recycled: they may hold entries that were not applied (torn ones, or
+     * those of an incomplete group), which the next recovery could find after its last block. The same holds for spares after a power loss:
+     * one may have been in use and have lost its new name.
      */
     void finish(long position, boolean laneGoesOn) throws IOException {
         CheckpointMarker.write(disk, directory, position);
-        for (Path path : disk.list(directory)) { // first: after a kill they would tell that the files are missing
+        // Markers first: after a kill they would indicate that the files are missing.
+        for (Path path : disk.list(directory)) {
             if (path.toString().endsWith(BlockFormat.BEGUN)) {
                 disk.delete(path);
             }

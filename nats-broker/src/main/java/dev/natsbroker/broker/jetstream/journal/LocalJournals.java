@@ -8,9 +8,9 @@ import java.nio.file.Path;
  * The journals of a store on this server's disk, one for each lane.
  *
  * @param disk the file layer
- * @param directory the folder of the journals, {@code <store>/journal}
+ * @param directory the directory of the journals, {@code <store>/journal}
  * @param options the sizes of the journals
- * @param sync waits for the device
+ * @param sync runs blocking disk I/O
  * @param reserve released when the disk is full
  */
 public record LocalJournals(Disk disk, Path directory, JournalOptions options, SyncExecutor sync, SpaceReserve reserve)

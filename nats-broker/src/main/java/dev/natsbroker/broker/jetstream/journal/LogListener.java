@@ -9,11 +9,11 @@ public interface LogListener {
     void durable(long position);
 
     /**
-     * The log takes nothing more until the server is restarted, and what is not durable yet will not become so: the state of the device is
+     * The log accepts no more entries until the server is restarted, and pending entries will not become durable: the state of the disk is
      * unknown. Called once.
      */
     void failed(JournalFailedException failure);
 
-    /** The disk has become full, so that messages are refused, or has space again. */
+    /** The disk has become full, so that messages are rejected, or has space again. */
     default void full(boolean full) {}
 }

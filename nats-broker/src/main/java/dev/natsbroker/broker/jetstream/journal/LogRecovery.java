@@ -6,14 +6,14 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies to the streams what logs hold after the last checkpoints. Use: {@link #scan}, {@link #replay}, {@link #finish}, then open the logs
- * from {@link #startPosition}. Owned by the recovering thread.
+ * Replays the log entries after the last checkpoints to the streams. Usage: {@link #scan}, {@link #replay}, {@link #finish}, then open the
+ * logs from {@link #startPosition}. Owned by the recovering thread.
  */
 public interface LogRecovery {
     /**
      * Reads the logs without applying anything.
      *
-     * @return whether everything is there that an asset may need
+     * @return whether all entries that an asset may need are present
      * @throws JournalFormatException if a file cannot be read by this version
      */
     boolean scan() throws IOException;
@@ -21,7 +21,7 @@ public interface LogRecovery {
     /**
      * Applies every entry after the checkpoints to its asset.
      *
-     * @param assets the asset of a number, or null if there is none (any more): its entries are skipped
+     * @param assets looks up an asset by id; if it returns null, the entries are skipped
      */
     RecoveryReport replay(LongFunction<? extends @Nullable JournaledAsset> assets) throws IOException;
 
@@ -31,13 +31,13 @@ public interface LogRecovery {
     /** Whether the end of a log is missing, so that any stream may lack its last changes. */
     boolean lacksItsEnd();
 
-    /** How many damaged bytes may have been entries of any asset; known after {@link #replay}. */
+    /** The number of damaged bytes that may have belonged to any asset; known after {@link #replay}. */
     long unknownBytes();
 
-    /** Makes the logs start after {@code position}, which an asset knows of: it may have outlived its log. */
+    /** Makes the logs start after {@code position}, which an asset has recorded: the asset may have outlived its log. */
     void startBehind(long position);
 
-    /** Where the logs start now: higher than every position before. */
+    /** The position at which the logs now start: higher than any earlier one. */
     long startPosition();
 
     /**
@@ -45,7 +45,7 @@ public interface LogRecovery {
      *
      * @param assets all assets of these logs
      * @param laneCount the number of lanes; files of others are deleted
-     * @param helpers work on several assets at the same time, with the calling thread
+     * @param helpers work on several assets in parallel, along with the calling thread
      */
     void finish(Iterable<? extends JournaledAsset> assets, int laneCount, Executor helpers) throws IOException;
 }

@@ -4,13 +4,13 @@ import java.io.IOException;
 
 /** Recovers and opens the logs of the lanes. Thread-safe. */
 public interface LogSource {
-    /** A recovery of all logs, before the lanes run. */
+    /** Creates the recovery of all logs, before the lanes run. */
     LogRecovery recovery();
 
     /**
-     * Opens a lane's log after its recovery. Waits for the device.
+     * Opens a lane's log after its recovery. Blocks on disk I/O.
      *
-     * @param startPosition what {@link LogRecovery#startPosition} says
+     * @param startPosition the result of {@link LogRecovery#startPosition}
      */
     SharedLog open(int lane, long startPosition, JournalExecutor owner, LogListener listener) throws IOException;
 }

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries that were appended and have no place in a file yet. They get one in a block that the next sync writes, or that is written at once.
- * Owned by the lane.
+ * Entries that were appended but not yet placed in a file. They are placed as a block that the next sync writes, or that is written
+ * immediately. Owned by the lane.
  */
 final class PendingBlock {
     private final JournalFiles files;
@@ -73,7 +73,7 @@ final class PendingBlock {
         return block.fits(length);
     }
 
-    /** Makes space in memory; false if too much waits there. */
+    /** Grows the buffer; false if too much is already buffered. */
     boolean growFor(int length) {
         return block.growFor(length);
     }
@@ -85,14 +85,14 @@ final class PendingBlock {
         return position;
     }
 
-    /** Whether a file was full since this was asked last. */
+    /** Whether a file has filled up since the last call. */
     boolean hasFilledAFile() {
         boolean was = fileFull;
         fileFull = false;
         return was;
     }
 
-    /** Hands the entries to the next sync, which writes them past the page cache. */
+    /** Hands the entries to the next sync, which writes them with direct I/O. */
     void passOn() throws IOException {
         if (!block.isEmpty()) {
             BlockWriter next = group.nextBlock(); // first: there may be no memory for it

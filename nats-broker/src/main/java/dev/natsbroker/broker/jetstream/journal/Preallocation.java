@@ -4,8 +4,8 @@ import dev.natsbroker.broker.disk.DiskFullException;
 import java.nio.ByteBuffer;
 
 /**
- * Keeps preallocated space, written with zeros, after the blocks of a new file: a force is faster if the file system has no metadata to write. Owned by
- * the lane.
+ * Keeps preallocated space, written with zeros, after the blocks of a new file: an fsync is faster if the file system has no metadata to
+ * write. Owned by the lane.
  */
 final class Preallocation {
     private static final int CHUNKS = 4;
@@ -42,12 +42,12 @@ final class Preallocation {
         return refused;
     }
 
-    /** Writes no more: what space there is, or will be, is needed for more than zeros. */
+    /** Suspends preallocation, because any free space is needed for data. */
     void pause() {
         refused = true;
     }
 
-    /** There is space again. */
+    /** Resumes preallocation once there is space again. */
     void resume() {
         refused = false;
         JournalFile current = files.current();
@@ -56,7 +56,7 @@ final class Preallocation {
         }
     }
 
-    /** Has the next chunk of {@code file} written if there is little left. */
+    /** Schedules the next chunk of {@code file} if little preallocated space is left. */
     void keep(JournalFile file) {
         if (!refused && file.planZeros(chunkBytes, ahead(setup.options()))) {
             setup.sync().executeLater(() -> write(file));

@@ -4,16 +4,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a recovery has found.
+ * The findings of a recovery.
  *
- * @param entries how many entries were given to assets
- * @param skippedEntries how many were left out because their asset does not exist (any more)
- * @param damages what was durable once and could not be read
- * @param mended what was damaged, but costs nothing: one line for each
- * @param tornBlocks how many blocks were begun, but are not whole: the last write before a loss of power, or a damage
- * @param cutBytes bytes of whole entries that were dropped because they follow a gap that had not been forced: no client has
- *     an answer for them
- * @param foreignFiles files that the journal did not make; they were left untouched
+ * @param entries the number of entries replayed to assets
+ * @param skippedEntries the number skipped because their asset does not exist
+ * @param damages ranges that were once durable and could not be read
+ * @param mended damage that caused no loss: one line for each
+ * @param tornBlocks the number of incomplete blocks: the last write before a power loss, or damage
+ * @param cutBytes bytes of intact entries that were dropped because they follow an unsynced gap; they were never acknowledged to a client
+ * @param foreignFiles files that the journal did not create; they were left untouched
  */
 public record RecoveryReport(
         long entries,
@@ -31,7 +30,7 @@ public record RecoveryReport(
     }
 
     /**
-     * A piece of the journal that cannot be read as a whole after it had been durable; single entries of it may have been.
+     * A range of the journal that was durable but cannot be read in full; individual entries may have been salvaged.
      *
      * @param lane the directory
      * @param from the position where the gap begins
@@ -44,7 +43,7 @@ public record RecoveryReport(
             return to - from;
         }
 
-        /** The same, with more to say. */
+        /** Returns a copy with an extended description. */
         Damage with(String more) {
             return new Damage(lane, from, to, description + more);
         }

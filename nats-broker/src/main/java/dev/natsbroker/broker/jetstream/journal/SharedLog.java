@@ -3,12 +3,12 @@ package dev.natsbroker.broker.jetstream.journal;
 /**
  * A log that several streams of a lane share: the local {@link Journal}, or a replicated log. Every method is called on the lane.
  *
- * <p>Life of an entry: {@link #append} gathers it; {@link #commit} at the end of the lane's batch sends everything gathered on its way; the
- * {@link LogListener} is notified when it is durable, or when it is known that it will not be. What was applied to a stream stays invisible
- * to clients until then.
+ * <p>Lifecycle of an entry: {@link #append} buffers it; {@link #commit} at the end of the lane's batch submits all buffered entries; the
+ * {@link LogListener} is notified when it is durable, or is known never to become so. Until then, changes applied to a stream stay invisible
+ * to clients.
  */
 public interface SharedLog extends CommandLog {
-    /** Up to where entries are durable: they survive a loss of power (with a sync interval: a kill of the process). */
+    /** The position up to which entries are durable: they survive a power loss (with a sync interval: a kill of the process). */
     long durablePosition();
 
     /**
@@ -21,7 +21,7 @@ public interface SharedLog extends CommandLog {
     /** Whether publishers should be slowed down, because the log or its checkpoints do not keep up. */
     boolean isOverloaded();
 
-    /** Whether it is sure that no other server has taken over the log. If not, it is worth asking again once {@link #position} is durable. */
+    /** Whether it is certain that no other server has taken over the log. If not, check again once {@link #position} is durable. */
     default boolean claimLease() {
         return true;
     }

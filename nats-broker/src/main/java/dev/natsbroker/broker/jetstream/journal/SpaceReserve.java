@@ -7,10 +7,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * A file that holds nothing but its place. When the disk is full it is deleted, so that a checkpoint can be written, which releases the space of deleted
- * messages; as long as it is missing, nothing is taken that can be refused. One for all lanes of a store.
+ * A file that only reserves disk space. When the disk is full it is deleted, so that a checkpoint can be written, which frees the space of
+ * deleted messages. While it is missing, all writes that can be rejected are. Shared by all lanes of a store.
  *
- * <p>Thread-safe; the file is touched on the sync thread only, and before the lanes begin.
+ * <p>Thread-safe; the file is accessed only on the sync thread, and before the lanes start.
  */
 public final class SpaceReserve {
     private static final int CHUNK_BYTES = 64 << 10;
@@ -20,7 +20,7 @@ public final class SpaceReserve {
     private final long bytes;
     private volatile boolean missing;
 
-    /** A reserve of {@code bytes}; call {@link #giveUp} or {@link #restore} before it is used. */
+    /** Creates a reserve of {@code bytes}; call {@link #giveUp} or {@link #restore} before it is used. */
     public SpaceReserve(Disk disk, Path path, long bytes) {
         this.disk = disk;
         this.path = path;
@@ -32,7 +32,7 @@ public final class SpaceReserve {
         return missing;
     }
 
-    /** The file is about to be deleted; returns whether it is there. */
+    /** Marks the file as about to be deleted; returns whether it exists. */
     boolean announceGivingUp() {
         boolean wasThere = !missing;
         missing = true;
@@ -42,7 +42,7 @@ public final class SpaceReserve {
     /**
      * Deletes the file.
      *
-     * @throws IOException if the device fails
+     * @throws IOException if the disk fails
      */
     public void giveUp() throws IOException {
         missing = true;
@@ -50,9 +50,9 @@ public final class SpaceReserve {
     }
 
     /**
-     * Makes the file if there is space for it.
+     * Creates the file if there is space for it.
      *
-     * @return whether it is there now
+     * @return whether it exists now
      */
     public boolean restore() {
         if (!missing && disk.exists(path)) {
@@ -82,7 +82,7 @@ public final class SpaceReserve {
         try {
             disk.delete(path);
         } catch (IOException e) {
-            missing = true; // it is tried again
+            missing = true; // retried later
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.journal;
 
-/** Whether the disk is full, and who has found that. {@link FullDisk} acts on it. Owned by the lane. */
+/** Whether the disk is full, and which component detected it. {@link FullDisk} acts on it. Owned by the lane. */
 final class SpaceStatus {
     private final SpaceReserve reserve;
     private final Preallocation preallocation;

@@ -5,10 +5,10 @@ import java.time.Duration;
 /**
  * When an entry counts as durable.
  *
- * @param interval how long written entries may wait for the device; zero: an entry is durable only when it was forced
+ * @param interval how long written entries may stay unsynced; zero means that an entry is durable only after an fsync
  */
 public record SyncPolicy(Duration interval) {
-    /** Entries are durable when the device has them. Survives a loss of power. */
+    /** Entries are durable after an fsync, and survive a power loss. */
     public static final SyncPolicy ALWAYS = new SyncPolicy(Duration.ZERO);
 
     /** Checks the interval. */
@@ -19,8 +19,8 @@ public record SyncPolicy(Duration interval) {
     }
 
     /**
-     * Entries are durable when they were handed to the operating system, which writes them out every {@code interval}:
-     * a killed process loses nothing, a loss of power the last interval.
+     * Entries are durable when they were handed to the operating system, which writes them out every {@code interval}: a killed process loses
+     * nothing, a power loss the last interval.
      */
     public static SyncPolicy every(Duration interval) {
         return new SyncPolicy(interval);

@@ -9,11 +9,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread that waits for a store's device. One for all lanes: forces of several threads on one device only queue up in the
+ * The thread that performs a store's blocking disk I/O. Shared by all lanes: fsyncs of several threads on one disk would only queue up in the
  * kernel. It sleeps when there is nothing to do.
  *
- * <p>Thread-safe. A task reports its own failures to its lane; one that throws nevertheless goes to the thread's handler of
- * uncaught exceptions, and the thread continues.
+ * <p>Thread-safe. A task reports its own failures to its lane; an exception that still escapes goes to the thread's uncaught exception
+ * handler, and the thread continues.
  */
 public final class SyncThread implements SyncExecutor, AutoCloseable {
     private final Queue<Runnable> forces = new ConcurrentLinkedQueue<>();
@@ -23,7 +23,7 @@ public final class SyncThread implements SyncExecutor, AutoCloseable {
     private final @Nullable Executor helpers;
     private volatile boolean closing;
 
-    /** Starts the thread, which does everything alone. */
+    /** Starts the thread, without helpers. */
     public SyncThread(String name) {
         this(name, null);
     }
@@ -90,23 +90,23 @@ public final class SyncThread implements SyncExecutor, AutoCloseable {
         return true;
     }
 
-    /** Waits for a task; false if the thread has to end. */
+    /** Waits for a task; false if the thread has to terminate. */
     private boolean sleep() {
         asleep.set(true);
-        // Looked at after the flag is up, so that a task added in between either is seen here or wakes the thread.
+        // Checked after the flag is set, so that a task added in between is either seen here or wakes the thread.
         while (asleep.get() && forces.isEmpty() && works.isEmpty()) {
             if (closing) {
                 return false;
             }
             LockSupport.park(this);
-            // A FileChannel is closed by an interrupt, so it must not stay set; nothing here is ended by interrupting.
+            // An interrupt closes a FileChannel, so the flag must be cleared; nothing here is stopped by interruption.
             Thread.interrupted();
         }
         asleep.set(false);
         return true;
     }
 
-    /** Ends the thread when it has done everything that was given to it, and waits for that. */
+    /** Stops the thread after it has run all submitted tasks, and waits for that. */
     @Override
     public void close() {
         closing = true;

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Where the bytes of a lane lie that no whole block covers. Owned by the recovering thread. */
+/** Locates the bytes of a lane's journal that no intact block covers. Owned by the recovering thread. */
 final class UncoveredRanges {
     /** How far after the last block the search continues for data without a header. */
     private static final int SIGHT = 4 << 20;
@@ -36,12 +36,12 @@ final class UncoveredRanges {
         return last != null && brokenFiles.contains(last) ? last : null;
     }
 
-    /** All blocks that were begun, but are not whole. */
+    /** All incomplete blocks. */
     List<Begun> incomplete() {
         return incomplete;
     }
 
-    /** The one that begins at {@code position}, if its header is readable. */
+    /** The incomplete block that begins at {@code position}, if its header is readable. */
     @Nullable
     Begun begunAt(long position) {
         return incomplete.stream()
@@ -50,7 +50,7 @@ final class UncoveredRanges {
                 .orElse(null);
     }
 
-    /** What is between two blocks; {@code before} is null if there is nothing. */
+    /** The file ranges between two blocks; {@code before} is null if no block precedes. */
     List<Place> between(@Nullable Block before, Block next) {
         long first = before == null ? Long.MIN_VALUE : before.file().generation();
         List<Place> places = new ArrayList<>();
@@ -68,7 +68,7 @@ final class UncoveredRanges {
                 : BlockFormat.FILE_HEADER_BYTES;
     }
 
-    /** What follows the last block, as far as it could reach. */
+    /** The file ranges after the last block, as far as a further block could reach. */
     List<Place> after(@Nullable Block last) {
         long first = last == null ? Long.MIN_VALUE : last.file().generation();
         List<Place> places = new ArrayList<>();

@@ -1,4 +1,4 @@
-/** The redo log of a lane: group commit, checkpoints, recovery. */
+/** The write-ahead log of a lane: group commit, checkpoints, recovery. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.journal;

@@ -3,25 +3,25 @@ package dev.natsbroker.broker.jetstream.store;
 import java.util.Arrays;
 
 /**
- * Gathers what happens to a {@link ConsumerState} until it is logged: one effect for a whole round of deliveries and
- * acknowledgements. Owned by the stream's lane.
+ * Buffers the changes of a {@link ConsumerState} until they are logged: one effect for a whole round of deliveries and
+ * acknowledgments. Owned by the stream's lane.
  *
  * <pre>
  * effect = record*            numbers are varints of 7 bits per byte, low bits first; times have 8 bytes, high byte first
  *
  * record:  1 START       first sequence, end of the skip list (or 0)
- *          2 TIME        time                                      for the records after it, and the acknowledgements since the last one
+ *          2 TIME        time                                      for the records after it, and the acknowledgments since the last one
  *          3 DELIVERED   first sequence, count                     for the first time; consecutive; pending
- *          4 DONE        first sequence, count                     the same without acknowledgements
- *          5 AGAIN       sequence                                  delivered once more
+ *          4 DONE        first sequence, count                     the same without acknowledgments
+ *          5 AGAIN       sequence                                  redelivered
  *          6 ACKED       first sequence, count                     acknowledged, terminated, or gone; consecutive
  *          7 ACKED_ALL   sequence, consumer sequence               with all before it
  *          8 DELAYED     sequence, time                            negatively acknowledged
- *          9 PROGRESS    sequence                                  the ack wait begins again
- *         10 EXHAUSTED   sequence                                  delivered as often as allowed
- *         11 FLOOR       sequence                                  the stream begins there now
- *         12 CEILING     sequence                                  the stream ends there: it has lost what came after
- *         13 CLOCK_SET   time, time                                all times move by the first, and become the second if they are later
+ *          9 PROGRESS    sequence                                  the ack wait restarts
+ *         10 EXHAUSTED   sequence                                  max_deliver is reached
+ *         11 FLOOR       sequence                                  the new first sequence of the stream
+ *         12 CEILING     sequence                                  the new last sequence: the stream has lost later messages
+ *         13 CLOCK_SET   time, time                                all times shift by the first, capped at the second
  * </pre>
  */
 final class ConsumerEffects {
@@ -39,7 +39,7 @@ final class ConsumerEffects {
     static final int CEILING = 12;
     static final int CLOCK_SET = 13;
 
-    /** Longer runs are split, so that damaged bytes cannot stand for billions of messages. */
+    /** Longer runs are split, so that damaged bytes cannot represent billions of messages. */
     static final int RUN_MAX = 1 << 16;
 
     private static final int RECORD_LENGTH_MAX = 24;
@@ -56,7 +56,7 @@ final class ConsumerEffects {
         return length == 0 && runKind == 0;
     }
 
-    /** Logs what was gathered as one effect. */
+    /** Logs the buffered records as one effect. */
     void moveTo(ConsumerStore store) {
         endRun();
         if (length > 0) {
@@ -73,9 +73,9 @@ final class ConsumerEffects {
     }
 
     /**
-     * Adds {@code sequence} to a run of consecutive ones, which is applied from its lowest sequence on.
+     * Adds {@code sequence} to a run of consecutive sequences, which is applied in ascending order.
      *
-     * @param mayFall whether the order does not matter in a run that begins here, so that it may grow downwards: a purge goes backwards
+     * @param mayFall whether order is irrelevant in a run that starts here, so that it may grow downward, as in a purge
      */
     void run(int kind, long sequence, boolean mayFall) {
         boolean grows = runKind == kind && runCount < RUN_MAX;
@@ -125,7 +125,7 @@ final class ConsumerEffects {
         }
     }
 
-    /** The time of the acknowledgements before it. They are taken without a look at the clock. */
+    /** Records the time of the preceding acks, which are processed without reading the clock. */
     void timeOfAcks(long nanos) {
         if (!isEmpty()) {
             begin(TIME);

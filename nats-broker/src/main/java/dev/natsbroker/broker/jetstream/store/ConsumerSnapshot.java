@@ -4,15 +4,15 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * A {@link ConsumerState} in bytes.
+ * The binary format of a {@link ConsumerState}.
  *
  * <pre>
  * "NBC" version=1 or 2
  * delivered consumer, delivered stream, floor consumer, floor stream, skip until     varints
  * number of messages                                                                 varint
- * each, rising:  sequence - last one, consumer sequence (0: exhausted), deliveries   varints
+ * each, sorted:  sequence - last one, consumer sequence (0: exhausted), deliveries   varints
  *                time, due                                                           8 bytes each
- * version 2 only: time of the last delivery, of the last acknowledgement             8 bytes each
+ * version 2 only: time of the last delivery, of the last acknowledgment             8 bytes each
  * CRC-32C of all before                                                              4 bytes, high byte first
  * </pre>
  */
@@ -39,7 +39,7 @@ final class ConsumerSnapshot {
 
     private ConsumerSnapshot() {}
 
-    /** Writes a snapshot, head first, then the messages with rising sequences. */
+    /** Writes a snapshot, the header first, then the messages in ascending sequence order. */
     static final class Writer {
         private final byte[] bytes;
         private final int count;
@@ -149,14 +149,14 @@ final class ConsumerSnapshot {
         return crc.getValue();
     }
 
-    /** Reads and checks; throws IllegalArgumentException with the reason. */
+    /** Parses and validates a snapshot; throws IllegalArgumentException with the reason. */
     static ConsumerSnapshot read(byte[] bytes) {
         int end = bytes.length - CRC_LENGTH;
         if (end < MAGIC.length || !Arrays.equals(bytes, 0, 3, MAGIC, 0, 3)) {
-            throw new IllegalArgumentException("No snapshot of a consumer");
+            throw new IllegalArgumentException("Not a snapshot of a consumer");
         }
         if (bytes[VERSION_AT] != MAGIC[VERSION_AT] && bytes[VERSION_AT] != WITH_TIMES) {
-            throw new IllegalArgumentException("Snapshot of a consumer of the unknown version " + bytes[VERSION_AT]);
+            throw new IllegalArgumentException("Snapshot of a consumer has the unknown version " + bytes[VERSION_AT]);
         }
         long crc = new Varints.Reader(bytes, end - CRC_LENGTH, 2 * CRC_LENGTH).readLong() & 0xFFFF_FFFFL;
         if (crc != crc(bytes, end)) {
@@ -185,7 +185,7 @@ final class ConsumerSnapshot {
         for (int at = 0; at < messages.length; at += FIELDS) {
             long step = in.read();
             sequence += step;
-            require(step > 0 && sequence > 0 && sequence <= deliveredStream, "sequences do not rise");
+            require(step > 0 && sequence > 0 && sequence <= deliveredStream, "sequences are not ascending");
             messages[at] = sequence;
             messages[at + 1] = in.read();
             messages[at + 2] = in.read();
@@ -195,7 +195,7 @@ final class ConsumerSnapshot {
             if (messages[at + 1] != 0) {
                 require(
                         messages[at + 1] > lastConsumer && messages[at + 1] <= deliveredConsumer,
-                        "consumer sequences do not rise");
+                        "consumer sequences are not ascending");
                 lastConsumer = messages[at + 1];
             }
         }
@@ -220,7 +220,7 @@ final class ConsumerSnapshot {
         for (int at = 0; at < messages.length; at += FIELDS) {
             pending.add(messages[at], messages[at + 1], messages[at + 3], (int) messages[at + 2]);
         }
-        // Again in the order of time, which that of the wait lists has to be.
+        // Sorted by time, the order that the wait lists require.
         Arrays.sort(byTime, (a, b) -> Long.compare(messages[a + 3], messages[b + 3]));
         for (int at : byTime) {
             int entry = pending.find(messages[at]);

@@ -13,11 +13,11 @@ import static dev.natsbroker.broker.jetstream.store.ConsumerEffects.PROGRESS;
 import static dev.natsbroker.broker.jetstream.store.ConsumerEffects.START;
 
 /**
- * How far a consumer has come: what was delivered, what is acknowledged, what is pending. Owned by the stream's lane.
+ * The progress of a consumer: which messages are delivered, acknowledged and pending. Owned by the stream's lane.
  *
- * <p>The live consumer calls the methods named after what happens ({@link #deliver}, {@link #ack}…), which change the state and gather
- * the effect, and logs the effect with {@link #log} at the end of its round. After a crash {@link #apply} makes the same changes from
- * the logged effects. No clock and no configuration is read here.
+ * <p>A live consumer calls the event methods ({@link #deliver}, {@link #ack}…), which change the state and buffer the effect, and logs the
+ * effect with {@link #log} at the end of its round. After a crash {@link #apply} makes the same changes from the logged effects. This class
+ * reads no clock and no configuration.
  */
 public final class ConsumerState implements DurableState {
     private final PendingMessages pending = new PendingMessages();
@@ -35,7 +35,7 @@ public final class ConsumerState implements DurableState {
         return deliveredConsumer;
     }
 
-    /** The highest stream sequence that was delivered; before the first delivery one less than where the consumer begins. */
+    /** The highest stream sequence that was delivered; before the first delivery one less than the consumer's start sequence. */
     public long deliveredStream() {
         return deliveredStream;
     }
@@ -50,42 +50,42 @@ public final class ConsumerState implements DurableState {
         return floorStream;
     }
 
-    /** The stream sequence up to which nothing will be delivered again: everything is acknowledged, or was given up. */
+    /** The stream sequence up to which nothing will be redelivered: every message is acknowledged or exhausted. */
     public long settledStream() {
         int first = pending.first();
         return first == PendingMessages.NONE ? deliveredStream : Math.max(floorStream, pending.sequence(first) - 1);
     }
 
-    /** Up to this sequence only the last message of each subject is wanted; 0 if that does not matter. */
+    /** Up to this sequence only the last message of each subject is delivered; 0 if that does not apply. */
     public long skipUntil() {
         return skipUntil;
     }
 
-    /** When the last message was delivered, since 1970; 0 if that is not known. Effects and a {@link #transferSnapshot} carry it, a checkpoint does not. */
+    /** The time of the last delivery, since the epoch; 0 if unknown. Effects and a {@link #transferSnapshot} carry it; a checkpoint does not. */
     public long lastDeliveryNanos() {
         return lastDeliveryNanos;
     }
 
-    /** The same for the last acknowledgement. */
+    /** Like {@link #lastDeliveryNanos}, for the last ack. */
     public long lastAckNanos() {
         return lastAckNanos;
     }
 
-    /** The messages that were delivered and are not done. */
+    /** The delivered messages that are pending or exhausted. */
     public PendingMessages pending() {
         return pending;
     }
 
-    /** Begins, perhaps again, at a stream sequence. */
+    /** Starts or restarts at a stream sequence. */
     public void start(long firstSequence, long skipListEnd) {
         effects.record(START, firstSequence, skipListEnd);
         applyStart(firstSequence, skipListEnd);
     }
 
     /**
-     * A message is delivered for the first time.
+     * Records the first delivery of a message.
      *
-     * @param isAcked whether an acknowledgement is expected
+     * @param isAcked whether an acknowledgment is expected
      */
     public void deliver(long sequence, long time, boolean isAcked) {
         effects.time(time);
@@ -93,55 +93,58 @@ public final class ConsumerState implements DurableState {
         applyDelivered(sequence, time, isAcked);
     }
 
-    /** A pending message is delivered again. */
+    /** Records the redelivery of a pending message. */
     public void deliverAgain(int entry, long time) {
         effects.time(time);
         effects.record(AGAIN, pending.sequence(entry));
         applyAgain(entry, time);
     }
 
-    /** A message needs no further delivery: it is acknowledged, terminated or has left the stream. */
+    /** Records that a message needs no further delivery: it was acknowledged, terminated or removed from the stream. */
     public void ack(int entry) {
         long sequence = pending.sequence(entry);
-        // Beside messages that were given up, the floor depends on the order of the acknowledgements.
+        // While there are exhausted messages, the floor depends on the order of the acks.
         effects.run(ACKED, sequence, pending.exhaustedCount() == 0);
         applyAcked(entry);
     }
 
-    /** All messages up to {@code sequence} are acknowledged. */
+    /** Acknowledges all messages up to {@code sequence}. */
     public void ackAll(long sequence, long consumerSequence) {
         effects.record(ACKED_ALL, sequence, consumerSequence);
         applyAckedAll(sequence, consumerSequence);
     }
 
-    /** The acknowledgements since the last call came at {@code time}. */
+    /** Records that the acks since the last call arrived at {@code time}. */
     public void ackedAt(long time) {
         effects.timeOfAcks(time);
         lastAckNanos = time;
     }
 
-    /** A pending message is to be delivered again at {@code due}. It is in no list then. */
+    /** Delays the redelivery of a pending message until {@code due}, and removes it from its list. */
     public void delay(int entry, long due) {
         effects.delayed(pending.sequence(entry), due);
         pending.delay(entry, due);
     }
 
-    /** The ack wait of a pending message begins again. */
+    /** Restarts the ack wait of a pending message. */
     public void progress(int entry, long time) {
         effects.time(time);
         effects.record(PROGRESS, pending.sequence(entry));
         pending.progress(entry, time);
     }
 
-    /** A pending message was delivered as often as allowed. That acknowledges nothing: the floor stays until all later messages are acknowledged. */
+    /**
+     * Records that a pending message has reached {@code max_deliver}. This is not an ack: the floor stays until all later messages are
+     * acknowledged.
+     */
     public void exhaust(int entry) {
         effects.record(EXHAUSTED, pending.sequence(entry));
         pending.exhaust(entry);
     }
 
     /**
-     * The wall clock was set forward by {@code movedNanos}: the times of pending messages follow, so that what has passed of an ack wait, or
-     * of a delay, stays the same. None of them was delivered after {@code latest}.
+     * Shifts the timestamps of pending messages after the wall clock was stepped forward by {@code movedNanos}, so that the elapsed part of an
+     * ack wait or delay is preserved. Delivery times are capped at {@code latest}.
      */
     public void clockSet(long movedNanos, long latest) {
         if (pending.pendingCount() > 0) {
@@ -150,7 +153,7 @@ public final class ConsumerState implements DurableState {
         }
     }
 
-    /** Nothing before {@code firstSequence} is in the stream any more. */
+    /** Records that the stream no longer holds anything before {@code firstSequence}. */
     public void raiseFloor(long firstSequence) {
         if (firstSequence > 0 && firstSequence - 1 > floorStream) {
             effects.record(FLOOR, firstSequence);
@@ -158,7 +161,7 @@ public final class ConsumerState implements DurableState {
         }
     }
 
-    /** The stream ends at {@code lastSequence} although more was delivered: it has lost messages, whose sequences it gives again. */
+    /** Records that the stream ends at {@code lastSequence} although more was delivered: it has lost messages and will reuse their sequences. */
     public void lowerCeiling(long lastSequence) {
         effects.record(CEILING, lastSequence);
         applyCeiling(lastSequence);
@@ -278,7 +281,7 @@ public final class ConsumerState implements DurableState {
         boolean wasFirst = entry == pending.first();
         boolean followsExhausted = pending.exhaustedCount() > 0 && pending.consumerSequence(entry) > floorConsumer + 1;
         pending.remove(entry);
-        // As with nats-server, the floor passes what was given up only when nothing is pending any more.
+        // As in nats-server, the floor passes exhausted messages only when nothing is pending.
         boolean moves =
                 pending.pendingCount() == 0 ? wasFirst || pending.exhaustedCount() == 0 : wasFirst && !followsExhausted;
         if (moves) {
@@ -286,7 +289,7 @@ public final class ConsumerState implements DurableState {
         }
     }
 
-    /** The floor is below the first pending message, or equals what was delivered. */
+    /** The floor is below the first pending message, or equals the delivered sequence. */
     private void moveFloor() {
         int first = pending.first();
         if (first == PendingMessages.NONE) {

@@ -9,12 +9,11 @@ import java.util.TreeMap;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * A consumer's state in the JSON of nats-server's archives: what was delivered, what is acknowledged, what is pending since when, and
- * what was delivered again how often. A message that was given up is among the latter only, with the number of its deliveries. Filled by the
- * reader, or from a state.
+ * A consumer's state in the JSON format of nats-server's backups: the delivered sequences, the ack floor, the pending messages with their
+ * timestamps, and the redelivery counts. An exhausted message appears only in the redelivery counts. Filled by the parser, or from a state.
  */
 public final class ConsumerStateJson implements JsonWritable {
-    /** How it is written and read. */
+    /** The JSON mapping. */
     public static final JsonType<ConsumerStateJson> JSON;
 
     private static final JsonFields<Pair, Pair> PAIR = JsonFields.<Pair, Pair>of("server.SequencePair")
@@ -52,14 +51,14 @@ public final class ConsumerStateJson implements JsonWritable {
     private Map<String, Pending> pending = new TreeMap<>();
     private Map<String, Long> redelivered = new TreeMap<>();
 
-    /** The state of a consumer that has not begun. */
+    /** Creates the state of a consumer that has not started. */
     public ConsumerStateJson() {}
 
     private static JsonType<Pair> pair() {
         return JsonType.object(PAIR, Pair::new, pair -> pair);
     }
 
-    /** What a consumer's state is now. Called on its lane. */
+    /** Captures a consumer's current state. Called on its lane. */
     public static ConsumerStateJson of(ConsumerState state) {
         ConsumerStateJson json = new ConsumerStateJson();
         json.delivered = new Pair(state.deliveredConsumer(), state.deliveredStream());
@@ -87,9 +86,9 @@ public final class ConsumerStateJson implements JsonWritable {
     }
 
     /**
-     * The state that this is of.
+     * Converts to a {@link ConsumerState}.
      *
-     * @throws IllegalArgumentException if it cannot be one
+     * @throws IllegalArgumentException if the values are not a valid state
      */
     public ConsumerState toState() {
         ConsumerState state = new ConsumerState();

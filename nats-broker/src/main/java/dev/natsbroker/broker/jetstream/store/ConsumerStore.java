@@ -1,25 +1,25 @@
 package dev.natsbroker.broker.jetstream.store;
 
-/** Where the effects of one consumer are logged. Owned by the lane of its stream. */
+/** Logs the effects of one consumer. Owned by the lane of its stream. */
 public interface ConsumerStore {
     /** Logs an effect that the consumer's {@link DurableState} is about to apply. Copies the bytes. */
     void log(byte[] effect, int offset, int length);
 
-    /** Replaces the consumer's configuration, given as bytes that mean nothing here. */
+    /** Replaces the consumer's configuration, given as opaque bytes. */
     void update(byte[] meta);
 
-    /** The journal position after the last change; 0 if nothing is kept. */
+    /** The journal position after the last change; 0 if nothing is persisted. */
     long position();
 
-    /** Deletes what is kept of the consumer. */
+    /** Deletes the consumer's persistent state. */
     void delete();
 
-    /** Whether nothing can be logged any more, until the server is started again. */
+    /** Whether the store has failed, so that nothing can be logged until the server restarts. */
     default boolean hasFailed() {
         return false;
     }
 
-    /** A store that keeps nothing: for consumers in memory. */
+    /** A store that persists nothing, for in-memory consumers. */
     ConsumerStore NONE = new ConsumerStore() {
         @Override
         public void log(byte[] effect, int offset, int length) {}

@@ -9,13 +9,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message ids that a stream remembers, also when the messages have left: entries in the order of their storing, which leave at the head,
- * and a table of slots that finds them. About 48 bytes and the id per message. Entries lie in chunks and the table grows little by little, so
- * that no message pays for millions of others. Of a long id its digest is kept. Owned by the lane.
+ * The message ids of a stream's duplicate window, which outlive their messages: a queue of entries in storage order, evicted at the head,
+ * and a hash index over them. About 48 bytes and the id per message. Entries are held in chunks and the index grows incrementally, so
+ * that no message pays for rehashing millions of others. A long id is stored as a digest. Owned by the lane.
  *
  * <pre>
  *   chunks   | 256 entries | 256 entries | ...        entry: sequence, date, hash, id's bytes
- *              ^ head                 ^ tail          numbered without end
+ *              ^ head                 ^ tail          numbers only increase
  *   slots    hash (32 bits) | number + 1 (32 bits)    0: free; linear probing, at most half full
  * </pre>
  */
@@ -23,10 +23,10 @@ public final class DedupeTable {
     private static final int FIRST_SLOTS = 128;
     private static final int CHUNK_BITS = 8;
     private static final int CHUNK = 1 << CHUNK_BITS;
-    /** So many entries move from the smaller table to the larger one with each new entry. */
+    /** The number of entries migrated from the old table to the larger one with each new entry. */
     private static final int MOVES = 8;
 
-    /** Longer ids are kept as their digest, after two bytes with which no id can begin. */
+    /** Longer ids are stored as their digest, after two bytes with which no id can begin. */
     private static final int ID_MAX = 256;
 
     private static final byte[] DIGEST = {'\r', '\n'};
@@ -34,7 +34,7 @@ public final class DedupeTable {
     private static final long[] NO_SLOTS = {};
     private static final long LOW = 0xFFFF_FFFFL;
 
-    /** A part of the entries. */
+    /** A fixed-size chunk of entries. */
     private static final class Chunk {
         private final long[] sequences = new long[CHUNK];
         private final long[] dates = new long[CHUNK];
@@ -58,13 +58,13 @@ public final class DedupeTable {
         }
     }
 
-    /** Takes entries. */
+    /** Visits entries. */
     public interface Visitor {
         /** The id is {@code length} bytes of {@code ids} at {@code offset}. */
         void entry(long sequence, long dateNanos, byte[] ids, int offset, int length);
     }
 
-    /** Entries as they were at one moment; any thread may read them while the table goes on. */
+    /** A snapshot of entries, which any thread may read while the table keeps changing. */
     public static final class Entries {
         private final long from;
         private final long to;
@@ -76,17 +76,17 @@ public final class DedupeTable {
             this.to = to;
         }
 
-        /** The number of the first. */
+        /** The number of the first entry. */
         public long from() {
             return from;
         }
 
-        /** How many there are. */
+        /** The entry count. */
         public int count() {
             return (int) (to - from);
         }
 
-        /** The length of all ids together. */
+        /** The total length of the ids. */
         public long idBytes() {
             long sum = 0;
             long next;
@@ -98,11 +98,11 @@ public final class DedupeTable {
             return sum;
         }
 
-        /** Shows all, the oldest first. */
+        /** Visits all entries, oldest first. */
         public void forEach(Visitor visitor) {
             for (long number = from; number < to; number++) {
                 int place = (int) ((number >>> CHUNK_BITS) - (from >>> CHUNK_BITS));
-                Chunk chunk = chunks.get(place); // it only gets more after these entries
+                Chunk chunk = chunks.get(place); // the chunk is only appended to after these entries
                 int at = at(number);
                 int start = chunk.start(at);
                 visitor.entry(chunk.sequences[at], chunk.dates[at], ids.get(place), start, chunk.ends[at] - start);
@@ -116,13 +116,17 @@ public final class DedupeTable {
     private long tail;
     private long[] slots = new long[FIRST_SLOTS];
 
-    /** The smaller table, while entries still move out of it: those from {@link #moved} on. */
+    /** The old table during a resize; the entries from {@link #moved} on are still in it. */
     private long[] old = NO_SLOTS;
 
     private long moved;
     private long movedEnd;
 
-    /** @param seed of the hash of ids; an unknown one keeps clients from choosing ids that all collide */
+    /**
+     * Creates an empty table.
+     *
+     * @param seed the hash seed; a secret seed prevents clients from choosing ids that all collide
+     */
     public DedupeTable(long seed) {
         this.seed = seed;
     }
@@ -132,7 +136,7 @@ public final class DedupeTable {
         return (int) (tail - head);
     }
 
-    /** The number of the oldest entry; numbers rise by one for each entry and are never given again. */
+    /** The number of the oldest entry; numbers increase by one for each entry and are never reused. */
     public long firstNumber() {
         return head;
     }
@@ -142,7 +146,7 @@ public final class DedupeTable {
         return tail;
     }
 
-    /** Gives the next entry this number; only while there are none. */
+    /** Sets the number of the next entry; only while the table is empty. */
     public void continueAt(long number) {
         if (size() > 0) {
             throw new IllegalStateException("There are entries already, up to " + tail);
@@ -167,7 +171,7 @@ public final class DedupeTable {
         return head == tail ? 0 : chunk(tail - 1).sequences[at(tail - 1)];
     }
 
-    /** The sequence of an entry that is there. */
+    /** The sequence of an existing entry. */
     public long sequenceOf(long number) {
         return chunk(number).sequences[at(number)];
     }
@@ -187,7 +191,7 @@ public final class DedupeTable {
         return low;
     }
 
-    /** The entries from one number to before another, as far as they are there. */
+    /** The existing entries from {@code fromNumber}, inclusive, to {@code toNumber}, exclusive. */
     public Entries entries(long fromNumber, long toNumber) {
         long from = Math.max(head, fromNumber);
         Entries entries = new Entries(from, Math.max(from, Math.min(tail, toNumber)));
@@ -220,7 +224,7 @@ public final class DedupeTable {
         return chunk(number).sequences[at(number)];
     }
 
-    /** Remembers an id. An id that is there already counts again. */
+    /** Adds an id. An id that is already present gets a new entry. */
     public void put(byte[] id, int offset, int length, long sequence, long dateNanos) {
         if (length == 0) {
             return;
@@ -231,14 +235,15 @@ public final class DedupeTable {
             return;
         }
         if ((int) (tail + 1) == 0) {
-            enter(id, offset, 0, 0, sequence, dateNanos); // its slot would look free: this number stays without
+            // Its slot value would look free, so this number gets a placeholder entry.
+            enter(id, offset, 0, 0, sequence, dateNanos);
         }
         if ((tail - head) * 2 >= slots.length) {
             grow();
         }
         move(MOVES);
         int hash = Subjects.hash(id, offset, length, seed);
-        // An older entry of the same id stays without a slot until its time has passed.
+        // An older entry of the same id stays without a slot until it expires.
         slots[slotOf(slots, id, offset, length, hash)] = slot(hash, tail);
         enter(id, offset, length, hash, sequence, dateNanos);
     }
@@ -284,13 +289,13 @@ public final class DedupeTable {
         }
     }
 
-    /** Forgets all. */
+    /** Removes all entries. */
     public void forgetAll() {
         head = tail;
         clear();
     }
 
-    /** Forgets the oldest entry. */
+    /** Removes the oldest entry. */
     public void removeFirst() {
         long slot = slot(chunk(head).hashes[at(head)], head);
         if (!free(slots, slot)) {
@@ -304,7 +309,7 @@ public final class DedupeTable {
         }
     }
 
-    /** Frees a slot, if it is there, and moves up what had to make way for it. */
+    /** Frees a slot if it is present, and shifts back the entries that it had displaced. */
     private static boolean free(long[] table, long value) {
         int mask = table.length - 1;
         int gap = hashOf(value) & mask;
@@ -369,7 +374,7 @@ public final class DedupeTable {
             }
             int start = chunk.start(at);
             int place = slotOf(slots, chunk.ids, start, chunk.ends[at] - start, chunk.hashes[at]);
-            if (slots[place] == 0) { // else a later entry of the same id is there
+            if (slots[place] == 0) { // otherwise a later entry of the same id is present
                 slots[place] = slot;
             }
         }

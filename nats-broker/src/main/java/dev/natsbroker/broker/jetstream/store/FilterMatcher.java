@@ -5,23 +5,23 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a subject matches one of some filters: few are tried one by one, many stand in an index. Used by one thread at a time. */
+/** Tests whether a subject matches any of several filters: one by one if they are few, otherwise with an index. Used by one thread at a time. */
 final class FilterMatcher {
     private static final int FEW = 8;
-    /** To put a filter into the index costs as much as to look at so many subjects. */
+    /** The cost of indexing one filter, in subjects examined. */
     private static final int INSERT_COST = 8;
 
     private final List<byte[]> filters;
-    /** Made when it is needed: literal filters are looked up the other way round. */
+    /** Created lazily: literal filters are looked up in the subject table instead. */
     private @Nullable SubjectIndex<Boolean> index;
-    /** How many filters stand in the index. */
+    /** The number of filters in the index. */
     private int indexed;
 
     FilterMatcher(List<byte[]> filters) {
         this.filters = filters;
     }
 
-    /** Goes on with the index, see {@link IncrementalTask#step}: for many filters that takes some time. */
+    /** Continues building the index, which takes a while for many filters; see {@link IncrementalTask#step}. */
     int prepare(int work) {
         if (filters.size() <= FEW || indexed == filters.size()) {
             return work;
@@ -30,7 +30,7 @@ final class FilterMatcher {
         int left = work;
         while (left > 0 && indexed < filters.size()) {
             byte[] filter = filters.get(indexed++);
-            if (Subjects.isValid(filter, 0, filter.length)) { // no other one matches anything
+            if (Subjects.isValid(filter, 0, filter.length)) { // an invalid filter matches nothing
                 made.insert(filter, null, true);
             }
             left -= INSERT_COST;

@@ -4,9 +4,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Which ids of a {@link SubjectTable} match a filter. Owned by the stream's lane. Each subject is looked at once, when it is asked for:
- * one bit says whether it is known, another whether it matches. Ids that were given to other subjects are forgotten before the next
- * answer.
+ * The ids of a {@link SubjectTable} that match a filter. Owned by the stream's lane. Each subject is evaluated once, on demand: one bit
+ * records whether it is resolved, another whether it matches. Ids that were reassigned to other subjects are invalidated before the next
+ * query.
  */
 public final class MatchedSubjects {
     private static final int WORD_BITS = 6;
@@ -21,9 +21,9 @@ public final class MatchedSubjects {
     private final boolean literal;
     private long[] known = {};
     private long[] matching = {};
-    /** Which words of {@link #matching} are not empty: few matches among millions are found quickly. */
+    /** The non-empty words of {@link #matching}, so that a few matches among millions are found quickly. */
     private long[] filled = {};
-    /** All ids below are known. */
+    /** All lower ids are resolved. */
     private int resolved;
 
     /** The ids of literal filters, ascending, as of a generation of the table. */
@@ -56,7 +56,7 @@ public final class MatchedSubjects {
         return (matching[word] >>> id & 1) != 0;
     }
 
-    /** The same as {@link #next}, but gives up at {@code end}: looks at no id from there on. */
+    /** Like {@link #next}, but examines only ids below {@code end}. */
     int next(int from, int end) {
         if (literal) {
             int id = nextLiteral(from);
@@ -97,7 +97,7 @@ public final class MatchedSubjects {
         return id == SubjectTable.NONE;
     }
 
-    /** How many ids have not been looked at, so that {@link #next} would have to. */
+    /** The number of ids that {@link #next} would still have to evaluate. */
     public int unresolved() {
         if (all || literal) {
             return 0;
@@ -107,9 +107,9 @@ public final class MatchedSubjects {
     }
 
     /**
-     * Looks at subjects that are not known yet, so that {@link #next} and {@link #messages} need not.
+     * Evaluates unresolved subjects, so that {@link #next} and {@link #messages} need not.
      *
-     * @return what is left of the work, as {@link IncrementalTask#step} says
+     * @return the unused budget, as in {@link IncrementalTask#step}
      */
     int prepare(int work) {
         if (all || literal) {
@@ -178,7 +178,7 @@ public final class MatchedSubjects {
         return id;
     }
 
-    /** The lowest live id in a word, of those that {@code mask} leaves. Forgets ids that are free on the way. */
+    /** The lowest live id in a word, among those that {@code mask} selects. Clears the free ids that it passes. */
     private int nextIn(int word, long mask) {
         for (long bits = matching[word] & mask; bits != 0; bits &= bits - 1) {
             int id = (word << WORD_BITS) + Long.numberOfTrailingZeros(bits);
@@ -213,7 +213,7 @@ public final class MatchedSubjects {
                 look(id);
             }
         }
-        // a free id below the mark gets its bits when it is given again
+        // a free id below the mark gets its bits when it is reused
         resolved = limit;
     }
 
@@ -249,7 +249,7 @@ public final class MatchedSubjects {
         }
     }
 
-    /** Whoever gets the id next is looked at again. */
+    /** Invalidates an id, so that its next subject is evaluated anew. */
     private void forget(int id) {
         known[id >>> WORD_BITS] &= ~(1L << id);
         unmatch(id);

@@ -1,14 +1,14 @@
 package dev.natsbroker.broker.jetstream.store;
 
-/** What a {@link StreamStore} keeps beside its messages: the ids of the duplicate window, and the note. Called on the stream's lane. */
+/** The data that a {@link StreamStore} holds beside its messages: the ids of the duplicate window, and the note. Called on the stream's lane. */
 public interface MetadataStore {
     /**
-     * The ids of messages. The stream adds those of the messages that it stores, and forgets them when their time is over; the store keeps
-     * them as long, whatever becomes of the messages.
+     * The message ids of the duplicate window. The stream adds the id of each stored message and evicts it when it expires; the store persists
+     * it until then, even if the message is removed.
      */
     DedupeTable ids();
 
-    /** Whether {@link #ids} holds all that there are; else those of stored messages may be missing. */
+    /** Whether {@link #ids} is complete; otherwise it may lack ids of stored messages. */
     default boolean hasAllIds() {
         return false;
     }
@@ -16,10 +16,10 @@ public interface MetadataStore {
     /** Logs the id of a message that was skipped, which a crash would otherwise lose. */
     default void logId(byte[] id, int offset, int length, long sequence, long dateNanos) {}
 
-    /** Keeps a few bytes for the stream, in the place of those before: durable when what is stored next is. */
+    /** Replaces the stream's note, a few bytes that become durable with the next stored message. */
     default void note(byte[] bytes) {}
 
-    /** What {@link #note} has kept, empty if it was never called. */
+    /** The last note that was set; empty if none. */
     default byte[] note() {
         return new byte[0];
     }

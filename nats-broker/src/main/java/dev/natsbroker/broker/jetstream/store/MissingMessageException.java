@@ -4,8 +4,8 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 
 /**
- * A replica cannot read a message that other replicas may have, so nobody must take it for deleted. The store has reported the damage, and its
- * stream is about to stop for the repair. Clients get error 10008.
+ * Thrown when a replica cannot read a message that other replicas may have, so it must not be treated as deleted. The store has reported the
+ * damage, and its stream is about to stop for the repair. Clients get error 10008.
  */
 public final class MissingMessageException extends JetStreamException {
     private static final long serialVersionUID = 1L;

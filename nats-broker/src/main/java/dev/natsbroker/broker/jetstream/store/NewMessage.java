@@ -1,13 +1,13 @@
 package dev.natsbroker.broker.jetstream.store;
 
 /**
- * A message to be stored: where its parts lie. Reused; owned by the lane, which sets the fields before each append. Subject, headers
- * and payload may lie in different arrays, because a transform or a rewritten header replaces one of them.
+ * A view of a message to be stored. Reused; owned by the lane, which sets the fields before each append. Subject, headers and payload may be
+ * in different arrays, because a transform or a rewritten header replaces one of them.
  */
 public final class NewMessage {
-    /** The sequence that it gets: one more than the store's last. */
+    /** The sequence to assign: one more than the store's last. */
     public long sequence;
-    /** When, in nanoseconds since 1970. */
+    /** The timestamp, in nanoseconds since the epoch. */
     public long timeNanos;
 
     /** The array with the subject. */

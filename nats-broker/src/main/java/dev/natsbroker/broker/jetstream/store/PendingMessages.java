@@ -3,17 +3,16 @@ package dev.natsbroker.broker.jetstream.store;
 import java.util.Arrays;
 
 /**
- * The messages that a consumer has delivered and that are not done: unacknowledged ones ("pending"), and those that were delivered as
- * often as allowed ("exhausted"), which stay known until they leave the stream or are acknowledged late. Owned by the stream's lane.
+ * The delivered messages that a consumer still tracks: unacknowledged ones ("pending"), and those that have reached {@code max_deliver}
+ * ("exhausted"), which are tracked until they leave the stream or are acknowledged late. Owned by the stream's lane.
  *
- * <p>An entry is a small number, valid until it is removed. Everything lies in arrays of primitives: no object per message. Pending
- * entries form a list in the order of their first delivery, which is that of their stream sequences; besides, each is in one of these
- * places:
+ * <p>An entry is a small integer handle, valid until it is removed. All data is held in primitive arrays, with no object per message. Pending
+ * entries form a list in the order of their first delivery, which is stream sequence order. In addition, each is in one of these places:
  *
  * <ul>
- *   <li>a <em>wait list</em> for its number of deliveries, ordered by the time of delivery: the head is the next to run out of time;
- *   <li>the <em>queue</em> of those that are to be delivered again, first in, first out;
- *   <li>nowhere: it is delayed until {@link #due}.
+ *   <li>the <em>wait list</em> for its delivery count, ordered by delivery time: the head times out next;
+ *   <li>the FIFO <em>queue</em> of messages to be redelivered;
+ *   <li>no list: it is delayed until {@link #due}.
  * </ul>
  */
 public final class PendingMessages {
@@ -23,7 +22,7 @@ public final class PendingMessages {
     private static final int FIRST_CAPACITY = 16;
     private static final int QUEUE = 0;
     private static final int NOWHERE = -1;
-    /** A table that has grown beyond this is made small again once it is empty. */
+    /** A table that has grown beyond this shrinks once it is empty. */
     private static final int KEPT_CAPACITY_MAX = 1 << 16;
 
     private long[] sequences;
@@ -49,12 +48,12 @@ public final class PendingMessages {
     private int orderHead = NONE;
     private int orderTail = NONE;
 
-    /** Of the queue, then of the wait lists by number of deliveries. */
+    /** The head of the queue, then those of the wait lists by delivery count. */
     private int[] heads = {NONE, NONE};
 
     private int[] tails = {NONE, NONE};
 
-    /** Without entries. */
+    /** Creates an empty table. */
     public PendingMessages() {
         allocate(FIRST_CAPACITY);
     }
@@ -122,17 +121,17 @@ public final class PendingMessages {
         return consumerSequences[entry];
     }
 
-    /** When it was delivered last or its consumer reported progress, in nanoseconds since 1970. */
+    /** When it was delivered last or its consumer reported progress, in nanoseconds since the epoch. */
     public long time(int entry) {
         return times[entry];
     }
 
-    /** When it is to be delivered again, in nanoseconds since 1970; 0 if its ack wait decides. */
+    /** When its redelivery is due, in nanoseconds since the epoch; 0 if its ack wait decides. */
     public long due(int entry) {
         return dues[entry];
     }
 
-    /** How often it was delivered. */
+    /** The delivery count. */
     public int deliveries(int entry) {
         return deliveries[entry];
     }
@@ -167,7 +166,7 @@ public final class PendingMessages {
         return deliveries[entry] > 0;
     }
 
-    /** The next to be delivered again, or {@link #NONE}. */
+    /** The next message to be redelivered, or {@link #NONE}. */
     public int queueHead() {
         return heads[QUEUE];
     }
@@ -177,12 +176,12 @@ public final class PendingMessages {
         return heads.length - 1;
     }
 
-    /** The pending message that waits longest of those with {@code list + 1} deliveries, or {@link #NONE}. */
+    /** The longest-waiting pending message with {@code list + 1} deliveries, or {@link #NONE}. */
     public int waitHead(int list) {
         return heads[list + 1];
     }
 
-    /** Distinguishes as many numbers of deliveries as there are different ack waits; the last list holds all beyond. */
+    /** Sets the number of wait lists, one for each distinct ack wait; the last list holds all higher delivery counts. */
     public void waitLists(int count) {
         if (count == waitLists()) {
             return;
@@ -233,7 +232,7 @@ public final class PendingMessages {
         displace(entry);
     }
 
-    // What follows changes the state that is kept; only ConsumerState and its snapshots do that.
+    // The following methods change the persistent state; only ConsumerState and its snapshots call them.
 
     int add(long sequence, long consumerSequence, long time, int deliveryCount) {
         if (size == sequences.length) {
@@ -274,7 +273,7 @@ public final class PendingMessages {
 
     void progress(int entry, long time) {
         times[entry] = time;
-        // One that is to be delivered again already, stays so.
+        // A message that is already due for redelivery remains so.
         if (places[entry] != QUEUE && (dues[entry] == 0 || dues[entry] > time)) {
             dues[entry] = 0;
             displace(entry);
@@ -287,7 +286,7 @@ public final class PendingMessages {
         dues[entry] = due;
     }
 
-    /** Moves all times by {@code movedNanos}, and back to {@code latest} if they are later; the order of the wait lists stays. */
+    /** Shifts all times by {@code movedNanos}, capped at {@code latest}; the order of the wait lists is preserved. */
     void clockSet(long movedNanos, long latest) {
         for (int entry = orderHead; entry != NONE; entry = orderNext[entry]) {
             long time = Math.min(times[entry] + movedNanos, latest);
@@ -426,7 +425,7 @@ public final class PendingMessages {
         while (slots[hole] != entry + 1) {
             hole = (hole + 1) & mask;
         }
-        // Those after move up, so that no search stops at the hole.
+        // Shift later entries back, so that no probe stops at the hole.
         for (int slot = (hole + 1) & mask; slots[slot] != 0; slot = (slot + 1) & mask) {
             int home = home(sequences[slots[slot] - 1]);
             if (((slot - home) & mask) >= ((slot - hole) & mask)) {

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.store;
 
 /**
- * A purge that is done in steps, see {@link StreamStore#beginPurge}. Between them the store takes all other changes. The oldest messages go
- * first, so that every intermediate state is what a purge up to a lower sequence would have left.
+ * An incremental purge, see {@link StreamStore#beginPurge}. Between its steps the store accepts all other changes. The oldest messages are
+ * removed first, so that every intermediate state equals a purge up to a lower sequence.
  */
 public interface Purge extends IncrementalTask {
     /** How many messages it has removed so far. */

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.store;
 
-/** Takes ranges of sequences. */
+/** Visits ranges of sequences. */
 @FunctionalInterface
 public interface RangeVisitor {
-    /** One range, both ends inclusive. */
+    /** Visits one range, both ends inclusive. */
     void range(long from, long to);
 }

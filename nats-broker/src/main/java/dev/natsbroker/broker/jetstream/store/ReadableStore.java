@@ -6,16 +6,16 @@ import org.jspecify.annotations.Nullable;
  * The queries of a {@link StreamStore}. Called on the stream's lane.
  *
  * <ul>
- *   <li>Sequences rise by one; {@link #lastSequence} never falls. {@link #firstSequence} is that of the oldest message; in an empty store
- *       it is one more than the last (0 for both when nothing was ever stored and no first sequence was given).
- *   <li>{@link #bytes} counts each message as {@link #sizeOf} says (file = subject + payload + 30, and headers + 4 if there are
- *       any; memory = subject + headers + payload + 16).
- *   <li>A read of a damaged message reports it (see {@link #damage}) and answers as if it was deleted. A replica throws
- *       instead, and its stream is stopped: so a stream reads before it changes anything, never in between.
+ *   <li>Sequences increase by one; {@link #lastSequence} never decreases. {@link #firstSequence} is that of the oldest message; in an empty
+ *       store it is one more than the last (0 for both when nothing was ever stored and no first sequence was given).
+ *   <li>{@link #bytes} counts each message by {@link #sizeOf} (file = subject + payload + 30, and headers + 4 if there are any; memory =
+ *       subject + headers + payload + 16).
+ *   <li>A read of a damaged message reports it (see {@link #damage}) and treats it as deleted. A replica throws instead, and its stream is
+ *       stopped: so a stream reads before it changes anything, never in between.
  * </ul>
  *
- * <p>A read by sequence, and the last message or the count of a subject, take constant time. {@link #nextMatching} with a literal
- * filter must not look at each message in between.
+ * <p>A read by sequence, and the last message or the count of a subject, take constant time. {@link #nextMatching} with a literal filter must
+ * not examine each message in between.
  */
 public interface ReadableStore {
     /** The number of messages. */
@@ -27,13 +27,13 @@ public interface ReadableStore {
     /** The oldest message's sequence, or last + 1 if there is none. */
     long firstSequence();
 
-    /** The highest sequence that was ever given. */
+    /** The highest sequence that was ever assigned. */
     long lastSequence();
 
     /** The time of the oldest message, 0 if there is none. */
     long firstTimeNanos();
 
-    /** The time of what was stored or skipped last, 0 if nothing ever was; no removal changes it. */
+    /** The time of the last stored or skipped message, 0 if there never was one; removals do not change it. */
     long lastTimeNanos();
 
     /** The number of subjects with at least one message. */
@@ -42,13 +42,16 @@ public interface ReadableStore {
     /** The accounted size of a message. */
     long sizeOf(int subjectLength, int headersLength, int payloadLength);
 
-    /** Whether a message is there, as far as is known without reading it. */
+    /** Whether a message exists, as far as is known without reading it. */
     boolean has(long sequence);
 
-    /** Reads a message; returns whether it is there. */
+    /** Reads a message; returns whether it exists. */
     boolean read(long sequence, StoredMessage into);
 
-    /** The same for a caller that needs only its sequence and subject, until the store changes: these are known even if the message is damaged. */
+    /**
+     * Like {@link #read}, for a caller that needs only the sequence and subject, which are known even if the message is damaged. The view is
+     * valid until the store changes.
+     */
     default boolean readSubject(long sequence, StoredMessage into) {
         return read(sequence, into);
     }
@@ -71,15 +74,15 @@ public interface ReadableStore {
     /** How many messages a literal subject has. */
     long countOf(byte[] subject, int offset, int length);
 
-    /** Visits each subject that matches, in no order. */
+    /** Visits each subject that matches, in no particular order. */
     void subjects(SubjectFilter filter, SubjectTotals totals);
 
     /**
-     * Visits some of the subjects that match, for lists that are made in steps. The store may change in between: what comes or goes meanwhile
-     * is visited or not. The first sequences that are visited may be too low.
+     * Visits some of the matching subjects, for incremental listings. The store may change between calls: subjects added or removed meanwhile
+     * may or may not be visited. The reported first sequences may be too low.
      *
-     * @param from 0 at first, then what the call before has returned
-     * @param work how many subjects are looked at
+     * @param from 0 at first, then the result of the previous call
+     * @param work the number of subjects to examine
      * @return where to continue, 0 at the end
      */
     int subjects(SubjectFilter filter, int from, int work, SubjectTotals totals);
@@ -88,22 +91,22 @@ public interface ReadableStore {
      * Prepares queries with a filter: scans the subjects, which is slow if there are many.
      *
      * @param filter the same object as in the queries
-     * @return what is left of the work, as {@link IncrementalTask#step} says
+     * @return the unused budget, as in {@link IncrementalTask#step}
      */
     int prepare(SubjectFilter filter, int work);
 
     /** The first sequence whose message was stored at or after {@code timeNanos}; last + 1 if there is none. */
     long firstAtOrAfter(long timeNanos);
 
-    /** Visits the deleted sequences between first and last, in rising order, as ranges (inclusive). */
+    /** Visits the deleted sequences between first and last, in ascending order, as ranges (inclusive). */
     default void deleted(RangeVisitor visitor) {
         deleted(0, Integer.MAX_VALUE, visitor);
     }
 
     /**
-     * The same for lists that are made in steps; the store may change in between.
+     * Visits some of the deleted ranges, for incremental listings; the store may change between calls.
      *
-     * @param from 0 at first, then what the call before has returned
+     * @param from 0 at first, then the result of the previous call
      * @param work about how many ranges are visited, at least 1
      * @return where to continue, 0 at the end
      */
@@ -114,10 +117,10 @@ public interface ReadableStore {
         return messages() == 0 ? 0 : lastSequence() - firstSequence() + 1 - messages();
     }
 
-    /** What was found to be damaged, or null if nothing was. */
+    /** The damage that was detected, or null if there is none. */
     @Nullable
     StoreDamage damage();
 
-    /** Whether the store takes no writes at the moment because the device is full. */
+    /** Whether the store currently rejects writes because the disk is full. */
     boolean isFull();
 }

@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.jetstream.store;
 
-/** Is notified of messages that leave a store, whatever the reason. Called on the lane, within the call that removes. */
+/** Is notified of messages that are removed from a store, for any reason. Called on the lane, within the removing call. */
 public interface RemovalListener {
 
-    /** For a store that no stream uses. */
+    /** A no-op listener, for a store that no stream uses. */
     RemovalListener NOBODY = new RemovalListener() {
         @Override
         public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength) {}
@@ -12,15 +12,15 @@ public interface RemovalListener {
         public void purged(byte[] filter, long fromSequence, long toSequence) {}
     };
     /**
-     * One message has left. The subject's bytes are valid during the call only.
+     * Called when one message was removed. The subject's bytes are valid during the call only.
      *
      * @param sequence its stream sequence
      */
     void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength);
 
     /**
-     * Many messages have left by a purge: everything that {@code filter} matched between the two sequences (inclusive), except
-     * what had been gone before.
+     * Called after a purge has removed everything that {@code filter} matched between the two sequences (inclusive), except messages that were
+     * already removed.
      *
      * @param filter the subjects that were purged; {@code ">"} for all
      */

@@ -2,11 +2,11 @@ package dev.natsbroker.broker.jetstream.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** There is no space on the device: nothing was stored, reads go on, and a later attempt may succeed. */
+/** Thrown when the disk is full. Nothing was stored, reads still work, and a retry may succeed. */
 public final class StoreFullException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** With what could not be written. */
+    /** Creates the exception with a message that names what could not be written. */
     public StoreFullException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -13,7 +13,7 @@ public final class StoredMessage {
     private int headersLength;
     private int payloadLength;
 
-    /** Shows the message whose subject, headers and payload lie one after the other from {@code subjectOffset} on. */
+    /** Points this view at a message whose subject, headers and payload are contiguous from {@code subjectOffset}. */
     public void point(
             byte[] bytes,
             long messageSequence,
@@ -31,7 +31,7 @@ public final class StoredMessage {
         this.payloadLength = payloadSize;
     }
 
-    /** The bytes that hold everything. */
+    /** The array that holds subject, headers and payload. */
     public byte[] buffer() {
         return buffer;
     }
@@ -41,7 +41,7 @@ public final class StoredMessage {
         return sequence;
     }
 
-    /** When it was stored, in nanoseconds since 1970. */
+    /** When it was stored, in nanoseconds since the epoch. */
     public long timeNanos() {
         return timeNanos;
     }

@@ -7,7 +7,7 @@ import java.util.Arrays;
 
 /**
  * The bytes of the subjects of a {@link SubjectTable}, in chunks. A place is an int: the chunk's number above 14 bits of offset,
- * counted in units of four bytes. A chunk whose bytes are mostly those of removed subjects is copied together and released.
+ * counted in units of four bytes. A chunk whose bytes are mostly those of removed subjects is compacted and released.
  *
  * <pre>
  * entry:  id (4) | length (4) | subject | padding to a multiple of 4        id is -1 once it is removed
@@ -68,7 +68,7 @@ final class SubjectArena {
         return (int) INTS.get(array(place), offset(place) - 4);
     }
 
-    /** Releases a subject; others may move meanwhile. */
+    /** Releases a subject; compaction may move others meanwhile. */
     void remove(int place) {
         int chunk = place >>> PLACE_BITS;
         int offset = offset(place);
@@ -108,7 +108,7 @@ final class SubjectArena {
         }
     }
 
-    /** The tail, or a new one, with space for {@code size} bytes. */
+    /** The tail chunk, or a new one, with space for {@code size} bytes. */
     private int tailWith(int size) {
         int needed = used[tail] + size;
         if (needed > CHUNK) {

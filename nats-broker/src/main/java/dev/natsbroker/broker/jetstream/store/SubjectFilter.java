@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Which subjects are wanted: everything, or those that match one of some filters. Does not change; used by one thread at a time. */
+/** Selects subjects: all, or those that match any of several filters. Its filters never change; used by one thread at a time. */
 public final class SubjectFilter {
     private static final byte[] REST = {'>'};
 
@@ -40,7 +40,7 @@ public final class SubjectFilter {
         return of(List.of(filter));
     }
 
-    /** The same for bytes. */
+    /** Subjects that match {@code filter}, given as bytes. */
     public static SubjectFilter of(byte[] filter) {
         return filter.length == 0 || Subjects.equal(filter, 0, REST, 0, 1) && filter.length == 1
                 ? ALL
@@ -52,7 +52,7 @@ public final class SubjectFilter {
         return filters.isEmpty();
     }
 
-    /** Whether it names subjects without wildcards only. */
+    /** Whether all filters are literal subjects, without wildcards. */
     public boolean isLiteral() {
         return literal;
     }
@@ -71,20 +71,20 @@ public final class SubjectFilter {
     }
 
     /**
-     * Makes ready for {@link #matches}, which takes its time with many filters.
+     * Prepares for {@link #matches}, which takes a while with many filters.
      *
-     * @return what is left of the work, as {@link IncrementalTask#step} says
+     * @return the unused budget, as in {@link IncrementalTask#step}
      */
     public int prepare(int work) {
         return matcher.prepare(work);
     }
 
-    /** What {@link #matches} asks, for those who must not keep this object. */
+    /** The matcher behind {@link #matches}, for callers that must not retain this object. */
     FilterMatcher matcher() {
         return matcher;
     }
 
-    /** Whether whatever matches this matches {@code filter}, too. */
+    /** Whether every subject that matches this also matches {@code filter}. */
     public boolean isCoveredBy(byte[] filter) {
         return !filters.isEmpty() && filters.stream().allMatch(own -> Subjects.covers(filter, own));
     }

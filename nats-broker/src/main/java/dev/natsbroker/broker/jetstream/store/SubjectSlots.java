@@ -1,14 +1,14 @@
 package dev.natsbroker.broker.jetstream.store;
 
 /**
- * The hash index of a {@link SubjectTable}: extendible hashing. A directory, addressed by the highest bits of a hash, leads to
- * segments; a segment is an open hash table of ids with linear probing, addressed by the lowest bits. A full segment of the largest
- * size splits in two, so that a table of millions grows by some microseconds at a time.
+ * The hash index of a {@link SubjectTable}: extendible hashing. A directory, addressed by the highest bits of a hash, leads to segments; a
+ * segment is an open hash table of ids with linear probing, addressed by the lowest bits. A full segment of the largest size splits in two, so
+ * that a table of millions grows in steps of a few microseconds.
  */
 final class SubjectSlots {
     private static final int MIN_SLOTS = 8;
     private static final int MAX_SLOTS = 4096;
-    /** From here on segments double instead: only hashes that are equal by intent come so far. */
+    /** At this depth segments double instead of splitting: only deliberate hash collisions get this far. */
     private static final int MAX_DEPTH = 20;
 
     private static final class Segment {
@@ -67,7 +67,7 @@ final class SubjectSlots {
         segment.insert(hash, id);
     }
 
-    /** Closes the gap by moving back what would not be found after it, so that no tombstones gather. */
+    /** Removes by shifting later entries back, so that no tombstones accumulate. */
     void remove(int hash, int id) {
         Segment segment = segment(hash);
         int[] slots = segment.slots;

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The subjects of one stream: for each a small number (its id), how many messages it has, and the sequences of the first and the last.
- * Owned by the stream's lane. Holds no object per subject: about 50 bytes and the subject's own bytes, and it grows in steps of some
- * microseconds, to some hundred millions of subjects.
+ * Owned by the stream's lane. Holds no object per subject: about 50 bytes and the subject's own bytes, and it grows in steps of a few
+ * microseconds, to several hundred million subjects.
  *
- * <p>An id is valid while its subject has messages; later another subject gets it. {@link #generation} changes whenever a subject comes
- * or goes.
+ * <p>An id is valid while its subject has messages; later it is reused. {@link #generation} changes whenever a subject is added
+ * or removed.
  *
  * <pre>
  * record of an id, in pages of longs:  first sequence | last sequence | count, 0 = free | hash (32), place in the arena (32)
@@ -30,9 +30,9 @@ public final class SubjectTable {
     private static final int COUNT = 2;
     private static final int PLACE = 3;
     private static final int FIRST_CAPACITY = 8;
-    /** How many reused ids are remembered for the {@link MatchedSubjects} that have not heard of them. */
+    /** How many reused ids are remembered for the {@link MatchedSubjects} that have not processed them. */
     private static final int REUSE_LOG = 1024;
-    /** A table that had so many ids starts again once it is empty. */
+    /** A table that has had this many ids frees its memory once it is empty. */
     private static final int WORTH_FREEING = 16 * PAGE;
 
     private final long seed;
@@ -52,7 +52,11 @@ public final class SubjectTable {
     private @Nullable SubjectFilter latestFilter;
     private @Nullable MatchedSubjects latest;
 
-    /** @param seed of the hash; an unknown one keeps clients from choosing subjects that all collide */
+    /**
+     * Creates an empty table.
+     *
+     * @param seed the hash seed; a secret seed prevents clients from choosing subjects that all collide
+     */
     @SuppressWarnings("this-escape") // the parts only keep the reference
     public SubjectTable(long seed) {
         this.seed = seed;
@@ -65,12 +69,12 @@ public final class SubjectTable {
         return size;
     }
 
-    /** One more than the highest id that was ever given: for arrays and loops by id. */
+    /** One more than the highest id that was ever assigned: for arrays and loops by id. */
     public int limit() {
         return limit;
     }
 
-    /** Another number whenever a subject was added or removed. */
+    /** A counter that changes whenever a subject is added or removed. */
     public long generation() {
         return generation;
     }
@@ -95,10 +99,7 @@ public final class SubjectTable {
         return id;
     }
 
-    /**
-     * Counts messages that lie before all those of their subject that are known: for a store that is loaded from its end. Returns the
-     * subject's id.
-     */
+    /** Counts messages that precede all known messages of their subject, for a store that is loaded from its end. Returns the subject's id. */
     public int prepend(byte[] subject, int offset, int length, long count, long first, long last) {
         int hash = hash(subject, offset, length);
         int id = size == 0 ? NONE : slots.find(hash, subject, offset, length);
@@ -111,7 +112,7 @@ public final class SubjectTable {
         return id;
     }
 
-    /** Counts one more message, wherever its sequence lies among those of its subject: for a message that is repaired. */
+    /** Counts one more message at any position among those of its subject, for a repaired message. */
     public void addAnywhere(byte[] subject, int offset, int length, long sequence) {
         int known = find(subject, offset, length);
         long last = known == NONE ? sequence : Math.max(last(known), sequence);
@@ -120,7 +121,7 @@ public final class SubjectTable {
         last(id, last);
     }
 
-    /** Counts one message less; with the last one the subject goes. Returns whether it has gone. */
+    /** Counts one message less, and removes the subject with its last message. Returns whether the subject was removed. */
     public boolean removeOne(int id) {
         if (count(id) > 1) {
             pages[id >>> PAGE_BITS][index(id) + COUNT]--;
@@ -144,7 +145,7 @@ public final class SubjectTable {
         }
     }
 
-    /** The same as {@link #add} for a subject whose id is known. */
+    /** Like {@link #add}, for a subject whose id is known. */
     public void addTo(int id, long sequence) {
         long[] page = pages[id >>> PAGE_BITS];
         int at = index(id);
@@ -159,7 +160,7 @@ public final class SubjectTable {
         generation++;
     }
 
-    /** Whether the id stands for a subject at the moment. */
+    /** Whether the id is currently assigned to a subject. */
     public boolean isLive(int id) {
         return id < limit && count(id) != 0;
     }
@@ -204,10 +205,7 @@ public final class SubjectTable {
         return arena.length(place(id));
     }
 
-    /**
-     * The ids that match a filter, resolved on demand and kept for as long as the filter object is in use: ask with the same object
-     * each time.
-     */
+    /** The ids that match a filter, resolved on demand and cached as long as the filter object is in use: pass the same object each time. */
     public MatchedSubjects matched(SubjectFilter filter) {
         MatchedSubjects known = latest;
         if (known == null || latestFilter != filter) {
@@ -219,12 +217,12 @@ public final class SubjectTable {
         return known;
     }
 
-    /** Gets {@link #matched} ready, see {@link StreamStore#prepare}. */
+    /** Prepares {@link #matched}, see {@link StreamStore#prepare}. */
     public int prepare(SubjectFilter filter, int work) {
         return matched(filter).prepare(work);
     }
 
-    /** Shows each subject that matches, in no order, until {@code totals} has enough. The table must not change meanwhile. */
+    /** Visits each matching subject, in no particular order, until {@code totals} stops. The table must not change meanwhile. */
     public void forEach(SubjectFilter filter, SubjectTotals totals) {
         MatchedSubjects ids = matched(filter);
         for (int id = ids.next(0); id != NONE; id = ids.next(id + 1)) {
@@ -238,9 +236,9 @@ public final class SubjectTable {
     }
 
     /**
-     * The same for subjects with an id from {@code from} to {@code from + work - 1}; the table may change between two such calls.
+     * Visits the matching subjects with an id from {@code from} to {@code from + work - 1}; the table may change between two such calls.
      *
-     * @return where to go on, 0 at the end
+     * @return where to continue, 0 at the end
      */
     public int forEach(SubjectFilter filter, int from, int work, SubjectTotals totals) {
         MatchedSubjects ids = matched(filter);
@@ -267,17 +265,17 @@ public final class SubjectTable {
                 && Subjects.equal(arena.array(place), arena.offset(place), subject, offset, length);
     }
 
-    /** Counts ids that were given again. */
+    /** The number of times that an id was reused. */
     long reuses() {
         return reuses;
     }
 
-    /** Another number once all ids have lost their meaning. */
+    /** A counter that changes when all ids are invalidated. */
     long epoch() {
         return epoch;
     }
 
-    /** The id of a reuse, or {@link #NONE} if that is too long ago. */
+    /** The id that was reused under this number, or {@link #NONE} if it is no longer recorded. */
     int reused(long number) {
         return reuses - number > reuseLog.length ? NONE : reuseLog[(int) number & REUSE_LOG - 1];
     }

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.store;
 
-/** Numbers of 7 bits per byte, low bits first, the high bit set in all bytes but the last. */
+/** Variable-length integers: 7 bits per byte, low bits first, with the high bit set in all bytes but the last. */
 final class Varints {
-    /** The most bytes of a number. */
+    /** The maximum length of a varint in bytes. */
     static final int LENGTH_MAX = 10;
 
     private Varints() {}
@@ -19,7 +19,7 @@ final class Varints {
         return at;
     }
 
-    /** Reads one number after the other. */
+    /** Reads consecutive numbers. */
     static final class Reader {
         private final byte[] bytes;
         private final int end;
@@ -46,7 +46,7 @@ final class Varints {
             return bytes[at++] & 0xFF;
         }
 
-        /** A number that is not negative. */
+        /** Reads a non-negative varint. */
         long read() {
             long value = 0;
             for (int shift = 0; shift < 64; shift += 7) {
@@ -62,7 +62,7 @@ final class Varints {
             throw new IllegalArgumentException("A number is too large at " + at);
         }
 
-        /** Eight bytes, high byte first. */
+        /** Reads a big-endian long. */
         long readLong() {
             long value = 0;
             for (int i = 0; i < Long.BYTES; i++) {

@@ -8,22 +8,22 @@ public interface WritableStore extends ReadableStore {
     /**
      * Appends a message with sequence last + 1.
      *
-     * @throws StoreFullException if the device is full; nothing has changed then
+     * @throws StoreFullException if the disk is full; nothing has changed then
      */
     void append(NewMessage message);
 
     /**
-     * Begins changes that belong together, up to {@link #endGroup}: after a crash either all of them are there or none. Groups do not
-     * nest, and end within the same task of the lane.
+     * Begins an atomic group of changes, up to {@link #endGroup}: after a crash either all of them are present or none. Groups do not nest,
+     * and end within the same lane task.
      */
     default void beginGroup() {}
 
-    /** Ends the group. What waits for one of its changes waits for the {@link #position} after this call. */
+    /** Ends the group. To wait for one of its changes, wait for the {@link #position} after this call. */
     default void endGroup() {}
 
     /**
-     * Advances the last sequence to {@code sequence} without storing: for messages that nobody wants, gaps of a mirror, and a first
-     * sequence that the configuration gives. Nothing happens if the sequence is not after the last.
+     * Advances the last sequence to {@code sequence} without storing: for messages without interest, gaps of a mirror, and a configured first
+     * sequence. Nothing happens if the sequence is not after the last.
      *
      * @param timeNanos becomes the last time, unless it is 0
      */
@@ -33,13 +33,13 @@ public interface WritableStore extends ReadableStore {
      * Removes one message.
      *
      * @param erase whether its bytes are overwritten as soon as possible
-     * @return whether it was there
+     * @return whether it existed
      */
     boolean remove(long sequence, boolean erase);
 
     /**
-     * Removes the messages that match {@code filter} and have a sequence below {@code belowSequence}, all but the last
-     * {@code keep} of them. With filter {@code ">"} and a {@code belowSequence} beyond last + 1, the store goes on at that sequence.
+     * Removes the messages that match {@code filter} and have a sequence below {@code belowSequence}, all but the last {@code keep} of them.
+     * With filter {@code ">"} and a {@code belowSequence} beyond last + 1, the store continues at that sequence.
      *
      * @return how many were removed
      */
@@ -50,15 +50,15 @@ public interface WritableStore extends ReadableStore {
     }
 
     /**
-     * The same in steps, the first of which is still to be done. What is stored from now on stays; a crash leaves the purge done, begun or
-     * not begun. The {@link RemovalListener} is notified at its end.
+     * Starts an incremental purge, without running its first step. Messages stored from now on are not affected; after a crash the purge may
+     * be complete, partial or not started. The {@link RemovalListener} is notified at its end.
      */
     Purge beginPurge(byte[] filter, long belowSequence, long keep);
 
     /** The journal position after the last change; 0 without a journal. */
     long position();
 
-    /** Whether the store takes no writes any more because one has failed. */
+    /** Whether the store rejects all writes because one has failed. */
     default boolean hasFailed() {
         return false;
     }

@@ -1,4 +1,4 @@
-/** What stream and consumer stores have to do, and what they share: records, the table of subjects, consumer state. */
+/** The interfaces of stream and consumer stores, and their shared parts: records, the subject table, consumer state. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.store;

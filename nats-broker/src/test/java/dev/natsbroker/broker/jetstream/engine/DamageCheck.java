@@ -71,7 +71,7 @@ final class DamageCheck {
                 assertThat(message.text())
                         .as("invented in " + stream + " at " + sequence)
                         .isEqualTo(stores.published(stream, sequence));
-                assertThat(isSilent || server.troubles.stream().anyMatch(line -> line.contains("may be back")))
+                assertThat(isSilent || server.troubles.stream().anyMatch(line -> line.contains("may reappear")))
                         .as(stream + ": " + message + " is back, and nothing told: " + server.troubles)
                         .isTrue();
             }

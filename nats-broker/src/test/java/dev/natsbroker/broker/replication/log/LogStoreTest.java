@@ -172,7 +172,7 @@ class LogStoreTest {
         create().close();
 
         assertThatThrownBy(() -> new LogDirectory(disk, PATH, "other", 4000).open(Long.MAX_VALUE))
-                .hasMessageEndingWith("is that of owner, not of other");
+                .hasMessageEndingWith("belongs to owner, not to other");
     }
 
     @Test

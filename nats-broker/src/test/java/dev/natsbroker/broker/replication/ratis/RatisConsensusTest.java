@@ -346,7 +346,7 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
 
         TestMember twin = group.add("s0");
 
-        group.await("the warning", () -> group.member(0).hasLogged("refuses a second server named 's0'"));
+        group.await("the warning", () -> group.member(0).hasLogged("rejects a second server named 's0'"));
         assertThat(twin.votes()).isFalse();
     }
 

@@ -3,15 +3,15 @@ package dev.natsbroker.broker.jetstream.store.file;
 /**
  * How a stream is laid out in files.
  *
- * @param segmentBytes from which length on a segment is sealed and the next one started
- * @param tailBytes how much is gathered in memory before it is written to the segment
+ * @param segmentBytes the size at which a segment is sealed and the next one started
+ * @param tailBytes how much is buffered in memory before it is written to the segment
  * @param indexBytesMax how much memory the loaded indexes of sealed segments may take together
- * @param compactionsMax how many segments one checkpoint rewrites at most, so that it does not hold up the sync thread
+ * @param compactionsMax how many segments one checkpoint rewrites at most, so that it does not block the sync thread
  */
 public record FileStoreOptions(int segmentBytes, int tailBytes, long indexBytesMax, int compactionsMax) {
     private static final int SEGMENT_BYTES_MAX = 1 << 30;
 
-    /** 16 MiB, 256 KiB, 48 MiB, 4. */
+    /** Segments of 16 MiB, a tail of 256 KiB, 48 MiB of indexes, 4 compactions. */
     public static final FileStoreOptions DEFAULT = new FileStoreOptions(16 << 20, 256 << 10, 48 << 20, 4);
 
     /** Checks the ranges. */

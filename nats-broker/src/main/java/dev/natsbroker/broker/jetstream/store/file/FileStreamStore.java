@@ -30,8 +30,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream in files: segments of records, an index that is loaded by segment, and the consumers' snapshots. Delegates to the parts that
- * {@link StoreParts} wires. Owned by the stream's lane.
+ * A file-based stream store: segments of records, an index that is loaded by segment, and the consumers' snapshots. Delegates to the parts
+ * that {@link StoreParts} wires. Owned by the stream's lane.
  *
  * <p>Each change is appended to the journal first and is durable when the journal is; the files are written without a sync, and synced by the
  * journal's checkpoints. After a crash the store opens at its last checkpoint and gets the rest from {@link StoreAsset#replay}.
@@ -49,13 +49,13 @@ public final class FileStreamStore implements StreamStore {
     }
 
     /**
-     * Creates a stream; it is there durably when this returns.
+     * Creates a stream; it is durable when this returns.
      *
-     * @param directory where it goes; see {@link StoreNames} for its name
-     * @param asset its number in the journal, never used before
+     * @param directory the stream's directory; see {@link StoreNames} for its name
+     * @param asset its id in the journal, never used before
      * @param name the stream's name
-     * @param meta its configuration, as bytes that mean nothing here
-     * @throws UnreadableStoreException if the directory holds something already
+     * @param meta its configuration, as opaque bytes
+     * @throws UnreadableStoreException if the directory is not empty
      */
     public static FileStreamStore create(FileStoreContext context, Path directory, long asset, String name, byte[] meta)
             throws IOException {
@@ -70,12 +70,13 @@ public final class FileStreamStore implements StreamStore {
     }
 
     /**
-     * Opens a stream as its last checkpoint left it; the journal is to be {@linkplain StoreAsset#replay replayed} then.
+     * Opens a stream at its last checkpoint; the journal must then be {@linkplain StoreAsset#replay replayed}.
      *
-     * @param states makes the consumers' states
-     * @param journalIsWhole whether the journal has everything since that checkpoint; else {@link StoreAsset#endReplay} looks for the rest elsewhere
-     * @throws UnreadableStoreException if this is no stream's directory that this version can read; nothing is changed
-     * @throws IOException if the device fails
+     * @param states creates the consumers' states
+     * @param journalIsWhole whether the journal has everything since that checkpoint; otherwise {@link StoreAsset#endReplay} looks for the
+     *     rest elsewhere
+     * @throws UnreadableStoreException if this is not a stream directory that this version can read; nothing is changed
+     * @throws IOException if the disk fails
      */
     public static FileStreamStore open(
             FileStoreContext context, Path directory, ConsumerStates states, boolean journalIsWhole)
@@ -88,7 +89,7 @@ public final class FileStreamStore implements StreamStore {
         return new FileStreamStore(parts);
     }
 
-    /** The same for the replica of a stream, whose log is whole; see {@link StoreLoading#loadReplica}. */
+    /** Opens the replica of a stream, whose log is complete; see {@link StoreLoading#loadReplica}. */
     public static FileStreamStore openReplica(
             FileStoreContext context, Path directory, @Nullable Inventory expected, @Nullable Inventory target)
             throws IOException {
@@ -247,7 +248,7 @@ public final class FileStreamStore implements StreamStore {
         return parts.totals.deleted(from, work, visitor);
     }
 
-    /** The store as its log sees it. */
+    /** The log's view of the store. */
     public StoreAsset asset() {
         return parts.asset;
     }
@@ -278,7 +279,7 @@ public final class FileStreamStore implements StreamStore {
         }
     }
 
-    /** Adds a consumer, whose state is kept as {@code state} gives it. */
+    /** Adds a consumer whose persistent state is provided by {@code state}. */
     public ConsumerStore createConsumer(String name, byte[] meta, DurableState state) {
         return parts.consumers.create(name, meta, state);
     }
@@ -288,7 +289,7 @@ public final class FileStreamStore implements StreamStore {
         return parts.consumers.recovered();
     }
 
-    /** Finds out whether files have gone missing. */
+    /** Detects missing files. */
     public InventoryCheck inventoryCheck() {
         return parts.inventoryCheck();
     }
@@ -298,7 +299,7 @@ public final class FileStreamStore implements StreamStore {
         return parts.export();
     }
 
-    /** Repairs this replica from others, and answers their requests. */
+    /** Repairs this replica from others, and serves their requests. */
     public StoreRepair repair() {
         return parts.repair();
     }
@@ -313,7 +314,7 @@ public final class FileStreamStore implements StreamStore {
         parts.reader.cache(cache);
     }
 
-    /** Counts the unwritten bytes towards the limit of the lane, on which this is called. */
+    /** Counts the unwritten bytes toward the limit of the lane, on which this is called. */
     public void share(UnwrittenTails tails) {
         parts.writer.share(tails);
     }
@@ -372,12 +373,12 @@ public final class FileStreamStore implements StreamStore {
         return parts.damage.get();
     }
 
-    /** What was found damaged since this was asked last, for the log. */
+    /** The damage found since the last call, for the log. */
     public List<String> newDamage() {
         return parts.damage.news();
     }
 
-    /** What was found damaged since this was asked last, but is known from another place. */
+    /** The damage found since the last call that could be recovered from elsewhere. */
     public List<String> newlyMended() {
         return parts.damage.newlyMended();
     }

@@ -6,11 +6,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Applies the entries of a group when its end is there, and none of them if it is missing: the journal was cut within it. If something
- * follows, the end was there, and is lost with a damaged piece of the journal. Owned by the recovering thread.
+ * Replays atomic groups of entries: a group is applied when its end marker is read, and discarded if the journal ends within it. If further
+ * entries follow, the marker did exist and was lost in a damaged range. Owned by the recovering thread.
  */
 final class GroupReplay {
-    /** Takes an entry of the journal. */
+    /** Receives a journal entry. */
     interface Target {
         void entry(byte type, byte[] bytes, int offset, int length, long position);
     }
@@ -20,7 +20,7 @@ final class GroupReplay {
             @SuppressWarnings("ArrayRecordComponent") byte[] bytes,
             long position) {}
 
-    /** Entries of a group follow each other without others between; this is more than what an entry has besides its bytes. */
+    /** The entries of a group are contiguous; this is an upper bound of an entry's framing overhead. */
     private static final int ENTRY_OVERHEAD_MAX = 64;
 
     private final Target target;
@@ -53,19 +53,19 @@ final class GroupReplay {
         }
     }
 
-    /** A damaged piece of the journal follows, with more after it. */
+    /** Called at a damaged range of the journal that further entries follow. */
     void goOn() {
         if (open) {
             apply();
         }
     }
 
-    /** Whether a group has begun, and its end is not there yet. */
+    /** Whether a group has begun and not yet ended. */
     boolean isOpen() {
         return open;
     }
 
-    /** The journal ends here: a group without its end is none. */
+    /** Called at the end of the journal: discards an incomplete group. */
     void cut() {
         drop();
     }

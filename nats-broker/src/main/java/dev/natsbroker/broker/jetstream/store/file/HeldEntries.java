@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the log for an incomplete store. Deletions reduce what is missing. While a repair request is pending, the entries that concern it are
- * held, to be applied again after the answer. Owned by the stream's lane.
+ * Observes the log on behalf of an incomplete store. Deletions reduce what is missing. While a repair request is pending, the entries that
+ * concern it are held, to be reapplied after the response. Owned by the stream's lane.
  */
 final class HeldEntries {
     private record Entry(byte type, byte[] bytes, long position) {}
@@ -31,13 +31,13 @@ final class HeldEntries {
         this.missing = missing;
     }
 
-    /** Holds what concerns a part from now on; null for nothing. */
+    /** Starts holding the entries that concern a part; null for none. */
     void await(@Nullable RepairPart part) {
         awaited = part;
         held.clear();
     }
 
-    /** Takes an entry before it is applied. */
+    /** Observes an entry before it is applied. */
     void observe(byte type, byte[] bytes, int offset, int length, long position) {
         if (!missing.isEmpty()) {
             observeIncomplete(type, bytes, offset, length, position);
@@ -76,7 +76,7 @@ final class HeldEntries {
         };
     }
 
-    /** Passes on the entries after {@code position}, and holds no more. Of a message only the subject and the headers are there. */
+    /** Passes on the entries after {@code position}, and stops holding. Messages retain only their subject and headers. */
     void release(long position, GroupReplay.Target target) {
         List<Entry> entries = List.copyOf(held);
         await(null);

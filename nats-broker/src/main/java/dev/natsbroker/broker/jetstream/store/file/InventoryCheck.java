@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
-/** Compares a store with an {@link Inventory}, and notes what it lacks. Owned by the stream's lane. */
+/** Compares a store with an {@link Inventory}, and records what is missing. Owned by the stream's lane. */
 public final class InventoryCheck {
     private final StoreContext context;
     private final Segments segments;
@@ -51,7 +51,7 @@ public final class InventoryCheck {
         this.extras = extras;
     }
 
-    /** What the checkpoint consists of that was captured last, if nothing has changed since. */
+    /** The inventory of the last captured checkpoint, if nothing has changed since. */
     public Inventory take() {
         Set<Integer> ids = new TreeSet<>(consumers.ids());
         missing.of(RepairPart.CONSUMERS).list(Integer.MAX_VALUE).forEach(id -> ids.add(id.intValue()));
@@ -85,10 +85,10 @@ public final class InventoryCheck {
     }
 
     /**
-     * Checks a store that was just opened. It may stand at a later checkpoint, which was cut short.
+     * Checks a store that was just opened. It may be at a later checkpoint that was interrupted.
      *
      * @param hasCheckpoint false if its checkpoint file could not be read
-     * @throws UnreadableStoreException if the inventory is too old to tell what is missing
+     * @throws UnreadableStoreException if the inventory is too old to determine what is missing
      */
     void begin(Inventory expected, boolean hasCheckpoint) {
         Inventory found = take();
@@ -116,12 +116,12 @@ public final class InventoryCheck {
             damage.report("Files of " + context.files().directory() + " are missing, or older than they were");
             skipTo(expected);
         } else if (found.checkpoint() > expected.checkpoint() && extent != null && !extent.complete()) {
-            // Their files are written after the checkpoint file, which may call them repaired.
+            // Consumer files are written after the checkpoint file, which may already list them as repaired.
             lackAll(expected.consumers());
         }
     }
 
-    /** Without the checkpoint file nobody knows which segments there were, and what was missing. */
+    /** Without the checkpoint file it is unknown which segments existed, and what was missing. */
     private void doubtGaps(Inventory expected) {
         Inventory.Extent extent = extentOf(expected);
         long next = extent.first();
@@ -138,7 +138,7 @@ public final class InventoryCheck {
         }
     }
 
-    /** Goes on where another checkpoint ends, without the log in between: all that may have changed there is missing. */
+    /** Skips to the end of another checkpoint without the log in between, and marks everything that may have changed there as missing. */
     void skipTo(Inventory target) {
         Inventory.Extent extent = extentOf(target);
         skipMessages(extent);
@@ -161,7 +161,7 @@ public final class InventoryCheck {
         if (extent.last() > totals.last()) {
             missing.add(RepairPart.MESSAGES, Math.max(totals.last() + 1, extent.first()), extent.last());
             totals.advanceTo(extent.last(), extent.lastTime());
-            writer.sealUpTo(totals.last()); // the gap lies between segments, so that filling it rewrites none
+            writer.sealUpTo(totals.last()); // keeps the gap between segments, so that filling it rewrites none
         }
         consumers.nextId(extent.nextConsumer());
         progress.markDirty();

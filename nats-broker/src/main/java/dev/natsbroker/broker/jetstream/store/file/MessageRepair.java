@@ -37,7 +37,7 @@ record MessageRepair(
      * @param fetched their sequences
      */
     record Batch(List<SegmentPatches.Patch> patches, SequenceSet fetched) {
-        /** Blocks on the disk. */
+        /** Blocks on disk I/O. */
         void write() throws IOException {
             for (SegmentPatches.Patch patch : patches) {
                 patch.write();
@@ -62,7 +62,7 @@ record MessageRepair(
         return new Batch(patches.plan(records, unknown), fetched);
     }
 
-    /** Returns the files that the next checkpoint does not name. */
+    /** Returns the files that the next checkpoint does not reference. */
     List<Path> install(Batch batch, long from, List<RepairPage> pages) {
         List<Path> obsolete = new ArrayList<>();
         batch.patches.forEach(patch -> patch.install(obsolete));
@@ -79,7 +79,7 @@ record MessageRepair(
         return obsolete;
     }
 
-    /** What the other replica has for certain is not deleted. */
+    /** Resolves the doubtful deletions in a page: a message that the other replica certainly has is not deleted. */
     private void confirm(long from, RepairPage page) {
         SequenceSet known = new SequenceSet();
         known.add(from, page.end());
@@ -96,12 +96,12 @@ record MessageRepair(
         missing.remove(RepairPart.MESSAGES, from, to);
     }
 
-    /** Much quicker than one by one, for what limits have removed. */
+    /** Much faster than removing one by one, for messages that limits have removed. */
     private void purgeUpTo(long sequence) {
         IncrementalTask.finish(changes.purge(SubjectFilter.ALL, EVERYTHING, sequence + 1));
     }
 
-    /** No replica has these messages, as far as they are missing here. */
+    /** Marks the missing messages in a range as lost, because no replica has them. */
     void giveUp(long from, long to) {
         SequenceRanges lost = new SequenceRanges();
         missing.of(RepairPart.MESSAGES).forEach(from, to, lost::add);

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The answer to a {@link RepairRequest}, for the beginning of its range. Little-endian; the sets are written as by {@link SequenceSet#encode}.
+ * The response to a {@link RepairRequest}, for the beginning of its range. Little-endian; the sets are written as by {@link SequenceSet#encode}.
  *
  * <pre>
  *   | position u64 | end u64 | deleted | unknown | lost | item | item | …          item: | length u32 | bytes |
@@ -19,7 +19,7 @@ import java.util.List;
  * </pre>
  */
 public final class RepairPage {
-    /** Sequences that have no message, for certain. */
+    /** Sequences that are known to have no message. */
     final SequenceSet deleted;
 
     /** Numbers that the other replica lacks as well. A message that it has there is intact, but may be deleted. */
@@ -43,17 +43,17 @@ public final class RepairPage {
         this.items = items;
     }
 
-    /** Up to where the other replica had applied the log. */
+    /** The position up to which the other replica had applied the log. */
     public long position() {
         return position;
     }
 
-    /** The last number that it tells of. */
+    /** The last number that the page covers. */
     public long end() {
         return end;
     }
 
-    /** What {@link #read} reads. */
+    /** Serializes the page for {@link #read}. */
     public byte[] toBytes() {
         List<byte[]> sets = List.of(deleted.encode(), unknown.encode(), lost.encode());
         int length = 2 * Long.BYTES
@@ -66,9 +66,9 @@ public final class RepairPage {
     }
 
     /**
-     * Reads the answer to a request.
+     * Parses the response to a request.
      *
-     * @throws RuntimeException if it is none
+     * @throws RuntimeException if it is malformed
      */
     public static RepairPage read(byte[] answer, RepairRequest request) {
         ByteBuffer bytes = Bytes.wrap(answer);
@@ -83,7 +83,7 @@ public final class RepairPage {
             page.items.add(Bytes.takeSized(bytes));
         }
         if (page.end < request.from() || page.end > request.to()) {
-            throw new IllegalArgumentException("The answer ends at " + page.end + ", outside of " + request);
+            throw new IllegalArgumentException("The response ends at " + page.end + ", outside of " + request);
         }
         return page;
     }

@@ -3,15 +3,15 @@ package dev.natsbroker.broker.jetstream.store.file;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
 
 /**
- * Asks another replica for a range of what this one lacks.
+ * A request to another replica for a range of missing data.
  *
  * @param part what the numbers mean
  * @param from the first number
  * @param to the last number
- * @param bytesMax about how large the answer may be; it has one message or consumer at least
+ * @param bytesMax the approximate size limit of the response, which holds at least one message or consumer
  */
 public record RepairRequest(RepairPart part, long from, long to, int bytesMax) {
-    /** The request for what a page has left. */
+    /** The request for the rest of the range after a page. */
     public RepairRequest after(RepairPage page, int nextBytesMax) {
         return new RepairRequest(part, page.end() + 1, to, nextBytesMax);
     }

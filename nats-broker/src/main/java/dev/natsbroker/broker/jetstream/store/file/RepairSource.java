@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Answers the {@link RepairRequest} of another replica with what this one has, and lists what it lacks, too. Owned by the stream's lane. */
+/** Serves another replica's {@link RepairRequest} with the data of this replica, and lists what is missing here too. Owned by the stream's lane. */
 record RepairSource(
         Segments segments,
         MessageTotals totals,
@@ -28,14 +28,14 @@ record RepairSource(
         StreamDescription description,
         Consumers consumers,
         StreamExtras extras) {
-    /** So that neither lane is held up by the deletions of one page. */
+    /** Limited so that the deletions of one page block neither lane. */
     private static final int GAPS_MAX = 8 << 10;
 
     private static final int GAP_BYTES = 4;
 
     private static final int IDS_AT_ONCE = 256;
 
-    /** The answer to another replica; the store has applied the log up to {@code position}. */
+    /** The response to another replica; the store has applied the log up to {@code position}. */
     RepairPage answer(RepairRequest request, long position) {
         Answer answer = new Answer(request);
         long end = switch (request.part()) {
@@ -47,7 +47,7 @@ record RepairSource(
         return answer.page(position, end);
     }
 
-    /** Reads all messages, so that any damage is found. Waits for the device. */
+    /** Reads all messages, so that any damage is found. Blocks on disk I/O. */
     void scrub() {
         for (long next = segments.nextLive(1); next != 0; next = segments.nextLive(next + 1)) {
             reading.copyOfRecord(next);
@@ -68,7 +68,7 @@ record RepairSource(
             this.request = request;
         }
 
-        /** @param end what one of the other methods has returned */
+        /** @param end the result of one of the other methods */
         RepairPage page(long position, long end) {
             missing.of(request.part()).forEach(request.from(), end, unknown::add);
             deleted.forEach(unknown::remove);
@@ -121,7 +121,7 @@ record RepairSource(
             return number < ids.nextNumber() ? ids.sequenceOf(number - 1) : request.to();
         }
 
-        /** Adds the gaps, and the records if they are asked for. */
+        /** Adds the gaps, and the records if they are requested. */
         long addMessages() {
             long next = request.from();
             while (next <= request.to() && hasSpace()) {
@@ -142,7 +142,7 @@ record RepairSource(
             return end;
         }
 
-        /** A gap is a deletion only if this replica has seen that. */
+        /** Classifies the gaps: a gap is a deletion only if this replica has seen the deletion. */
         private void sortOut(long end) {
             missing.of(RepairPart.MESSAGES).forEach(request.from(), end, unknown::add);
             unknown.add(Math.max(request.from(), totals.last() + 1), end);

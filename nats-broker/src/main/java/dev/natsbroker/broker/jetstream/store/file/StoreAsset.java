@@ -9,7 +9,7 @@ import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 
-/** A {@link FileStreamStore} as its log sees it: what is replayed into it, and its part of each checkpoint. Owned by the stream's lane. */
+/** The log's view of a {@link FileStreamStore}: its replay, and its part of each checkpoint. Owned by the stream's lane. */
 public final class StoreAsset implements JournaledAsset {
     private final StoreContext context;
     private final StoreHealth health;
@@ -94,7 +94,7 @@ public final class StoreAsset implements JournaledAsset {
         segmentCapture.forget(replay.end(lacksItsEnd, unknownBytes, isMirror));
     }
 
-    /** No position in the files is higher, including those of consumers. */
+    /** The highest position recorded in the files, including those of consumers. */
     public long highestPosition() {
         return replay.highestPosition();
     }

@@ -18,15 +18,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One checkpoint of a stream: captured on its lane, written on the sync thread, ended on the lane. The order of the writing:
+ * One checkpoint of a stream: captured on its lane, written on the sync thread, completed on the lane. It is written in this order:
  *
  * <ol>
- *   <li>force the segments that were written to;
- *   <li>write index files, message ids and the stream's description beside the old ones, force them, rename them, sync the directories;
- *   <li>the same with the {@link CheckpointFile}: from here on the new state counts;
- *   <li>the same with the consumers;
- *   <li>remove what the new state does not name, overwrite erased messages, rewrite segments with many deleted messages as new files
- *       that the next checkpoint will name.
+ *   <li>sync the segments that were written to;
+ *   <li>write index files, message ids and the stream's description as temporary files, sync and rename them, and sync the directories;
+ *   <li>do the same with the {@link CheckpointFile}, which commits the new state;
+ *   <li>do the same with the consumers;
+ *   <li>remove the files that the new state does not reference, overwrite erased messages, and compact segments with many deleted messages
+ *       into new files that the next checkpoint will reference.
  * </ol>
  */
 final class StoreCheckpoint {
@@ -58,7 +58,7 @@ final class StoreCheckpoint {
     @Nullable
     DiskFullException full;
 
-    /** Why nothing can be written any more, or null. */
+    /** The failure that prevents further writes, or null. */
     @Nullable
     StoreFailedException failed;
 
@@ -115,7 +115,7 @@ final class StoreCheckpoint {
         cleanUp(disk);
     }
 
-    /** After the stream: none may ever have passed messages that a loss of power takes back. */
+    /** Written after the stream, so that no consumer is ever ahead of messages that a power loss could undo. */
     private void writeConsumers(Disk disk) throws IOException {
         for (NewFile file : consumerFiles) {
             FileFrame.replace(disk, file.path(), file.bytes());

@@ -33,9 +33,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Makes a second store with the contents of one that does not change any more, for another log on the same disk. Segments that are final get a
- * second name instead of being copied. All positions are 0, so that every entry of the other log is new to it. Used once; on the stream's lane, except
- * for {@link #write}.
+ * Copies a store that no longer changes into a second store, for another log on the same disk. Final segments are hard-linked instead of
+ * copied. All positions are 0, so that every entry of the other log is new to the copy. Used once; on the stream's lane, except for
+ * {@link #write}.
  */
 public final class StoreExport {
     private static final int COPY_BYTES = 1 << 20;
@@ -88,9 +88,9 @@ public final class StoreExport {
     }
 
     /**
-     * Gathers what the other store consists of.
+     * Captures the content of the new store.
      *
-     * @param asset its number, which is higher than that of this store
+     * @param asset its id, which is higher than that of this store
      * @param meta its configuration
      */
     public Inventory capture(long asset, byte[] meta) throws DiskFullException {
@@ -167,7 +167,7 @@ public final class StoreExport {
                 true);
     }
 
-    /** Fills an empty directory, durably. Waits for the device; fails if a checkpoint of this store has removed a file meanwhile. */
+    /** Fills an empty directory, durably. Blocks on disk I/O; fails if a checkpoint of this store has removed a file meanwhile. */
     public void write(Path directory) throws IOException {
         Disk disk = context.disk();
         StreamFiles files = new StreamFiles(directory);
@@ -185,7 +185,7 @@ public final class StoreExport {
         files.sync(disk);
     }
 
-    /** A segment without an index is copied: a start of this store cuts it back to its last checkpoint. */
+    /** A segment without an index is copied: opening this store would truncate it to its last checkpoint. */
     private void write(SegmentEntry segment, StreamFiles files) throws IOException {
         Disk disk = context.disk();
         Path from = context.files().segment(segment.first(), segment.generation());

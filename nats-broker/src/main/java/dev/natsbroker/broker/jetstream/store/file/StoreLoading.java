@@ -29,7 +29,7 @@ record StoreLoading(
         Consumers consumers,
         StreamExtras extras) {
 
-    /** Loads a store without replicas. If it had some, the caller gives up what is missing. */
+    /** Loads a store without replicas. If it used to have some, the caller marks what is missing as lost. */
     void loadAlone() throws IOException {
         load(null);
     }
@@ -37,7 +37,7 @@ record StoreLoading(
     /**
      * Loads the files.
      *
-     * @param expected what a checkpoint has left that is known to have been written to its end, or null
+     * @param expected the inventory of a checkpoint that is known to be complete, or null
      * @return whether the checkpoint file could be read
      */
     private boolean load(@Nullable Inventory expected) throws IOException {
@@ -47,7 +47,8 @@ record StoreLoading(
 
         CheckpointFile checkpoint = recovery.readCheckpoint();
         if (!isDurable(checkpoint, expected)) {
-            // What the checkpoint does not name is removed, so a loss of power must not bring back the one before it.
+            // Files that the checkpoint does not reference are removed, so a power loss must not bring back the
+            // previous checkpoint.
             disk.syncDirectory(context.files().directory());
         }
         if (checkpoint != null) {
@@ -70,10 +71,10 @@ record StoreLoading(
     }
 
     /**
-     * Loads the replica of a stream, and notes what it lacks.
+     * Loads the replica of a stream, and records what is missing.
      *
-     * @param expected what this replica's last checkpoint has left; null if that is unknown, and then there is a target
-     * @param target the checkpoint of another replica from which the log goes on, or null
+     * @param expected the inventory of this replica's last checkpoint; null if unknown, in which case there is a target
+     * @param target the checkpoint of another replica from which the log continues, or null
      */
     void loadReplica(@Nullable Inventory expected, @Nullable Inventory target) throws IOException {
         boolean hasCheckpoint = load(expected);
@@ -107,7 +108,7 @@ record StoreLoading(
         }
     }
 
-    /** A later checkpoint that was cut short may have replaced only the description, which the replay then takes for stored. */
+    /** A later, interrupted checkpoint may have replaced only the description, which the replay then assumes to be stored. */
     private boolean isDurable(@Nullable CheckpointFile checkpoint, @Nullable Inventory expected) {
         return checkpoint != null
                 && expected != null

@@ -20,13 +20,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the replica of a stream complete from other replicas, and answers them. The store follows the log all the while: what is missing is older
- * than that. Nothing here is logged. Owned by the stream's lane, except where noted.
+ * Repairs the replica of a stream from other replicas, and serves their repair requests. The store keeps applying the log meanwhile; the
+ * missing data is older than that. Nothing here is logged. Owned by the stream's lane, except where noted.
  */
 public final class StoreRepair {
-    /** What is done with the answers to one request. No checkpoint of the store may run from its beginning to its end. */
+    /** Applies the responses to one request. No checkpoint of the store may run from its beginning to its end. */
     public interface Work {
-        /** Called in the background; after a failure the store is as it was. */
+        /** Called in the background; after a failure the store is unchanged. */
         default void write() throws IOException {}
 
         /** Called on the lane afterwards. */
@@ -69,7 +69,7 @@ public final class StoreRepair {
         this.extras = extras;
     }
 
-    /** How many messages are missing, at most; any thread may ask. */
+    /** An upper bound of the number of missing messages; callable from any thread. */
     public long missingMessages() {
         return missing.messages();
     }
@@ -79,30 +79,30 @@ public final class StoreRepair {
         return missing.toString();
     }
 
-    /** Another number whenever more or less is missing. */
+    /** A counter that changes whenever the set of missing data does. */
     public long revision() {
         return missing.revision();
     }
 
-    /** Reads all messages to detect damage. Blocks on the disk. */
+    /** Reads all messages to detect damage. Blocks on disk I/O. */
     public void scrub() {
         source.scrub();
     }
 
-    /** The answer to another replica; the store has applied the log up to {@code position}. */
+    /** The response to another replica; the store has applied the log up to {@code position}. */
     public RepairPage answer(RepairRequest request, long position) {
         return source.answer(request, position);
     }
 
     /**
-     * The request for the first range that is missing from a number of a part on, or in a later part; null if there is none. The other replica
-     * must have applied all of the log that this one has now. {@link #begin} or {@link #cancel} follows.
+     * Builds the request for the first missing range at or after a number of a part, or in a later part; null if there is none. The other
+     * replica must have applied all of the log that this one has now. {@link #begin} or {@link #cancel} must follow.
      */
     public @Nullable RepairRequest request(RepairPart first, long from, int bytesMax) {
         for (RepairPart part : EnumSet.range(first, RepairPart.MESSAGES)) {
             SequenceSet numbers = missing.of(part);
             long next = numbers.next(part == first ? from : 1);
-            // Ids stand in the order of their sequences, so that none can be passed over.
+            // Ids are stored in sequence order, so none can be skipped.
             if (next != 0 && (part != RepairPart.IDS || next == numbers.next(1))) {
                 held.await(part);
                 return new RepairRequest(part, next, numbers.endOf(next), bytesMax);
@@ -111,12 +111,12 @@ public final class StoreRepair {
         return null;
     }
 
-    /** The last request gets no answer. */
+    /** Cancels the last request, which gets no response. */
     public void cancel() {
         held.await(null);
     }
 
-    /** Takes the pages that follow each other from the beginning of a request on, once the store has applied the log as far as they have. */
+    /** Starts applying consecutive pages from the beginning of a request, once the store has applied the log up to their position. */
     public Work begin(RepairRequest request, List<RepairPage> pages) {
         progress.markDirty();
         if (request.part().compareTo(RepairPart.DELETIONS) < 0) {
@@ -152,7 +152,7 @@ public final class StoreRepair {
         held.release(pages.get(0).position(), this::applyAgain);
     }
 
-    /** Each part passes over what it has already, or still lacks. */
+    /** Reapplies an entry; each part skips what it already has, or still lacks. */
     private void applyAgain(byte type, byte[] bytes, int offset, int length, long position) {
         switch (type) {
             case JournalEntries.STREAM_UPDATE -> description.update(bytes, position);
@@ -195,7 +195,10 @@ public final class StoreRepair {
         }
     }
 
-    /** No replica has what is missing: messages are lost, consumers go on from what is here. Returns whether anything is lost for certain. */
+    /**
+     * Abandons the repair because no replica has the missing data: messages are lost, and consumers continue from their local state. Returns
+     * whether anything is certainly lost.
+     */
     public boolean giveUp() {
         boolean isLoss = Arrays.stream(RepairPart.values())
                 .anyMatch(part -> part != RepairPart.DELETIONS && missing.lacks(part));

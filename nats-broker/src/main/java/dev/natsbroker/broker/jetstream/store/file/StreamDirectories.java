@@ -27,10 +27,10 @@ public final class StreamDirectories {
     private StreamDirectories() {}
 
     /**
-     * The directories below {@code parent}, to be opened one by one. What deleted streams have left is removed first, and what is left
-     * of streams whose creation was cut short: these hold nothing yet.
+     * Lists the directories below {@code parent}, to be opened one by one. First removes the remains of deleted streams and of interrupted
+     * creations, which hold no data yet.
      *
-     * @throws IOException if the device fails
+     * @throws IOException if the disk fails
      */
     public static List<Path> find(Disk disk, Path parent) throws IOException {
         if (disk.isDirectory(parent)) {
@@ -47,7 +47,7 @@ public final class StreamDirectories {
         return found;
     }
 
-    /** Whether a creation has not come to its end. A directory with anything else than what that leaves is not touched. */
+    /** Whether the directory is left over from an interrupted creation. A directory with any other content is not touched. */
     private static boolean isHalfMade(Disk disk, Path path) throws IOException {
         StreamFiles files = new StreamFiles(path);
         Set<Path> ours = Set.of(files.checkpoint(), files.messages(), files.consumers());
@@ -58,20 +58,20 @@ public final class StreamDirectories {
     }
 
     /**
-     * Makes the directory of a new stream that is empty at the journal position of its description; it is there durably when this returns.
+     * Creates the directory of a new stream that is empty at the journal position of its description; it is durable when this returns.
      *
-     * @throws UnreadableStoreException if the directory holds something already
+     * @throws UnreadableStoreException if the directory is not empty
      */
     static void make(FileStoreContext context, Path directory, StreamFile description) throws IOException {
         Disk disk = context.disk();
         if (disk.exists(directory)) {
             if (!isHalfMade(disk, directory)) {
                 throw new UnreadableStoreException(
-                        directory, "there is a stream's directory already", "Move it away. Nothing was changed.");
+                        directory, "a stream directory already exists", "Move it away. Nothing was changed.");
             }
             remove(disk, directory);
         }
-        // Made under the name of one that is deleted, so that nobody ever sees the half of it.
+        // Built under the name of a deleted stream, so that a partial directory is never visible.
         StreamFiles files = new StreamFiles(new StreamFiles(directory).trash(description.asset()));
         try {
             fill(context, files, description);
@@ -84,7 +84,7 @@ public final class StreamDirectories {
     }
 
     /**
-     * Makes the directory of a replica readable whose description is lost, or makes an empty one if it has gone. All else in it stays.
+     * Restores the lost description of a replica's directory, or creates an empty directory if it is gone. All other content is kept.
      *
      * @param meta the configuration, as far as it is known from elsewhere
      */
@@ -100,7 +100,7 @@ public final class StreamDirectories {
         }
     }
 
-    /** Whether a directory says which stream it holds, or says that in a version that this code does not know. */
+    /** Whether a directory has a description of its stream, even one in an unknown version. */
     public static boolean isDescribed(Disk disk, Path directory) throws IOException {
         try {
             StreamDescription.read(disk, new StreamFiles(directory));
@@ -110,7 +110,7 @@ public final class StreamDirectories {
         }
     }
 
-    /** The device is waited for once, not three times. */
+    /** Syncs in parallel, so that it waits for the disk once instead of three times. */
     private static void fill(FileStoreContext context, StreamFiles files, StreamFile description) throws IOException {
         Disk disk = context.disk();
         disk.createDirectories(files.messages());
@@ -126,7 +126,7 @@ public final class StreamDirectories {
         }
     }
 
-    /** Takes a stream out of sight at once and durably, and removes its files later. */
+    /** Marks a stream as deleted, immediately and durably, and removes its files later. */
     static void trash(StoreContext context, Executor background) {
         Disk disk = context.disk();
         StreamFiles files = context.files();
@@ -144,7 +144,7 @@ public final class StreamDirectories {
             try {
                 remove(disk, trash);
             } catch (IOException e) {
-                // the next start tries again
+                // the next start retries
                 return;
             }
         });

@@ -21,12 +21,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Applies what the journal has for a stream since its checkpoint. Where the journal is damaged, messages come from what the segments hold
- * beyond the checkpoint; what is in neither place is noted as lost. Owned by the recovering thread.
+ * Replays a stream's journal entries since its checkpoint. Where the journal is damaged, messages are recovered from the segment data beyond
+ * the checkpoint; anything in neither place is recorded as lost. Owned by the recovering thread.
  */
 final class StreamReplay {
 
-    /** A file of the journal has space for fewer messages. */
+    /** More messages than fit into a journal file. */
     private static final int MISSING_MAX = 1 << 21;
 
     private final MessageTotals totals;
@@ -42,14 +42,14 @@ final class StreamReplay {
     private final GroupReplay groups = new GroupReplay(this::apply);
     private final UnframedEntries loose = new UnframedEntries(groups);
 
-    /** Entries in a damaged piece that may be changes of this stream, and are not proven intact. */
+    /** Entries in a damaged range that may be changes of this stream, and are not proven intact. */
     private int doubtful;
-    /** How many messages may be missing at the end: one that follows the last proves that there was none. */
+    /** How many messages may be missing at the end: a message that directly follows the last proves that none is. */
     private long missingAtEnd;
-    /** Whether the journal has told of a new message. */
+    /** Whether the journal contained a new message. */
     private boolean hasAppended;
 
-    /** Entries of the journal up to here are contained; those of consumers have positions of their own. */
+    /** The checkpoint covers the journal up to this position; consumers have their own positions. */
     private long checkpointPosition;
 
     StreamReplay(
@@ -79,14 +79,14 @@ final class StreamReplay {
         progress.startAt(position);
     }
 
-    /** No position in the files is higher, including those of consumers. */
+    /** The highest position recorded in the files, including those of consumers. */
     long highestPosition() {
         return Math.max(
                 Math.max(progress.position(), checkpointPosition),
                 Math.max(description.get().position(), consumers.highestPosition()));
     }
 
-    /** Takes an intact entry. */
+    /** Replays an intact entry. */
     void take(byte type, byte[] bytes, int offset, int length, long position) {
         groups.take(type, bytes, offset, length, position);
     }
@@ -102,7 +102,7 @@ final class StreamReplay {
         if (isNew && extras.replay(type, bytes, offset, length)) {
             progress.advanceTo(position);
         } else if (type == JournalEntries.MESSAGE_ID || type == JournalEntries.NOTE) {
-            return; // the checkpoint has it
+            return; // covered by the checkpoint
         } else if (type >= JournalEntries.CONSUMER_CREATE) {
             consumers.replay(type, bytes, offset, length, position);
         } else if (type == JournalEntries.STREAM_UPDATE) {
@@ -115,9 +115,9 @@ final class StreamReplay {
     }
 
     /**
-     * Takes an entry out of a damaged piece of the journal. A message has a checksum of its own; nothing else is believed.
+     * Salvages an entry from a damaged range of the journal. Only messages are trusted, because they have their own checksum.
      *
-     * @param isMissing whether something shows that entries are missing there
+     * @param isMissing whether entries are known to be missing there
      * @return whether it is intact
      */
     boolean salvage(byte type, byte[] bytes, int offset, int length, long position, boolean isMissing) {
@@ -127,10 +127,11 @@ final class StreamReplay {
         groups.goOn();
         long place = Math.max(
                 position,
-                checkpointPosition + 1); // nobody knows it exactly, and a message changes nothing the second time
+                checkpointPosition + 1); // the exact position is unknown, and replaying a message is idempotent
         boolean isRecord = isRecord(type, bytes, offset, length);
         if (isRecord && codec.isIntact(bytes, offset, offset + length)) {
-            if (RecordCodec.sequence(bytes, offset) > totals.last()) { // else it is from an older use of the file
+            // Otherwise it is from an earlier use of the file.
+            if (RecordCodec.sequence(bytes, offset) > totals.last()) {
                 apply(type, bytes, offset, length, place);
             }
             return true;
@@ -154,7 +155,7 @@ final class StreamReplay {
         long place = Math.max(position, checkpointPosition + 1);
         boolean isIntact = isRecord(type, bytes, offset, length) && codec.isIntact(bytes, offset, offset + length);
         if (JournalRecovery.isOfEarlierStart(position, checkpointPosition)) {
-            return isIntact; // a start that was cut short has left out what was not whole; now it would seem to be
+            return isIntact; // an interrupted recovery has skipped an incomplete group, which would now appear complete
         }
         if (isIntact && RecordCodec.sequence(bytes, offset) > totals.last()) {
             loose.takeMessage(bytes, offset, length, place);
@@ -164,19 +165,18 @@ final class StreamReplay {
         return isIntact;
     }
 
-    /** A damaged piece is over; {@code unknown} bytes of it may have been anybody's. */
+    /** Called at the end of a damaged range, of which {@code unknown} bytes may have belonged to any stream. */
     void endSalvage(long lost, long unknown) {
         loose.end();
         if (lost > 0 && doubtful > 0) {
-            damage.report(
-                    "Up to " + doubtful + " changes are lost with a damaged piece of the journal: deleted messages"
-                            + " may be back, and consumers may deliver again what was acknowledged");
+            damage.report("Up to " + doubtful + " changes are lost in a damaged range of the journal: deleted messages"
+                    + " may reappear, and consumers may redeliver acknowledged messages");
         }
         doubtful = 0;
         missingAtEnd = Math.max(missingAtEnd, unknown / RecordCodec.HEADER);
     }
 
-    /** Brings the stream to {@code sequence}, which the journal does not: each message was the next one. */
+    /** Advances the stream to {@code sequence} across a gap in the journal; the missing messages had consecutive sequences. */
     private void fill(long sequence, long position) {
         if (sequence <= totals.last()) {
             return;
@@ -190,7 +190,7 @@ final class StreamReplay {
     private void lose(long upTo) {
         long from = totals.last() + 1;
         if (damage.lost(from, upTo) > 0) {
-            damage.report("Messages " + from + " to " + upTo + " are lost with a damaged piece of the journal");
+            damage.report("Messages " + from + " to " + upTo + " are lost in a damaged range of the journal");
         }
         changes.skip(upTo, 0);
     }
@@ -204,24 +204,24 @@ final class StreamReplay {
     }
 
     /**
-     * Everything that the journal has was taken. Sequences that lost messages may have had are not given again: consumers and copies of the
-     * stream may have seen them.
+     * Completes the replay. Sequences that lost messages may have had are not reused, because consumers and copies of the stream may have seen
+     * them.
      *
-     * @param lacksItsEnd whether nobody knows what the journal's end had
-     * @param unknownBytes how much of it was damaged and may have been of any stream
+     * @param lacksItsEnd whether the end of the journal is lost
+     * @param unknownBytes how many damaged bytes may have belonged to any stream
      * @param isMirror whether the sequences are another stream's, which still has the messages
-     * @return the files that are needed up to the next checkpoint only
+     * @return the files that are needed only until the next checkpoint
      */
     List<Path> end(boolean lacksItsEnd, long unknownBytes, boolean isMirror) {
         forEachOfRest(new Filling(Long.MAX_VALUE, progress.position()));
         forEachOfRest(new Removing());
         long skipped = lacksItsEnd ? MISSING_MAX : missingAtEnd;
         if (skipped > 0) {
-            damage.report("The journal is damaged: what came after message " + totals.last()
-                    + " may be lost, and changes since the last checkpoint: deleted messages may be back, and consumers may"
-                    + " deliver again what was acknowledged");
+            damage.report("The journal is damaged: everything after message " + totals.last()
+                    + " may be lost, and changes since the last checkpoint: deleted messages may reappear, and consumers may"
+                    + " redeliver acknowledged messages");
         } else if (!hasAppended) {
-            skipped = unknownBytes / RecordCodec.HEADER; // the journal's own report tells of it
+            skipped = unknownBytes / RecordCodec.HEADER; // the journal's own report covers this
         }
         if (skipped > 0 && !isMirror) {
             changes.skip(totals.last() + skipped, 0);

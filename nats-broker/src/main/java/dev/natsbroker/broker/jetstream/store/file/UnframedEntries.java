@@ -3,15 +3,15 @@ package dev.natsbroker.broker.jetstream.store.file;
 import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
 
 /**
- * Entries from after the last block of a journal. They may be of a block whose header is lost, but also of one that found no space, or of
- * an older use of the file. So only messages count that are newer than all others, and a group only if it is whole and has nothing but
- * these: what else it did cannot be proven. Owned by the recovering thread.
+ * Salvages entries found after the last block of a journal. They may belong to a block whose header is lost, but also to one that ran out of
+ * space, or to an earlier use of the file. So only messages newer than all others are accepted, and a group only if it is complete and
+ * consists solely of such messages: other changes cannot be verified. Owned by the recovering thread.
  */
 final class UnframedEntries {
     private final GroupReplay groups;
     /** Whether the last entry was a newer message. */
     private boolean isFollowing;
-    /** Whether the rest of a group is left out. */
+    /** Whether the rest of a group is skipped. */
     private boolean isLeavingOut;
 
     private boolean hasAny;
@@ -20,7 +20,7 @@ final class UnframedEntries {
         this.groups = groups;
     }
 
-    /** Takes a message that is proven intact, and newer than all others. */
+    /** Accepts a message that is proven intact, and newer than all others. */
     void takeMessage(byte[] bytes, int offset, int length, long position) {
         hasAny = true;
         isFollowing = !isLeavingOut;
@@ -29,7 +29,7 @@ final class UnframedEntries {
         }
     }
 
-    /** Takes anything else. */
+    /** Handles any other entry. */
     void takeOther(byte type, byte[] bytes, int offset, int length, long position) {
         hasAny = true;
         if (type == JournalEntries.GROUP_BEGIN || type == JournalEntries.GROUP_END && isFollowing) {
@@ -42,7 +42,7 @@ final class UnframedEntries {
         isFollowing = false;
     }
 
-    /** There are no more; the journal of another lane may follow. */
+    /** Ends the entries of this journal; the journal of another lane may follow. */
     void end() {
         if (hasAny) {
             groups.cut();

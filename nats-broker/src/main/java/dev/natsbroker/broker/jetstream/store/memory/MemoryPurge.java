@@ -3,11 +3,11 @@ package dev.natsbroker.broker.jetstream.store.memory;
 import dev.natsbroker.broker.jetstream.store.Purge;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 
-/** A purge of a memory store, in steps. Owned by the stream's lane. */
+/** An incremental purge of a memory store. Owned by the stream's lane. */
 final class MemoryPurge implements Purge {
-    /** So many sequences are looked at between two looks at the work that is left. */
+    /** The number of sequences scanned between two checks of the budget. */
     private static final int SPAN = 4_096;
-    /** Looking at them takes as long as removing so many messages. */
+    /** The cost of scanning a span, in message removals. */
     private static final int SPAN_COST = SPAN / 64;
 
     private final MemoryStreamStore store;
@@ -15,11 +15,11 @@ final class MemoryPurge implements Purge {
     private final byte[] filterBytes;
     private final long jump;
     private final long from;
-    /** Everything that matches below goes, once nothing is {@link #toKeep} any more. */
+    /** All matching messages below this sequence are removed, once {@link #toKeep} is zero. */
     private long below;
 
     private long toKeep;
-    /** Nothing that matches lies before. */
+    /** No matching message precedes this sequence. */
     private long at;
 
     private long removed;
@@ -79,7 +79,8 @@ final class MemoryPurge implements Purge {
             long end = Math.min(below - 1, at + SPAN);
             long next = store.nextMatching(filter, at, end);
             if (next == 0) {
-                long live = store.nextMatching(SubjectFilter.ALL, end + 1); // the next may be billions away
+                // The next message may be billions of sequences away.
+                long live = store.nextMatching(SubjectFilter.ALL, end + 1);
                 at = live == 0 ? below : live;
                 left -= SPAN_COST;
             } else if (next < below) {

@@ -15,17 +15,17 @@ import java.util.Arrays;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The messages of a stream whose storage is {@code memory}. Owned by the stream's lane. Keeps nothing beyond the process. */
+/** The messages of a stream whose storage is {@code memory}. Owned by the stream's lane. Nothing is persisted. */
 public final class MemoryStreamStore implements StreamStore {
     /** What the accounting adds for each message (memory = subject + headers + payload + 16). */
     private static final int OVERHEAD = 16;
 
-    /** What the indexes take for a message, and for a subject with its text. */
+    /** The index memory for each message, and for each subject including its name. */
     private static final int INDEX_BYTES = 16;
 
     private static final int SUBJECT_BYTES = 96;
 
-    /** Smaller changes of what the store takes are not worth telling. */
+    /** Smaller changes of heap usage are not reported. */
     private static final long HEAP_STEP = 64 << 10;
 
     private static final byte[] REST = {'>'};
@@ -44,12 +44,16 @@ public final class MemoryStreamStore implements StreamStore {
     private long lastTimeNanos;
     private long toldHeapBytes;
 
-    /** @param seed of the hash of subjects; an unknown one keeps clients from choosing subjects that all collide */
+    /**
+     * Creates an empty store.
+     *
+     * @param seed the hash seed for subjects; a secret seed prevents clients from choosing subjects that all collide
+     */
     public MemoryStreamStore(long seed) {
         this(seed, change -> {});
     }
 
-    /** The same; {@code heap} is notified when the store takes more of the heap, or less. */
+    /** Creates an empty store that notifies {@code heap} when its heap usage changes. */
     public MemoryStreamStore(long seed, LongConsumer heap) {
         this.heap = heap;
         this.subjects = new SubjectTable(seed);
@@ -168,7 +172,7 @@ public final class MemoryStreamStore implements StreamStore {
         return true;
     }
 
-    /** Removes a message that is there. */
+    /** Removes an existing message. */
     private void take(long sequence, long place, boolean erase) {
         blocks.show(place, removed);
         bytes -= sizeOf(removed.subjectLength(), removed.headersLength(), removed.payloadLength());
@@ -225,12 +229,12 @@ public final class MemoryStreamStore implements StreamStore {
         tellHeap(1);
     }
 
-    /** Removes a message that belongs to a purge, of which the listener is notified as a whole. */
+    /** Removes a message that belongs to a purge, which is reported to the listener as a whole. */
     void take(long sequence) {
         take(sequence, index.place(sequence), false);
     }
 
-    /** Tells that everything that {@code filter} matched between the two sequences was purged. */
+    /** Notifies the listener that everything that {@code filter} matched between the two sequences was purged. */
     void purged(byte[] filter, long from, long to) {
         if (listener != null) {
             listener.purged(filter, from, to);
@@ -257,7 +261,7 @@ public final class MemoryStreamStore implements StreamStore {
         return messages() == 0 || fromSequence > last ? 0 : search.next(filter, Math.max(fromSequence, first), last);
     }
 
-    /** The same, but looks no further than {@code upTo}, or a little: what it finds may lie beyond. */
+    /** Finds the next match, searching only to about {@code upTo}; the result may exceed it. */
     long nextMatching(SubjectFilter filter, long fromSequence, long upTo) {
         return messages() == 0 || fromSequence > last
                 ? 0
@@ -311,7 +315,7 @@ public final class MemoryStreamStore implements StreamStore {
         return subjects.prepare(filter, work);
     }
 
-    /** Binary search; right as long as the clock never went back. */
+    /** Binary search; correct as long as the clock never went back. */
     @Override
     public long firstAtOrAfter(long timeNanos) {
         long found = last + 1;
@@ -372,7 +376,7 @@ public final class MemoryStreamStore implements StreamStore {
         takeAll();
     }
 
-    /** What the blocks of messages take. */
+    /** The memory of the message blocks. */
     long heldBytes() {
         return blocks.heldBytes();
     }

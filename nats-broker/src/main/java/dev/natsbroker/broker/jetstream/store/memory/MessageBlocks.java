@@ -9,8 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of messages, in blocks that grow from 4 KiB to 248 KiB; a large message has one of its own. A block goes when its last
- * message goes. One that is half dead is copied to the tail, unless it holds the oldest message: then it will soon be gone anyway.
+ * The bytes of messages, in blocks that grow from 4 KiB to 248 KiB; a large message has one of its own. A block is freed with its
+ * last message. A half-empty block is compacted into the tail, unless it holds the oldest message: then it will soon be freed anyway.
  * A message's place is its block's number + 1 above 32 bits of offset; never 0.
  *
  * <pre>
@@ -34,12 +34,12 @@ final class MessageBlocks {
 
     private static final int LARGE = BLOCK / 4;
 
-    /** Knows where messages are. */
+    /** Maps sequences to the places of their messages. */
     interface Places {
         /** The place of a message, 0 if it was removed. */
         long place(long sequence);
 
-        /** Compaction moved a message. */
+        /** Called when compaction has moved a message. */
         void moved(long sequence, long place);
 
         /** The place of the oldest message, 0 if there is none. */
@@ -134,14 +134,14 @@ final class MessageBlocks {
         Arrays.fill(bytes, at + HEADER, at + size(bytes, at), (byte) 0);
     }
 
-    /** Releases a message that {@link Places} knows no more; others may move meanwhile. */
+    /** Releases a message that was already removed from {@link Places}; compaction may move others meanwhile. */
     void remove(long place) {
         Block block = block(place);
         block.live -= size(block.bytes, (int) place);
         tidy(number(place));
     }
 
-    /** What all blocks take. */
+    /** The total memory of the blocks. */
     long heldBytes() {
         return heldBytes;
     }
@@ -233,7 +233,7 @@ final class MessageBlocks {
         return block(number(place));
     }
 
-    @SuppressWarnings("NullAway") // a place is asked for only while its message is there, and its block as long
+    @SuppressWarnings("NullAway") // a place is accessed only while its message exists, which keeps its block alive
     private Block block(int number) {
         return blocks[number];
     }

@@ -5,13 +5,13 @@ import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.SubjectTable;
 
 /**
- * Finds messages by subject. Messages of one subject are a chain in both directions, so that a literal filter leads from one to the
- * next; a wildcard looks at the subject ids of messages one by one, unless the subjects that match are few: then at those.
+ * Finds messages by subject. The messages of a subject form a doubly linked chain, which a literal filter follows. A wildcard filter scans the
+ * subject ids of the messages, unless few subjects match: then it follows their chains.
  */
 final class MessageSearch {
-    /** So many sequences are looked at before anything cleverer. */
+    /** The number of sequences scanned linearly before another strategy is tried. */
     private static final int NEAR = 512;
-    /** A step along a chain costs as much as looking at so many sequences. */
+    /** The cost of one step along a chain, in sequences scanned. */
     private static final int CHAIN_COST = 64;
 
     private static final int FEW = 4096;
@@ -26,7 +26,7 @@ final class MessageSearch {
         this.blocks = blocks;
     }
 
-    /** The first match from {@code from} to {@code last}, the highest sequence that there is, or 0. */
+    /** The first match from {@code from} to {@code last}, the highest sequence in the store, or 0. */
     long next(SubjectFilter filter, long from, long last) {
         if (filter.isAll()) {
             return index.next(from);
@@ -47,7 +47,7 @@ final class MessageSearch {
         return index.nextMatching(matched, near + 1, last);
     }
 
-    /** The last match from {@code first}, the lowest sequence that there is, to {@code upTo}, or 0. */
+    /** The last match from {@code first}, the lowest sequence in the store, to {@code upTo}, or 0. */
     long previous(SubjectFilter filter, long first, long upTo) {
         if (filter.isAll()) {
             return index.previous(upTo);
@@ -88,7 +88,7 @@ final class MessageSearch {
 
     private boolean isBetterByChains(MatchedSubjects matched, long remaining) {
         long toLookAt = Math.min(remaining, index.size());
-        // looking at the messages would look at their subjects, too, and would not get the filter resolved
+        // scanning the messages would evaluate their subjects too, without resolving the filter
         return matched.unresolved() <= toLookAt && matched.isFew((int) Math.min(toLookAt / CHAIN_COST, FEW));
     }
 
@@ -111,7 +111,7 @@ final class MessageSearch {
         return highest;
     }
 
-    /** Usually the message before is of the same subject, and leads on. If not, three searches take turns: one of them is short. */
+    /** Usually the previous message has the same subject and links to the next. Otherwise three searches are interleaved, one of which is short. */
     private long nextOf(int id, long from) {
         long low = subjects.first(id);
         long high = subjects.last(id);

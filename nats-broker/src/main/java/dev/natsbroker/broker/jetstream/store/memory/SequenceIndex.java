@@ -6,8 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the message of each sequence is, and the id of its subject: pages of 1024 sequences, of which there are only those that hold
- * a message, in rising order. A gap of billions of sequences costs nothing.
+ * Maps each sequence to the place of its message and the id of its subject. Uses sorted pages of 1024 sequences, and only pages that hold a
+ * message exist, so a gap of billions of sequences costs nothing.
  */
 final class SequenceIndex {
     private static final int FIRST_CAPACITY = 16;
@@ -46,13 +46,13 @@ final class SequenceIndex {
         size++;
     }
 
-    /** A message that is there has moved. */
+    /** Updates the place of an existing message. */
     void move(long sequence, long place) {
         SequencePage page = pages[search(sequence)];
         page.place(page.slot(sequence), place);
     }
 
-    /** Forgets a message that is there. */
+    /** Removes an existing message. */
     void remove(long sequence) {
         int number = search(sequence);
         SequencePage page = pages[number];
@@ -160,16 +160,16 @@ final class SequenceIndex {
     }
 
     /**
-     * Shows ranges without a message between two sequences (inclusive), as many as some pages have.
+     * Visits the ranges without a message between two sequences (inclusive), a few pages at a time.
      *
-     * @param work about how many, at least 1
-     * @return where to go on, 0 at the end
+     * @param work about how many ranges, at least 1
+     * @return where to continue, 0 at the end
      */
     long gaps(long first, long last, int work, RangeVisitor visitor) {
         long expected = first;
         int start = search(first);
-        int stop = (int)
-                Math.min(end, start + 2L + work / SequencePage.SIZE); // the first may have nothing after its beginning
+        // The first page may have no message after the start.
+        int stop = (int) Math.min(end, start + 2L + work / SequencePage.SIZE);
         for (int number = start; number < stop; number++) {
             SequencePage page = pages[number];
             if (page.live() == SequencePage.SIZE && expected == page.base) {
@@ -205,7 +205,7 @@ final class SequenceIndex {
         return number < end && pages[number].base == base(sequence) ? number : number - 1;
     }
 
-    /** The number of the first page that holds {@code sequence} or a later one. Pages lie side by side if there is no gap. */
+    /** The number of the first page that holds {@code sequence} or a later one. Pages are consecutive if there is no gap. */
     private int search(long sequence) {
         long base = base(sequence);
         if (head == end || base <= pages[head].base) {

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of 1024 sequences. A page is dense (a slot for each sequence) while it is young or full, and sparse (slots for the
- * messages that are left, and their offsets) once few are left: streams that keep the last message of each subject have many such.
+ * The messages of 1024 sequences. A page is dense (a slot for each sequence) while it is new or full, and sparse (slots for the messages that
+ * are left, and their offsets) once few are left: streams that keep the last message of each subject have many sparse pages.
  */
 final class SequencePage {
     static final int BITS = 10;
@@ -14,7 +14,7 @@ final class SequencePage {
     private static final int SPARSE = SIZE / 16;
 
     final long base;
-    /** The offset of each slot, rising; null in a dense page, where slots are offsets. */
+    /** The offset of each slot, ascending; null in a dense page, where slots are offsets. */
     private short @Nullable [] offsets;
     /** Where the message of a slot is, 0 if there is none. */
     private long[] places;
@@ -108,7 +108,7 @@ final class SequencePage {
         return count;
     }
 
-    /** Gives back space if few messages are left; nothing may be appended any more. */
+    /** Shrinks the page if few messages are left; nothing may be appended afterwards. */
     void tidy() {
         if (offsets == null ? live > SPARSE : live > subjects.length >> 1) {
             return;

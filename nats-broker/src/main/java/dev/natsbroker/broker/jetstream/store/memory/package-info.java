@@ -1,4 +1,4 @@
-/** The store of streams that live in memory. */
+/** The store of streams with memory storage. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.store.memory;

@@ -42,7 +42,7 @@ public final class Bytes {
         return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Reads a length (u32) and so many bytes. */
+    /** Reads a length (u32) followed by that many bytes. */
     public static byte[] takeSized(ByteBuffer source) {
         int length = source.getInt();
         if (length < 0 || length > source.remaining()) {

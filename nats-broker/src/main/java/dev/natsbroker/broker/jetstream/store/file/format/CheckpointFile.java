@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a stream consisted of at its last checkpoint. Files and parts of files that it does not name do not count: the journal tells
- * what came later.
+ * The manifest of a stream at its last checkpoint. Files and parts of files that it does not reference are ignored: the journal holds
+ * all later changes.
  *
  * <pre>
  *   body of a {@link FileFrame}:
@@ -21,7 +21,7 @@ import java.util.List;
  * @param number counts the stream's checkpoints
  * @param position everything before this journal position is contained
  * @param last the last sequence
- * @param lastTime its time
+ * @param lastTime its timestamp
  * @param nextConsumer the id that the next consumer gets
  * @param segments the segments, oldest first
  * @param missing what a replica lacks; empty if it is complete
@@ -37,7 +37,7 @@ public record CheckpointFile(
     private static final int FIXED = 40;
     private static final int SEGMENT = 33;
 
-    /** A segment as it was: how far its file counts, and in which generation. */
+    /** A segment at the checkpoint: its valid length and its generation. */
     public record SegmentEntry(
             long first, long last, long lastTime, int generation, int length, boolean sealed, boolean indexed) {}
 

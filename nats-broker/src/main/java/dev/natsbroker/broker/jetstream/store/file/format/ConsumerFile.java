@@ -7,15 +7,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * What stands in a consumer's file.
+ * The content of a consumer's file.
  *
  * <pre>
  *   body of a {@link FileFrame}:
  *   id u32 | journal position u64 | name length u32 | meta length u32 | snapshot length u32 | name | meta | snapshot
  * </pre>
  *
- * @param id its number in the journal's entries
- * @param position the journal position that the snapshot holds everything up to
+ * @param id its id in the journal's entries
+ * @param position the journal position that the snapshot covers
  * @param name its name
  * @param meta the bytes of its configuration
  * @param snapshot its state

@@ -46,7 +46,7 @@ public record FileFrame(byte kind, long asset, byte[] bytes) {
     private static final int LENGTH_AT = 16;
     private static final String TEMPORARY = ".tmp";
 
-    /** A frame with space for a body of {@code bodyLength} bytes, to be filled and then {@linkplain #seal sealed}. */
+    /** Allocates a frame for a body of {@code bodyLength} bytes, to be filled and then {@linkplain #seal sealed}. */
     public static byte[] allocate(byte kind, long asset, int bodyLength) {
         byte[] bytes = new byte[BODY + bodyLength + TRAILER];
         Bytes.putInt(bytes, 0, MAGIC);
@@ -83,22 +83,22 @@ public record FileFrame(byte kind, long asset, byte[] bytes) {
      * Reads a file.
      *
      * @throws DamagedFileException if the content is not what was written
-     * @throws UnreadableStoreException if it is intact, but of a version that this code does not know
+     * @throws UnreadableStoreException if it is intact, but has an unknown version
      */
     public static FileFrame read(Disk disk, Path path, byte kind) throws IOException {
         byte[] bytes = disk.read(path);
         if (bytes.length < BODY + TRAILER || Bytes.getInt(bytes, 0) != MAGIC) {
-            throw new DamagedFileException(path + " is no file of this store, or its start is damaged");
+            throw new DamagedFileException(path + " is not a file of this store, or its header is damaged");
         }
         if (Bytes.getInt(bytes, bytes.length - TRAILER) != checksum(bytes)) {
-            throw new DamagedFileException(path + " is damaged: its checksum does not fit");
+            throw new DamagedFileException(path + " is damaged: its checksum does not match");
         }
         int version = Bytes.getShort(bytes, VERSION_AT);
         if (version != VERSION) {
             throw UnreadableStoreException.version(path, "file", version, VERSION);
         }
         if (bytes[KIND_AT] != kind || Bytes.getInt(bytes, LENGTH_AT) != bytes.length - BODY - TRAILER) {
-            throw new DamagedFileException(path + " is another kind of file, or has another length than it says");
+            throw new DamagedFileException(path + " is another kind of file, or its length does not match its header");
         }
         return new FileFrame(kind, Bytes.getLong(bytes, ASSET_AT), bytes);
     }
@@ -108,19 +108,19 @@ public record FileFrame(byte kind, long asset, byte[] bytes) {
         try {
             SmallFiles.replace(disk, path, TEMPORARY, ByteBuffer.wrap(bytes));
         } catch (LostWritesException e) {
-            // No other writes are lost with the temporary file, and the next attempt writes all of it again.
+            // Only the temporary file is lost, and the next attempt rewrites all of it.
             throw e.isLackOfSpace() ? new DiskFullException("No space to write " + path, e) : e;
         }
     }
 
-    /** Puts a file out of the way that cannot be read: it is reported once, and never deleted or overwritten. */
+    /** Moves an unreadable file aside, so that it is reported once and never deleted or overwritten. */
     public static void putAside(Disk disk, Path path) throws IOException {
         if (disk.exists(path)) {
             disk.move(path, path.resolveSibling(path.getFileName() + ".damaged"));
         }
     }
 
-    /** Writes a second copy of something that is durable: nobody waits for it, and a start does without it. */
+    /** Writes a backup copy of durable data. Nothing waits for it, and startup does not depend on it. */
     public static void writeCopy(Disk disk, Path path, byte[] bytes) throws IOException {
         disk.delete(path);
         try (DiskFile file = disk.open(path)) {

@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What lay in the directories of a stream when it was opened. Each is listed once, because a start opens thousands of streams.
+ * The files found in a stream's directories when it was opened. Each directory is listed once, because startup opens thousands of streams.
  *
- * @param own in the stream's directory
- * @param messages in that of its messages
- * @param consumers in that of its consumers
+ * @param own the files in the stream's directory
+ * @param messages the files in its message directory
+ * @param consumers the files in its consumer directory
  */
 public record FoundFiles(List<Path> own, List<Path> messages, List<Path> consumers) {
-    /** Also makes the directories that are missing: copies of a store often lack the empty ones. */
+    /** Lists the directories and creates missing ones, because copies of a store often lack empty directories. */
     public static FoundFiles list(Disk disk, StreamFiles files) throws IOException {
         List<Path> own = disk.list(files.directory());
         return new FoundFiles(own, listOrMake(disk, files.messages()), listOrMake(disk, files.consumers()));

@@ -4,13 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a checkpoint of a stream consists of, beyond what the stream's own files can tell: who keeps this elsewhere notices files that go missing.
+ * A summary of a stream's checkpoint, stored outside the stream's own files so that missing files can be detected.
  *
  * @param checkpoint the number of the checkpoint
- * @param consumers the numbers of the consumers, also of those that are missing
- * @param idFiles the names of the files of message ids
+ * @param consumers the ids of the consumers, including missing ones
+ * @param idFiles the names of the message id files
  * @param hasNote whether there is a note on the clock
- * @param extent null if version 0.2.0 has written it
+ * @param extent null if written by version 0.2.0
  */
 public record Inventory(
         long checkpoint,
@@ -19,17 +19,17 @@ public record Inventory(
         boolean hasNote,
         @Nullable Extent extent) {
     /**
-     * How far the stream had come: enough for a store that is older, or has lost its checkpoint, to follow the log from there.
+     * The progress of the stream: enough for a store that is older, or has lost its checkpoint, to follow the log from there.
      *
-     * @param position the stream has not changed after this position of the log
-     * @param first no message lies before this sequence
+     * @param position the stream has not changed after this log position
+     * @param first no message precedes this sequence
      * @param last the last sequence
-     * @param lastTime its time
-     * @param nextConsumer the number that the next consumer gets
+     * @param lastTime its timestamp
+     * @param nextConsumer the id of the next consumer
      * @param erasedAt no message was erased after this position
      * @param segment the first sequence of the newest segment, 0 if there is none
-     * @param generation the generation of that
-     * @param length up to where its file counts
+     * @param generation that segment's generation
+     * @param length the valid length of its file
      * @param complete whether nothing was missing
      */
     public record Extent(

@@ -9,15 +9,15 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * What a replica of a stream lacks, because it was damaged or has skipped a part of the log. It is a part of the store's checkpoint, so that a
+ * The data that a stream replica lacks, because it was damaged or has skipped part of the log. It is part of the store's checkpoint, so that a
  * repair resumes after a restart. Owned by the stream's lane, except where noted.
  *
  * <pre>
- *   | erases u8 | one {@link SequenceSet} for each {@link RepairPart} |          nothing if nothing is missing
+ *   | erases u8 | one {@link SequenceSet} for each {@link RepairPart} |          empty if nothing is missing
  * </pre>
  */
 public final class MissingData {
-    /** The end of a range that has none. */
+    /** The end of an unbounded range. */
     public static final long ALL = Long.MAX_VALUE - 1;
 
     private final Map<RepairPart, SequenceSet> parts = new EnumMap<>(RepairPart.class);
@@ -27,17 +27,17 @@ public final class MissingData {
 
     private boolean erases;
 
-    /** Any thread may ask. */
+    /** Whether nothing is missing. Callable from any thread. */
     public boolean isEmpty() {
         return isEmpty;
     }
 
-    /** How many messages are missing, at most. Any thread may ask. */
+    /** An upper bound of the number of missing messages. Callable from any thread. */
     public long messages() {
         return messages;
     }
 
-    /** Another number after each change. */
+    /** A counter that changes with each modification. */
     public long revision() {
         return revision;
     }
@@ -50,12 +50,12 @@ public final class MissingData {
         return lacks(part) && of(part).contains(number);
     }
 
-    /** The numbers of a part, for reading. */
+    /** The missing numbers of a part; read-only. */
     public SequenceSet of(RepairPart part) {
         return Objects.requireNonNullElseGet(parts.get(part), SequenceSet::new);
     }
 
-    /** Returns how many of the numbers are new. */
+    /** Marks a range as missing; returns how many of its numbers are new. */
     public long add(RepairPart part, long from, long to) {
         return changed(
                 part, parts.computeIfAbsent(part, any -> new SequenceSet()).add(Math.max(1, from), to));
@@ -91,7 +91,7 @@ public final class MissingData {
         return bytes.toByteArray();
     }
 
-    /** Adds what {@link #encode} has written. */
+    /** Adds the output of {@link #encode}. */
     public void load(byte[] encoded) {
         if (encoded.length > 0) {
             ByteBuffer bytes = Bytes.wrap(encoded).position(1);
@@ -115,7 +115,7 @@ public final class MissingData {
         }
     }
 
-    /** For the operator. */
+    /** A description for the operator. */
     @Override
     public String toString() {
         return parts.entrySet().stream()

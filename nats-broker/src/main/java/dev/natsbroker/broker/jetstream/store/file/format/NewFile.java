@@ -2,5 +2,5 @@ package dev.natsbroker.broker.jetstream.store.file.format;
 
 import java.nio.file.Path;
 
-/** The next contents of a file that is replaced as a whole. */
+/** The new content of a file that is replaced as a whole. */
 public record NewFile(Path path, byte[] bytes) {}

@@ -8,11 +8,11 @@ import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deflates payloads that get smaller by it, each on its own, so that any record can be read alone. Owned by the stream's lane. (NATS
- * names {@code s2}; what is on the disk is ours, and the JDK brings Deflate.)
+ * Compresses each payload separately, if that makes it smaller, so that any record can be read on its own. Owned by the stream's lane. (The
+ * NATS setting is called {@code s2}, but the disk format is our own, and the JDK provides Deflate.)
  */
 public final class PayloadCompression {
-    /** Below, the effort does not pay. */
+    /** Smaller payloads are not worth compressing. */
     private static final int PAYLOAD_MIN = 128;
 
     private boolean enabled;
@@ -20,12 +20,12 @@ public final class PayloadCompression {
     private @Nullable Inflater inflater;
     private byte[] scratch = {};
 
-    /** Whether new records are compressed. Old ones can be read in any case. */
+    /** Sets whether new records are compressed. Existing records remain readable either way. */
     public void enabled(boolean compress) {
         enabled = compress;
     }
 
-    /** Writes the compressed payload to {@code at} and returns its length; -1 if it stays as it is. There is space for the raw one. */
+    /** Writes the compressed payload at {@code at} and returns its length; -1 if it stays uncompressed. The target has space for the raw payload. */
     int compress(NewMessage message, byte[] target, int at) {
         if (!enabled || message.payloadLength < PAYLOAD_MIN) {
             return -1;
@@ -45,7 +45,7 @@ public final class PayloadCompression {
         return Integer.BYTES + length;
     }
 
-    /** Shows the message of an intact compressed record; returns false if it cannot be inflated. */
+    /** Decompresses an intact record into a view; returns false if it cannot be inflated. */
     public boolean show(byte[] bytes, int at, StoredMessage into) {
         int head = RecordCodec.subjectLength(bytes, at) + RecordCodec.headersLength(bytes, at);
         int raw = RecordCodec.payloadLength(bytes, at);

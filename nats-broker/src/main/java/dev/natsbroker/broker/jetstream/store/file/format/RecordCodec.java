@@ -4,7 +4,7 @@ import dev.natsbroker.broker.jetstream.store.NewMessage;
 import java.util.zip.CRC32C;
 
 /**
- * The layout of a record, the unit of segments and of the journal's append entries. Little-endian. Owned by the thread that made it.
+ * The layout of a record, the unit of segments and of the journal's append entries. Little-endian. Owned by the thread that created it.
  *
  * <pre>
  *   0        4        8    9     10        12        16         24       32
@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
  *             `--------- CRC-32C of everything from byte 8 to the record's end -----------------------------'
  * </pre>
  *
- * {@code length} is that of the whole record. Kinds and what differs:
+ * {@code length} is that of the whole record. The kinds of records:
  *
  * <ul>
  *   <li>{@link #MESSAGE}: with the flag {@link #COMPRESSED} the payload is its raw length (u32) and its deflated bytes.
@@ -31,7 +31,7 @@ public final class RecordCodec {
     public static final byte ERASED = 4;
     static final int COMPRESSED = 1;
 
-    /** What a device writes as a whole, at least. */
+    /** The smallest unit that a disk writes atomically. */
     private static final int SECTOR = 512;
 
     private static final int CRC_AT = 4;
@@ -45,7 +45,7 @@ public final class RecordCodec {
 
     private final CRC32C crc = new CRC32C();
 
-    /** The length of an uncompressed message's record; more than an int can hold is possible. */
+    /** The length of an uncompressed message's record; may exceed the range of an int. */
     public static long lengthOf(NewMessage message) {
         return (long) HEADER + message.subjectLength + message.headersLength + message.payloadLength;
     }
@@ -70,7 +70,7 @@ public final class RecordCodec {
         return length;
     }
 
-    /** Completes a record without subject and headers whose {@code bodyLength} bytes lie after its header; returns its length. */
+    /** Completes a record without subject and headers whose {@code bodyLength} bytes follow its header; returns its length. */
     public int encodePlain(byte[] target, int at, byte kind, long sequence, long time, int bodyLength) {
         putSizes(target, at, 0, 0);
         finish(target, at, HEADER + bodyLength, kind, 0, sequence, time);
@@ -85,7 +85,7 @@ public final class RecordCodec {
     }
 
     /**
-     * Whether the damaged record at {@code at} is one whose erasure a loss of power has cut short: some of its sectors are overwritten.
+     * Whether the damaged record at {@code at} was being erased when the power failed, so that only some of its sectors are overwritten.
      * Length, sequence and time are the same before and after.
      *
      * @param bytes the file from its beginning
@@ -97,7 +97,7 @@ public final class RecordCodec {
         int from = at;
         while (from < end) {
             int to = Math.min(end, (from / SECTOR + 1) * SECTOR);
-            boolean tells = to > at + KIND_AT; // what comes before is not telling
+            boolean tells = to > at + KIND_AT; // the bytes before the kind are inconclusive
             if (tells && java.util.Arrays.equals(bytes, from, to, erased, from - at, to - at)) {
                 return true;
             }
@@ -133,7 +133,7 @@ public final class RecordCodec {
                 && partsLength(bytes, at) <= length(bytes, at);
     }
 
-    /** Whether what stands at {@code at} could be the header of a record that ends before {@code end}: cheap, proves nothing. */
+    /** Whether the bytes at {@code at} could be the header of a record that ends before {@code end}: a cheap check, not a proof. */
     static boolean isPlausible(byte[] bytes, int at, int end) {
         if (end - at < HEADER) {
             return false;
@@ -156,7 +156,7 @@ public final class RecordCodec {
         return Bytes.getInt(bytes, at);
     }
 
-    /** The checksum that stands in the record. */
+    /** The checksum stored in the record. */
     static int checksum(byte[] bytes, int at) {
         return Bytes.getInt(bytes, at + CRC_AT);
     }

@@ -3,17 +3,17 @@ package dev.natsbroker.broker.jetstream.store.file.format;
 import java.util.zip.CRC32C;
 
 /**
- * Finds the record after a damaged one. What the damaged one still tells is believed first: its length, then its checksum. Only where its
- * header means nothing each byte is looked at, and then a message may hold bytes that pass for records: those that truly are have rising
- * sequences, and go on to the end or to the next damage. Used by one thread.
+ * Finds the next record after a damaged one. It first trusts what the damaged record still provides: its length, then its checksum. Only if
+ * the header is useless does it scan byte by byte. A payload may then contain bytes that look like records; real records have ascending
+ * sequences and continue to the end or to the next damage. Used by one thread.
  */
 final class RecordSearch {
     private final RecordCodec codec;
     private final byte[] bytes;
     private final int length;
-    /** Whether the last record may be there in part. */
+    /** Whether the last record may be truncated. */
     private final boolean cut;
-    /** Where the records end that were followed last. */
+    /** The end of the most recently followed run of records. */
     private int endOfRun;
 
     RecordSearch(RecordCodec codec, byte[] bytes, int length, boolean cut) {
@@ -24,7 +24,7 @@ final class RecordSearch {
     }
 
     /**
-     * Where the damaged record at {@code damaged} ends, with those that are damaged after it.
+     * Returns the end of the damaged record at {@code damaged} and of any damaged records that directly follow.
      *
      * @param last the sequence of the last message before it
      */
@@ -56,7 +56,7 @@ final class RecordSearch {
         return at == length || codec.isIntact(bytes, at, length);
     }
 
-    /** Whether what stands there reads like the header of the message that follows {@code last}, wherever that ends. */
+    /** Whether the bytes at {@code at} look like the header of the message that follows {@code last}, wherever that ends. */
     private boolean isHeader(int at, long last) {
         if (length - at < RecordCodec.HEADER) {
             return cut;
@@ -72,7 +72,7 @@ final class RecordSearch {
                 && (last == 0 || sequence - last <= SegmentHeader.SPAN_MAX);
     }
 
-    /** The end of a record of which only the length is damaged, which the checksum does not cover; 0 if it is none. */
+    /** The end of a record whose only damage is in its length, which the checksum does not cover; 0 if it is not such a record. */
     private int endByChecksum(int at) {
         int wanted = RecordCodec.checksum(bytes, at);
         CRC32C crc = new CRC32C();
@@ -104,7 +104,10 @@ final class RecordSearch {
         return length;
     }
 
-    /** Follows records to where they end; returns the first of those whose sequences rise up to there, 0 if they end within something else. */
+    /**
+     * Follows a run of records to its end; returns the first record from which the sequences ascend to there, or 0 if the run ends inside
+     * other data.
+     */
     private int firstOfRun(int start, long last) {
         int first = start;
         int at = start;
@@ -122,7 +125,7 @@ final class RecordSearch {
         return at == length || isHeader(at, before) || isWipedOut(at) ? first : 0;
     }
 
-    /** Whether a header is zero at its end, which none ever is. */
+    /** Whether a header ends in zeros, which a valid one never does. */
     private boolean isWipedOut(int at) {
         return length - at >= RecordCodec.HEADER && RecordCodec.sequence(bytes, at) == 0;
     }

@@ -1,10 +1,10 @@
 package dev.natsbroker.broker.jetstream.store.file.format;
 
-/** What a replica of a stream can lack. Each part is a set of numbers; a repair asks for the parts in this order. Stored by ordinal. */
+/** The kinds of data that a stream replica can lack. Each part is a set of numbers; a repair requests the parts in this order. Stored by ordinal. */
 public enum RepairPart {
-    /** The configuration and the note, as the one number 1. */
+    /** The configuration and the note, as the single number 1. */
     DESCRIPTION,
-    /** Consumers by their ids. What the store still has of them is out of date, and takes no changes. */
+    /** Consumers, by id. Their local state is stale and accepts no changes. */
     CONSUMERS,
     /** The ids of messages, by sequence: all from one sequence on. */
     IDS,

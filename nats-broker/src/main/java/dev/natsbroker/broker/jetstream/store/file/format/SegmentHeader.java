@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a segment file starts with.
+ * The header of a segment file.
  *
  * <pre>
  *   0       4         6   8          16               24                 28  32                     40    44
@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  * @param asset the stream's asset id
  * @param first the first sequence that its records may have
  * @param generation how many times it was rewritten
- * @param compactedAt the number of the checkpoint whose deletions a rewritten segment does not hold any more, 0 if never rewritten
+ * @param compactedAt the number of the checkpoint whose deleted messages were compacted away, 0 if never rewritten
  */
 public record SegmentHeader(long asset, long first, int generation, long compactedAt) {
     public static final int SIZE = 44;
     static final int VERSION = 1;
 
-    /** The most sequences that a segment covers: its index has an entry for each. */
+    /** The maximum number of sequences that a segment covers: its index has an entry for each. */
     public static final int SPAN_MAX = 1 << 20;
 
     private static final int MAGIC = 0x4753424E; // "NBSG"
@@ -45,7 +45,7 @@ public record SegmentHeader(long asset, long first, int generation, long compact
     /**
      * Reads the header of a file; null if it is damaged.
      *
-     * @throws UnreadableStoreException if it is intact, but of a version that this code does not know
+     * @throws UnreadableStoreException if it is intact, but has an unknown version
      */
     public static @Nullable SegmentHeader read(DiskFile file, Path path) throws IOException {
         byte[] bytes = new byte[SIZE];
@@ -59,14 +59,14 @@ public record SegmentHeader(long asset, long first, int generation, long compact
         return get(bytes);
     }
 
-    /** Whether nothing has ever been written there: the power was cut before that. */
+    /** Whether the header was never written, because the power failed first. */
     public static boolean isBlank(DiskFile file) throws IOException {
         byte[] bytes = new byte[SIZE];
         file.read(ByteBuffer.wrap(bytes), 0);
         return Arrays.equals(bytes, new byte[SIZE]);
     }
 
-    /** Whether it is the start of a segment of any version, intact. */
+    /** Whether the bytes are an intact segment header of any version. */
     private static boolean isHeader(byte[] bytes, int length) {
         return length >= SIZE && Bytes.getInt(bytes, 0) == MAGIC && Bytes.getInt(bytes, CRC_AT) == checksum(bytes, 0);
     }

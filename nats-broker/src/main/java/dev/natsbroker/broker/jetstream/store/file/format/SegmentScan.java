@@ -7,11 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * Reads all records of a segment file, whatever state it is in. A damaged record costs itself only: {@link RecordSearch} finds the next one.
- * Used by one thread.
+ * Reads all records of a segment file, whatever state it is in. Damage to one record loses only that record: {@link RecordSearch} finds the
+ * next one. Used by one thread.
  */
 public final class SegmentScan {
-    /** What is found, in the file's order. */
+    /** Receives the records in file order. */
     public interface Visitor {
         /** A message; its record is at {@code at} of {@code bytes} and at {@code offset} of the file. */
         void message(byte[] bytes, int at, int offset);
@@ -19,13 +19,13 @@ public final class SegmentScan {
         /** Deleted sequences, known at the checkpoint with that number. */
         void deletes(SequenceRanges ranges, long number);
 
-        /** The stream went on after {@code sequence} without storing anything. */
+        /** The stream skipped to {@code sequence} without storing a message. */
         void skip(long sequence, long time);
 
-        /** Bytes that are no record; {@code sequence} is that of the one record which they were, -1 if there may have been others. */
+        /** A damaged range; {@code sequence} is that of the single record it held, -1 if it may have held others. */
         void damaged(int offset, int bytes, long sequence);
 
-        /** A message that is overwritten in part: if it is deleted, its erasure was cut short. */
+        /** A partly overwritten message: if it is deleted, its erasure was interrupted. */
         default void torn(int offset, int bytes, long sequence) {
             damaged(offset, bytes, sequence);
         }
@@ -51,7 +51,7 @@ public final class SegmentScan {
         }
     }
 
-    /** The same for a file that is open. */
+    /** Reads the first {@code lengthMax} bytes of an open file, or all if there are fewer. */
     public static SegmentScan read(DiskFile file, long lengthMax) throws IOException {
         int wanted = Math.toIntExact(Math.min(file.size(), Math.min(lengthMax, Disk.READ_BYTES_MAX)));
         byte[] bytes = new byte[wanted];
@@ -72,8 +72,7 @@ public final class SegmentScan {
     }
 
     /**
-     * Shows everything. What is not readable at the very end is shown as damaged only if {@code complete} says that the file should be
-     * intact up to there.
+     * Visits all records. An unreadable tail is reported as damaged only if {@code complete} says that the file should be intact up to there.
      *
      * @return the offset after the last intact record
      */
@@ -121,7 +120,7 @@ public final class SegmentScan {
             case RecordCodec.SKIP -> visitor.skip(RecordCodec.sequence(bytes, at), RecordCodec.time(bytes, at));
             case RecordCodec.DELETES -> showDeletes(visitor, at);
             default -> {
-                // an erased message is as good as none
+                // an erased message counts as absent
             }
         }
     }

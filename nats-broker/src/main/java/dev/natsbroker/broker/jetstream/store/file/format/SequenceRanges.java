@@ -4,13 +4,13 @@ import dev.natsbroker.broker.jetstream.store.RangeVisitor;
 import java.util.Arrays;
 
 /**
- * Ranges of sequences, gathered and then written as a list: for each, in rising order, the distance of its start from the end of the
- * one before and its length less one, both as LEB128 varints. Owned by one thread.
+ * Ranges of sequences, collected and then encoded as a list: for each range, in ascending order, the distance of its start from the end of the
+ * previous one and its length minus one, both as LEB128 varints. Owned by one thread.
  */
 public final class SequenceRanges {
     private static final int VARINT_MAX = 10;
 
-    /** From and to of each range, in the order in which they came. */
+    /** The start and end of each range, in insertion order. */
     private long[] bounds = {};
 
     private int used;
@@ -50,8 +50,8 @@ public final class SequenceRanges {
     }
 
     /**
-     * Sorts the ranges and joins those that touch or overlap. There may be hundreds of thousands, in a few rising runs, and a lane waits: so
-     * beginnings and ends are sorted apart from each other, as plain numbers. Where as many ranges have ended as have begun, there is a gap.
+     * Sorts the ranges and merges those that touch or overlap. There may be hundreds of thousands, in a few ascending runs, while a lane
+     * waits, so starts and ends are sorted separately as primitives. A gap is where as many ranges have ended as have started.
      */
     public void normalize() {
         if (isRising()) {
@@ -86,7 +86,7 @@ public final class SequenceRanges {
         return true;
     }
 
-    /** The most bytes that {@link #encode} writes. */
+    /** An upper bound of the bytes that {@link #encode} writes. */
     public int encodedMax() {
         return used * VARINT_MAX;
     }
@@ -114,7 +114,7 @@ public final class SequenceRanges {
         return position;
     }
 
-    /** Adds the ranges of a written list; returns whether it was well-formed. */
+    /** Adds the ranges of an encoded list; returns whether it was well-formed. */
     public boolean addEncoded(byte[] bytes, int from, int end) {
         long before = 0;
         int position = from;

@@ -9,17 +9,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** A set of sequences, kept as ranges that neither touch nor overlap. Owned by one thread. */
+/** A set of sequences, stored as ranges that neither touch nor overlap. Owned by one thread. */
 public final class SequenceSet {
     private final TreeMap<Long, Long> ranges = new TreeMap<>();
     private long count;
 
-    /** How many there are. */
+    /** The number of sequences. */
     public long count() {
         return count;
     }
 
-    /** Adds a range, {@code to} inclusive; returns how many of it are new. */
+    /** Adds a range, {@code to} inclusive; returns how many of its sequences are new. */
     public long add(long from, long to) {
         if (to < from) {
             return 0;
@@ -41,7 +41,7 @@ public final class SequenceSet {
         return count - before;
     }
 
-    /** Takes a range out, {@code to} inclusive; returns how many of it were there. */
+    /** Removes a range, {@code to} inclusive; returns how many of its sequences were present. */
     public long remove(long from, long to) {
         long before = count;
         Map.Entry<Long, Long> last = ranges.floorEntry(to);
@@ -68,7 +68,7 @@ public final class SequenceSet {
         return sequence == next(sequence);
     }
 
-    /** The lowest one at or after {@code from}, or 0. */
+    /** The lowest sequence at or after {@code from}, or 0. */
     public long next(long from) {
         Map.Entry<Long, Long> around = ranges.floorEntry(from);
         if (around != null && around.getValue() >= from) {
@@ -108,7 +108,7 @@ public final class SequenceSet {
         ranges.forEach(visitor::range);
     }
 
-    /** Shows the ranges within {@code from} and {@code to}, rising. */
+    /** Visits the ranges within {@code from} and {@code to}, in ascending order. */
     public void forEach(long from, long to, RangeVisitor visitor) {
         Long first = ranges.floorKey(from);
         for (Map.Entry<Long, Long> range :

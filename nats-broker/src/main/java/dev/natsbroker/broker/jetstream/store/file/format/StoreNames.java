@@ -9,21 +9,20 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * File names for the names of streams and consumers: safe on any file system, and different for names that differ, even where case does
- * not count. Small letters, digits, {@code -} and {@code _} stand for themselves, a capital is {@code +} and the small letter, every
- * other byte is {@code %} and two hex digits. Long names are cut and end in {@code ~} and their SHA-256; the real name stands in the
- * file's content.
+ * Encodes stream and consumer names as file names that are safe on any file system, and distinct even on a case-insensitive one. Lowercase
+ * letters, digits, {@code -} and {@code _} are unchanged, an uppercase letter becomes {@code +} and its lowercase form, and every other byte
+ * becomes {@code %} and two hex digits. Long names are truncated and end in {@code ~} and their SHA-256; the real name is stored in the file.
  */
 public final class StoreNames {
     private static final int LENGTH_MAX = 160;
     private static final int PREFIX = 80;
     private static final int HEX = 16;
-    /** Names that Windows keeps for devices, in any case and with any ending. */
+    /** Names that Windows reserves for devices, in any case and with any extension. */
     private static final Set<String> RESERVED = Set.of("con", "prn", "aux", "nul");
 
     private StoreNames() {}
 
-    /** The file name, without ending. */
+    /** The file name, without extension. */
     public static String encode(String name) {
         byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
         StringBuilder encoded = new StringBuilder(bytes.length + 16);
@@ -40,7 +39,7 @@ public final class StoreNames {
         return encoded.toString();
     }
 
-    /** The name that {@link #encode} has made {@code fileName} of; the file name itself if it is none, or of a name that was cut. */
+    /** Reverses {@link #encode}; returns {@code fileName} itself if it is not an encoded name, or a truncated one. */
     public static String decode(String fileName) {
         ByteArrayOutputStream name = new ByteArrayOutputStream(fileName.length());
         for (int i = 0; i < fileName.length(); i++) {

@@ -8,17 +8,17 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * What stands in {@code stream.meta}: which stream a directory holds. Immutable.
+ * The content of {@code stream.meta}, which identifies the stream in a directory. Immutable.
  *
  * <pre>
  *   body of a {@link FileFrame}:
  *   journal position u64 | name length u32 | meta length u32 | name | meta
  * </pre>
  *
- * @param asset the stream's number in the journal
- * @param position the journal position that {@code meta} is of
+ * @param asset the stream's id in the journal
+ * @param position the journal position of {@code meta}
  * @param name the stream's name
- * @param meta the bytes of its configuration, which mean nothing here
+ * @param meta its configuration, as opaque bytes
  */
 public record StreamFile(long asset, long position, String name, byte[] meta) {
     private static final int FIXED = 16;
@@ -39,7 +39,7 @@ public record StreamFile(long asset, long position, String name, byte[] meta) {
     /**
      * Reads the description of the stream in a directory.
      *
-     * @param path where it lies there
+     * @param path the file in that directory
      * @throws UnreadableStoreException if there is none, or none that this version can read; nothing is changed
      */
     public static StreamFile read(Disk disk, Path directory, Path path) throws IOException {
@@ -62,8 +62,8 @@ public record StreamFile(long asset, long position, String name, byte[] meta) {
         } catch (NoSuchFileException e) {
             throw new UnreadableStoreException(
                     directory,
-                    "the directory has no stream.meta, so it was created half way or is no stream's",
-                    "If nobody needs it, delete it. Nothing was changed.");
+                    "the directory has no stream.meta, so it was only partly created or is not a stream directory",
+                    "If it is not needed, delete it. Nothing was changed.");
         } catch (DamagedFileException e) {
             throw new UnreadableStoreException(
                     directory,

@@ -8,22 +8,22 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the files of a stream lie.
+ * The paths of a stream's files.
  *
  * <pre>
- *   streams/NAME/stream.meta                     what the stream is; there from the moment it exists
- *                checkpoint                      what of the rest counts
+ *   streams/NAME/stream.meta                     the stream's description; exists as long as the stream does
+ *                checkpoint                      which of the other files are valid, and how far
  *                msgs/FIRST.seg                  records from sequence FIRST (20 digits) on
  *                msgs/FIRST.GENERATION.seg       the same after a compaction
  *                msgs/FIRST[.GENERATION].idx     index of a sealed segment; derived
- *                msgs/PART.CHECKPOINT.ids        ids of messages, which may have left
+ *                msgs/PART.CHECKPOINT.ids        message ids, which may outlive their messages
  *                clock                           a note of the stream on its clock and its sources
  *                lost                            sequences that could not be read, if there are any
- *                imported                        segments may have the number of an earlier store of the stream
- *                stream.copy                     stream.meta once more
- *                deletions.copy                  what the newest segment lists as deleted, once more
+ *                imported                        segments may have the asset id of an earlier store of the stream
+ *                stream.copy                     backup of stream.meta
+ *                deletions.copy                  backup of the deletions that the newest segment lists
  *                consumers/NAME.state            a consumer: configuration and snapshot
- *                consumers/NAME.copy             the same once more
+ *                consumers/NAME.copy             its backup
  *   streams/.deleted-ID                          a deleted stream that is being removed
  * </pre>
  *
@@ -39,17 +39,17 @@ public record StreamFiles(Path directory) {
     private static final String REST = ".rest";
     private static final int SEQUENCE_DIGITS = 20;
 
-    /** The first sequence and the generation that a segment's name tells. */
+    /** The first sequence and the generation in a segment's file name. */
     public record SegmentName(long first, int generation) {}
 
-    /** The part of the message ids and the checkpoint that wrote it, which a file's name tells. */
+    /** The part number and the checkpoint number in the name of a message id file. */
     public record PartName(long part, long checkpoint) {}
 
     public Path meta() {
         return directory.resolve("stream.meta");
     }
 
-    /** What stands in {@link #meta}, for the day on which that is damaged. */
+    /** The backup of {@link #meta}, in case that is damaged. */
     public Path metaCopy() {
         return directory.resolve("stream.copy");
     }
@@ -62,7 +62,7 @@ public record StreamFiles(Path directory) {
         return directory.resolve("clock");
     }
 
-    /** Is there if the store has begun as a {@code StoreExport}. */
+    /** A marker that exists if the store was created by a {@code StoreExport}. */
     public Path imported() {
         return directory.resolve("imported");
     }
@@ -71,7 +71,7 @@ public record StreamFiles(Path directory) {
         return directory.resolve("lost");
     }
 
-    /** What the newest segment tells of deletions, for the day on which that is damaged. */
+    /** The backup of the newest segment's deletions, in case that is damaged. */
     public Path deletions() {
         return directory.resolve("deletions.copy");
     }
@@ -88,13 +88,13 @@ public record StreamFiles(Path directory) {
         return consumers().resolve(StoreNames.encode(name) + STATE);
     }
 
-    /** What stands in a consumer's file, for the day on which that is damaged. */
+    /** The backup of a consumer's file, in case that is damaged. */
     public Path consumerCopy(Path state) {
         String name = String.valueOf(state.getFileName());
         return consumers().resolve(name.substring(0, name.length() - STATE.length()) + COPY);
     }
 
-    /** The consumer's file that goes with a copy, or null if it is none. */
+    /** The consumer file that a backup belongs to, or null if {@code copy} is not a backup. */
     public @Nullable Path consumerOfCopy(Path copy) {
         String name = String.valueOf(copy.getFileName());
         return name.endsWith(COPY)
@@ -114,7 +114,7 @@ public record StreamFiles(Path directory) {
         return messages().resolve(base(first, generation) + ".idx");
     }
 
-    /** What segments held beyond the checkpoint, while a recovery with a damaged journal runs. */
+    /** The file that holds segment data beyond the checkpoint, during a recovery with a damaged journal. */
     public Path rest(long first) {
         return messages().resolve(base(first, 0) + REST);
     }
@@ -161,7 +161,7 @@ public record StreamFiles(Path directory) {
             return new SegmentName(
                     Long.parseLong(matcher.group(1)), generation == null ? 0 : Integer.parseInt(generation));
         } catch (NumberFormatException e) {
-            return null; // 20 digits beyond a long: none of ours
+            return null; // 20 digits that overflow a long: not one of our files
         }
     }
 
@@ -173,7 +173,7 @@ public record StreamFiles(Path directory) {
         return String.valueOf(path.getFileName()).startsWith(TRASH);
     }
 
-    /** Makes the names of all files survive a loss of power. */
+    /** Syncs the stream's directories. */
     public void sync(Disk disk) throws IOException {
         disk.syncDirectory(messages());
         disk.syncDirectory(consumers());

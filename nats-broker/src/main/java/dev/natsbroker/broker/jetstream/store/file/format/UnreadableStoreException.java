@@ -3,15 +3,15 @@ package dev.natsbroker.broker.jetstream.store.file.format;
 import java.nio.file.Path;
 
 /**
- * A stream's directory is none that this version can open: foreign, written by a newer version, half created, or its description is
- * damaged. Nothing in it was changed. The stream cannot be served; others can.
+ * Thrown when this version cannot open a stream's directory: it is foreign, written by a newer version, half created, or its description is
+ * damaged. Nothing in it was changed. This stream cannot be served; others can.
  */
 public final class UnreadableStoreException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final boolean ofAnotherVersion;
 
-    /** With the place, what was found there, and what to do. */
+    /** Creates the exception from the path, the finding and advice for the operator. */
     public UnreadableStoreException(Path path, String found, String advice) {
         super(path + ": " + found + ". " + advice);
         ofAnotherVersion = false;
@@ -23,7 +23,7 @@ public final class UnreadableStoreException extends RuntimeException {
     }
 
     /**
-     * An intact file that only another version can read.
+     * Creates the exception for an intact file that only another version can read.
      *
      * @param what which file it is
      */
@@ -34,7 +34,7 @@ public final class UnreadableStoreException extends RuntimeException {
                         + ". Start the server version that wrote it, or move the stream's directory away. Nothing was changed.");
     }
 
-    /** Whether everything is intact, but of a version that this code does not know. */
+    /** Whether the files are intact, but have an unknown version. */
     public boolean isOfAnotherVersion() {
         return ofAnotherVersion;
     }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The stored consumers of a stream. Owned by the stream's lane. */
 public final class Consumers {
-    /** One consumer; also what its owner logs to. */
+    /** One stored consumer, and the store that its owner logs to. */
     public final class Entry implements ConsumerStore {
         private final int id;
         private final String name;
@@ -181,7 +181,7 @@ public final class Consumers {
         return List.copyOf(byId.keySet());
     }
 
-    /** Those of these consumers that were not loaded from their own files are missing, unless the log deletes them. */
+    /** Marks those of the given consumers as missing that were not loaded from their own files, unless the log deletes them. */
     public void expect(List<Integer> ids) {
         for (Integer id : ids) {
             Entry entry = byId.get(id);
@@ -191,7 +191,7 @@ public final class Consumers {
         }
     }
 
-    /** Those with ids in a range, rising. */
+    /** The consumers with ids in a range, in ascending order. */
     public List<Entry> between(long from, long to) {
         return byId.values().stream()
                 .filter(entry -> entry.id >= from && entry.id <= to)
@@ -207,7 +207,7 @@ public final class Consumers {
                 .forEach(this::remove);
     }
 
-    /** Adds a consumer as a file, or another replica, has it. */
+    /** Adds a consumer from a file or from another replica. */
     public Entry restore(ConsumerFile file) {
         DurableState state = states.newState(file.name(), file.meta());
         state.restore(file.snapshot());
@@ -231,12 +231,12 @@ public final class Consumers {
                 .toList();
     }
 
-    /** Logs what has happened to consumers since they logged it last: a snapshot must not know more than the journal. */
+    /** Logs the consumers' pending changes: a snapshot must not be ahead of the journal. */
     public void logAll() {
         List.copyOf(byId.values()).forEach(entry -> entry.state.log(entry));
     }
 
-    /** The entries that have changed since they were taken last. */
+    /** The entries that have changed since the last call. */
     public List<Entry> takeDirty() {
         List<Entry> dirty = new ArrayList<>();
         for (Entry entry : byId.values()) {
@@ -248,7 +248,7 @@ public final class Consumers {
         return dirty;
     }
 
-    /** The names of deleted consumers whose files can go; there is none of the same name now. */
+    /** The names of deleted consumers whose files can be removed, because no current consumer has the same name. */
     public List<String> takeDeleted() {
         byId.values().forEach(entry -> deletedNames.remove(entry.name));
         List<String> names = List.copyOf(deletedNames);
@@ -261,7 +261,7 @@ public final class Consumers {
         deletedNames.addAll(deleted);
     }
 
-    /** Reads the consumers' files when the stream is opened; of one that is missing or damaged, its copy. */
+    /** Reads the consumers' files when the stream is opened, falling back to the backup if a file is missing or damaged. */
     public void load(FoundFiles found) throws IOException {
         Set<Path> states = new TreeSet<>();
         for (Path path : found.consumers()) {
@@ -287,13 +287,13 @@ public final class Consumers {
             damage.mended("A consumer is read from " + copy + ": " + problem);
         } else if (wasThere) {
             damage.report(
-                    "A consumer is lost, its file is kept under the ending .damaged: " + problem + " (" + state + ")");
+                    "A consumer is lost, its file is kept with the suffix .damaged: " + problem + " (" + state + ")");
         } else {
-            disk.delete(copy); // the power was cut before the consumer's first checkpoint was there
+            disk.delete(copy); // the power failed before the consumer's first checkpoint was complete
         }
     }
 
-    /** Returns why it cannot be read, or null. */
+    /** Loads one file; returns why it cannot be read, or null. */
     private @Nullable String load(Path path, boolean isCopy) {
         try {
             restore(ConsumerFile.read(context.disk(), path, context.asset())).dirty = isCopy;
@@ -306,7 +306,7 @@ public final class Consumers {
         }
     }
 
-    /** Applies an entry of the journal, unless the consumer holds it. */
+    /** Replays a journal entry, unless the consumer's state already contains it. */
     public void replay(byte type, byte[] bytes, int offset, int length, long position) {
         int id = Bytes.getInt(bytes, offset);
         Entry entry = byId.get(id);
@@ -324,7 +324,7 @@ public final class Consumers {
                 replayChange(entry, type, bytes, offset + 4, length - 4);
             } catch (IllegalArgumentException e) {
                 damage.report(
-                        "Consumer " + entry.name + " cannot follow its journal at " + position + ": " + e.getMessage());
+                        "Consumer " + entry.name + " cannot replay its journal at " + position + ": " + e.getMessage());
                 if (context.hasReplicas()) {
                     missing.add(RepairPart.CONSUMERS, id, id);
                     context.log().assetDamaged(context.asset(), false);
@@ -344,7 +344,7 @@ public final class Consumers {
         Entry older = find(name);
         if (older != null) {
             if (older.id > id) {
-                return; // its file tells of a later life already
+                return; // its file already holds a later incarnation
             }
             remove(older);
         }

@@ -22,9 +22,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * The message ids of a stream in files, which outlive the messages: of ids that came since the last checkpoint the journal tells, in the
- * records of their messages. Entries are numbered without end; a part of the numbers is one file, rewritten as long as it grows, and
- * removed when none of its ids is remembered any more. Owned by the stream's lane.
+ * Persists a stream's message ids, which outlive the messages. Ids since the last checkpoint are recovered from the message records in
+ * the journal. Entries are numbered consecutively; each range of numbers (a part) is one file, rewritten as long as it grows, and
+ * removed when all its ids have expired. Owned by the stream's lane.
  *
  * <pre>
  *   body of a {@link FileFrame}:
@@ -34,13 +34,13 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class IdFiles {
     private static final byte[] ID_HEADER = "Nats-Msg-Id:".getBytes(StandardCharsets.US_ASCII);
 
-    /** So many entries lie in one file. */
+    /** The number of entries in one file. */
     public static final int PART = 1 << 14;
 
     private static final int FIXED = 12;
     private static final int ENTRY = 20;
 
-    /** A file to be written; the entries are encoded by who writes it. */
+    /** A file to be written; the entries are encoded by the writing thread. */
     public record NewPart(Path path, long asset, DedupeTable.Entries entries) {
         public byte[] encode() {
             int length = Math.toIntExact(FIXED + (long) ENTRY * entries.count() + entries.idBytes());
@@ -53,7 +53,7 @@ public final class IdFiles {
         }
     }
 
-    /** The seed is random, so that nobody can choose ids that collide; nothing that is stored depends on it. */
+    /** The seed is random, so that no client can choose ids that collide. No stored data depends on it. */
     private final DedupeTable table =
             new DedupeTable(ThreadLocalRandom.current().nextLong());
 
@@ -85,12 +85,12 @@ public final class IdFiles {
         return names;
     }
 
-    /** Whether all ids are here that are remembered; else the messages tell more. */
+    /** Whether the table holds all ids of the duplicate window; otherwise more must be read from the messages. */
     public boolean isComplete() {
         return complete;
     }
 
-    /** Some are lost. */
+    /** Marks the ids as incomplete, because some are lost. */
     public void readAgain() {
         complete = false;
     }
@@ -98,8 +98,8 @@ public final class IdFiles {
     /**
      * Reads what checkpoint {@code number} and those before it have written.
      *
-     * @param present the files in the directory of the messages
-     * @param number the last checkpoint, or {@link Long#MAX_VALUE} if that is not known: the newest files count then
+     * @param present the files in the message directory
+     * @param number the last checkpoint, or {@link Long#MAX_VALUE} if unknown, in which case the newest files are used
      * @return the highest number of a checkpoint that has left files
      */
     long load(Disk disk, List<Path> present, long number) throws IOException {
@@ -160,7 +160,7 @@ public final class IdFiles {
         }
     }
 
-    /** Takes the id of a replayed record, unless it is there. */
+    /** Adds the id of a replayed record, unless it is present. */
     void replay(byte[] record, int at) {
         int headers = at + RecordCodec.HEADER + RecordCodec.subjectLength(record, at);
         int end = headers + RecordCodec.headersLength(record, at);
@@ -177,7 +177,7 @@ public final class IdFiles {
         }
     }
 
-    /** Gathers the files that checkpoint {@code number} has to write, and adds those to {@code obsolete} that are needless after it. */
+    /** Collects the files that checkpoint {@code number} has to write, and adds those that it supersedes to {@code obsolete}. */
     public List<NewPart> capture(long number, List<Path> obsolete) {
         List<NewPart> grown = new ArrayList<>();
         long next = table.nextNumber();
@@ -200,7 +200,7 @@ public final class IdFiles {
         return grown;
     }
 
-    /** These files were not written, or do not count: the next checkpoint writes their entries again. */
+    /** Takes back files that were not written or not committed, so that the next checkpoint writes their entries again. */
     public void giveBack(List<NewPart> grown) {
         if (!grown.isEmpty()) {
             written = Math.min(written, grown.get(0).entries().from());

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The description of a stream, which lies in {@code stream.meta} and once more in {@code stream.copy}: without it nothing of the stream can be
- * served. Owned by the stream's lane.
+ * The description of a stream, stored in {@code stream.meta} with a backup in {@code stream.copy}, because the stream cannot be served without
+ * it. Owned by the stream's lane.
  */
 public final class StreamDescription {
     private final StreamFiles files;
@@ -29,9 +29,9 @@ public final class StreamDescription {
     }
 
     /**
-     * Reads it from where it can be read.
+     * Reads the description from whichever file is readable.
      *
-     * @throws UnreadableStoreException if that is nowhere; nothing is changed
+     * @throws UnreadableStoreException if neither is; nothing is changed
      */
     public static StreamDescription read(Disk disk, StreamFiles files) throws IOException {
         StreamFile copy = readCopy(disk, files);
@@ -68,7 +68,7 @@ public final class StreamDescription {
         return dirty;
     }
 
-    /** Replaces the configuration, which stands in the journal at {@code position}; false if a later one is here already. */
+    /** Replaces the configuration with the one logged at {@code position}; false if a later one is already present. */
     public boolean update(byte[] meta, long position) {
         if (position <= file.position()) {
             return false;
@@ -77,13 +77,13 @@ public final class StreamDescription {
         return true;
     }
 
-    /** The same whatever is here. */
+    /** Replaces the configuration unconditionally. */
     public void replace(byte[] meta, long position) {
         file = new StreamFile(file.asset(), position, file.name(), meta);
         dirty = true;
     }
 
-    /** Writes the copy for a new stream. Nobody waits for it: the original is durable, and the next start makes what is missing. */
+    /** Writes the backup for a new stream. Nothing waits for it: the original is durable, and the next start recreates a missing backup. */
     public void copy(Disk disk) {
         try {
             FileFrame.writeCopy(disk, files.metaCopy(), file.encode());
@@ -92,7 +92,7 @@ public final class StreamDescription {
         }
     }
 
-    /** Both files if the description has changed; {@link #giveBack} if they were not written. */
+    /** Captures both files if the description has changed; call {@link #giveBack} if they were not written. */
     public List<NewFile> capture() {
         if (!dirty) {
             return List.of();

@@ -48,15 +48,15 @@ public final class StreamExtras {
     }
 
     /**
-     * Reads what the last checkpoint has left.
+     * Loads the state of the last checkpoint.
      *
-     * @param checkpointed whether that is known; else the newest files count
+     * @param checkpointed whether that checkpoint is known; otherwise the newest files are used
      */
     public void load(FoundFiles found, boolean checkpointed) throws IOException {
         Disk disk = context.disk();
         long highest = ids.load(disk, found.messages(), checkpointed ? progress.checkpointNumber() : Long.MAX_VALUE);
         if (!checkpointed) {
-            progress.continueAfter(highest); // the next one has to be newer
+            progress.continueAfter(highest); // the next checkpoint needs a higher number
         }
         Path path = context.files().note();
         if (found.own().contains(path)) {
@@ -72,9 +72,9 @@ public final class StreamExtras {
         }
     }
 
-    /** Takes what an entry of the journal says of ids and notes; returns whether that was all that it says. */
+    /** Replays the ids and notes in a journal entry; returns whether the entry contains nothing else. */
     public boolean replay(byte type, byte[] bytes, int offset, int length) {
-        boolean takesIds = !missing.lacks(RepairPart.IDS); // else older ones have to come first
+        boolean takesIds = !missing.lacks(RepairPart.IDS); // otherwise older ids have to be repaired first
         if (type == JournalEntries.APPEND && takesIds) {
             ids.replay(bytes, offset);
         } else if (type == JournalEntries.MESSAGE_ID && takesIds) {
@@ -109,7 +109,7 @@ public final class StreamExtras {
         return note.clone();
     }
 
-    /** The file of the note if that has changed; {@link #giveBackNote} if it was not written. */
+    /** Captures the note's file if the note has changed; call {@link #giveBackNote} if it was not written. */
     public @Nullable NewFile captureNote() {
         if (!noteDirty) {
             return null;

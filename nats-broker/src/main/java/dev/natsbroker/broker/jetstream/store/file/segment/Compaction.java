@@ -16,11 +16,11 @@ import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rewrites a segment without its deleted messages, as its next generation. The old file stays until a checkpoint names the new one.
- * Captured on the stream's lane, run on the sync thread, when the deletions are durable.
+ * Rewrites a segment without its deleted messages, as its next generation. The old file stays until a checkpoint references the new one.
+ * Captured on the stream's lane, and run on the sync thread once the deletions are durable.
  *
- * <p>A list of deletions is kept as long as a segment that it speaks of may still hold the messages: until that segment is gone or was
- * rewritten after the list was written.
+ * <p>A list of deletions is retained as long as a segment that it refers to may still hold the messages: until that segment is removed, or is
+ * compacted after the list was written.
  */
 final class Compaction {
     final Segment segment;
@@ -37,12 +37,12 @@ final class Compaction {
     SegmentContents result;
     /** Whether nothing at all was left. */
     boolean nothingLeft;
-    /** What went wrong, or null. */
+    /** The failure, or null. */
     @Nullable
     String problem;
     /** Messages that turned out to be damaged. */
     final List<Long> damaged = new ArrayList<>();
-    /** Whether there was any damage: nothing is rewritten then, so that nothing unread is thrown away. */
+    /** Whether any damage was found. The segment is then not rewritten, so that no unread data is discarded. */
     boolean isDamaged;
 
     Compaction(StoreContext context, Segment segment, long number, NavigableMap<Long, Long> older) {
@@ -55,12 +55,12 @@ final class Compaction {
         this.older = older;
     }
 
-    /** The checkpoint whose deletions the new generation does without. */
+    /** The checkpoint whose deleted messages the new generation omits. */
     long number() {
         return number;
     }
 
-    /** Whether a sealed segment is worth it. */
+    /** Whether a sealed segment is worth compacting. */
     static boolean isWorthwhile(Segment segment) {
         if (!segment.sealed || segment.damaged || segment.written != segment.length) {
             return false;
@@ -68,12 +68,12 @@ final class Compaction {
         return segment.messages * 2 < segment.stored || segment.bytes * 2 < segment.storedBytes;
     }
 
-    /** Writes the new generation's files. Trouble is noted: the old generation still serves. */
+    /** Writes the new generation's files. A failure is only recorded: the old generation remains usable. */
     void run() {
         try {
             rewrite(context.disk());
         } catch (DiskFullException | OutOfMemoryError e) {
-            result = null; // another checkpoint will try again
+            result = null; // another checkpoint will retry
             nothingLeft = false;
         } catch (IOException e) {
             result = null;
@@ -118,7 +118,7 @@ final class Compaction {
         @Override
         public void message(byte[] bytes, int at, int offset) {
             lastIntact = RecordCodec.sequence(bytes, at);
-            // A damaged record that claims this sequence, or a later one, is damaged in that number.
+            // If a damaged record claims this sequence or a later one, its sequence field is itself damaged.
             damaged.removeIf(claimed -> claimed >= lastIntact);
             long entry = lastIntact - segment.first;
             if (entry >= 0 && entry < SegmentHeader.SPAN_MAX && !deleted.isSet((int) entry)) {
@@ -161,7 +161,7 @@ final class Compaction {
 
         @Override
         public void skip(long sequence, long time) {
-            // the next segment's first sequence, or the checkpoint, tells it
+            // the next segment's first sequence, or the checkpoint, records it
         }
 
         @Override

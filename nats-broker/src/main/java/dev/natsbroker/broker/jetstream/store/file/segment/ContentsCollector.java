@@ -8,29 +8,29 @@ import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Gathers what a {@link SegmentScan} finds. Used by one thread, for one scan. */
+/** Collects the results of a {@link SegmentScan}. Used by one thread, for one scan. */
 final class ContentsCollector implements SegmentScan.Visitor {
     /**
-     * A place that could not be read, with the sequences that may have been there, {@code to} inclusive; {@code torn} if it is erased in part.
+     * An unreadable range, with the sequences that it may have held, {@code to} inclusive; {@code torn} if it is partly erased.
      *
-     * @param claimed the sequence in its header if it has the shape of one message, else -1; the damage may be in that very number
+     * @param claimed the sequence in its header if it looks like a single message, otherwise -1; that field may itself be damaged
      */
     record Damage(int offset, int bytes, long from, long to, long claimed, boolean torn) {
         private static final long UNKNOWN = Long.MAX_VALUE;
 
-        /** The same up to the message that follows, or to the last that the segment is known to have had. */
+        /** A copy that extends to the next message, or to the last one that the segment is known to have had. */
         Damage upTo(long sequence) {
             return to == UNKNOWN ? new Damage(offset, bytes, from, sequence, claimed, torn) : this;
         }
 
-        /** Whether it was one message, and the sequence that it claims fits between its neighbours. */
+        /** Whether it was one message, and the sequence that it claims fits between its neighbors. */
         boolean isOneMessage() {
             return claimed >= from && claimed <= to;
         }
     }
 
     private final long first;
-    /** Gives each subject its number. */
+    /** Assigns each subject its local number. */
     private final SubjectTable numbers = new SubjectTable(0);
 
     private final SegmentIndex index = new SegmentIndex(64, 4);
@@ -86,7 +86,7 @@ final class ContentsCollector implements SegmentScan.Visitor {
         return Math.max(last, skippedTo);
     }
 
-    /** When that was. */
+    /** The timestamp of that sequence. */
     long streamLastTime() {
         return skippedTo >= last ? skippedTime : lastTime;
     }
@@ -107,7 +107,7 @@ final class ContentsCollector implements SegmentScan.Visitor {
     }
 
     /**
-     * What was damaged.
+     * The damaged ranges.
      *
      * @param end the last sequence that the segment is known to have had; less than its first if none is known
      */

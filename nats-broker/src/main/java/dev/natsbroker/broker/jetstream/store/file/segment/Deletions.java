@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import java.util.Arrays;
 
-/** Which entries of a segment are deleted or were never there: one bit each, allocated with the first. Owned by the stream's lane. */
+/** A bitmap of a segment's deleted or absent entries, allocated when the first bit is set. Owned by the stream's lane. */
 final class Deletions {
     private static final long[] NO_BITS = {};
 
@@ -35,7 +35,7 @@ final class Deletions {
         }
     }
 
-    /** Sets all bits in between, {@code to} inclusive. */
+    /** Sets all bits in a range, {@code to} inclusive. */
     void set(int from, int to) {
         for (int i = from; i <= to; i++) {
             if ((i & 63) == 0 && to - i >= 63) {
@@ -55,7 +55,7 @@ final class Deletions {
         bits[word] = -1L;
     }
 
-    /** The first clear bit at or after {@code from}; may lie after the segment's last entry. */
+    /** The first clear bit at or after {@code from}; may be past the segment's last entry. */
     int nextClear(int from) {
         int word = from >>> 6;
         if (word >= bits.length) {

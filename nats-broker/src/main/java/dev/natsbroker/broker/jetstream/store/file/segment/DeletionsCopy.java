@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * What the newest segment tells of deletions, once more: older segments have that in their index files. It is read only if that segment is
- * damaged, and may be outdated then, because a deletion holds for ever.
+ * A backup of the deletions that the newest segment lists; older segments have theirs in their index files. It is read only if that segment is
+ * damaged, and may safely be outdated, because deletions are permanent.
  *
  * <pre>
  *   body of a {@link FileFrame}:
- *   deleted sequences, and those that were never there, as in a record of deletes
+ *   deleted sequences, and those that never existed, as in a record of deletes
  * </pre>
  */
 final class DeletionsCopy {

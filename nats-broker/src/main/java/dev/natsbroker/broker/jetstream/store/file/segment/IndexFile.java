@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 
 /**
- * The index of a sealed segment as a file: derived from the segment, so that it can be thrown away.
+ * The index file of a sealed segment. It is derived from the segment, so it can be discarded.
  *
  * <pre>
  *   body of a {@link FileFrame}:
@@ -27,7 +27,7 @@ final class IndexFile {
     static SegmentContents read(Disk disk, Path path, long asset) throws IOException {
         FileFrame frame = FileFrame.read(disk, path, FileFrame.INDEX);
         ByteBuffer body = frame.body();
-        // A lower number is that of the store from which the segment was exported.
+        // A lower asset id is that of the store from which the segment was exported.
         if (frame.asset() > asset || body.remaining() < FIXED) {
             throw new DamagedFileException(path + " belongs to another stream");
         }

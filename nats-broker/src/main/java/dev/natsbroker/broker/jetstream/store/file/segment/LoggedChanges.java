@@ -10,8 +10,8 @@ import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 
 /**
- * Changes a stream's messages: each change is prepared, then logged, then applied. One that is logged and cannot be applied (for lack of memory,
- * for instance) fails the store: the next start replays it, and until then nothing may follow it. Owned by the stream's lane.
+ * Changes a stream's messages: each change is prepared, then logged, then applied. A change that is logged but cannot be applied (for lack of
+ * memory, for instance) fails the store: the next start replays it, and until then nothing may follow it. Owned by the stream's lane.
  */
 public final class LoggedChanges {
     private final StoreContext context;
@@ -56,7 +56,7 @@ public final class LoggedChanges {
         progress.beginGroup();
     }
 
-    /** A store that has failed does not end its group, so that nothing of it is there after the next start. */
+    /** A failed store does not end its group, so that the next start discards all of it. */
     public void endGroup() {
         progress.endGroup();
         if (!health.hasFailed()) {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Purges a stream in steps. Owned by the stream's lane.
  *
  * <p>A purge is logged once, before the first message is removed, and a recovery replays all of it at that position. Entries that are logged
- * meanwhile do not change the result: new messages lie after its range, and other removals would have happened anyway. A checkpoint between two
- * steps covers the entry but only a part of the purge, so the next step logs it again.
+ * meanwhile do not change the result: new messages are beyond its range, and other removals would have happened anyway. A checkpoint between
+ * two steps covers the entry but only a part of the purge, so the next step logs it again.
  */
 public record LoggedPurges(
         StoreHealth health,
@@ -25,7 +25,7 @@ public record LoggedPurges(
         StoreProgress progress,
         SubjectSearch search,
         MessageChanges changes) {
-    /** Up to this many messages to keep are searched one by one, more by segment. */
+    /** Up to this many messages to keep are found one by one; more are counted by segment. */
     private static final int FEW_KEPT = 64;
 
     public Purge begin(byte[] filter, long belowSequence, long keep) {
@@ -76,7 +76,7 @@ public record LoggedPurges(
             return goOn(purge, left);
         }
 
-        /** Moves {@link #below} back over the messages to keep; returns the remaining work. */
+        /** Moves {@link #below} back over the messages to keep; returns the unused budget. */
         private int passKept(int work) {
             int left = work;
             while (toKeep > 0 && left > 0) {
@@ -91,7 +91,7 @@ public record LoggedPurges(
             return toKeep > 0 ? 0 : Math.max(work == 0 ? 0 : 1, left);
         }
 
-        /** The same for those of the last segment before {@link #below}; returns the work. */
+        /** Does the same for the last segment before {@link #below}; returns the work done. */
         private int passKeptOfSegment() {
             int number = Math.min(segments.numberOf(below - 1), segments.size() - 1);
             while (number >= 0 && segments.get(number).first >= below) {

@@ -26,7 +26,7 @@ public record MessageChanges(
         SubjectSearch search,
         MessageRemoval removal) {
 
-    /** Takes over the record that stands in the tail at {@code at}. */
+    /** Applies the record at {@code at} in the tail. */
     void append(int at, int length) {
         byte[] buffer = writer.buffer();
         Segment segment = newest();
@@ -63,7 +63,7 @@ public record MessageChanges(
         index.addAbsent(segment.entries());
     }
 
-    /** Moves the last sequence on. */
+    /** Advances the last sequence. */
     public void skip(long sequence, long timeNanos) {
         writer.prepare(totals.last() + 1, RecordCodec.HEADER);
         totals.advanceTo(sequence, timeNanos == 0 ? totals.lastTime() : timeNanos);
@@ -77,7 +77,7 @@ public record MessageChanges(
         progress.markDirty();
     }
 
-    /** Begins to remove what matches below a sequence. */
+    /** Starts removing the matching messages below a sequence. */
     public MessagePurge purge(SubjectFilter filter, byte[] filterBytes, long below) {
         return new MessagePurge(segments, totals, damage, search, removal, filter, filterBytes, below);
     }
@@ -91,9 +91,9 @@ public record MessageChanges(
     }
 
     /**
-     * Applies an entry of the journal; nothing happens if that was done before.
+     * Replays a journal entry; idempotent.
      *
-     * @param checkpointed whether the checkpoint holds it: only the erasure that follows a checkpoint may be missing then
+     * @param checkpointed whether the checkpoint covers it: only the erasure that follows a checkpoint may be missing then
      * @return whether it was new
      */
     public boolean replay(byte type, byte[] bytes, int offset, int length, boolean checkpointed) {
@@ -134,7 +134,7 @@ public record MessageChanges(
         }
     }
 
-    /** Removes what is live of a range, {@code to} inclusive. */
+    /** Removes the live messages of a range, {@code to} inclusive. */
     public void removeAll(long from, long to, boolean erase) {
         for (long sequence = segments.nextLive(from);
                 sequence != 0 && sequence <= to;

@@ -6,11 +6,11 @@ import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes all messages that match a filter and lie below a sequence, the oldest first. It may go on in steps, with other changes in between:
- * these add nothing below. Owned by the stream's lane.
+ * Removes all messages that match a filter and are below a sequence, oldest first. It may run in steps with other changes in between, which
+ * add nothing below that sequence. Owned by the stream's lane.
  */
 final class MessagePurge implements IncrementalTask {
-    /** A message is looked at in that part of the time that its removal takes. */
+    /** Examining this many messages costs as much as removing one. */
     private static final int LOOKS = 16;
 
     private final Segments segments;
@@ -22,7 +22,7 @@ final class MessagePurge implements IncrementalTask {
     private final byte[] filterBytes;
     private final long below;
     private final long from;
-    /** Nothing that matches lies before. */
+    /** No matching message precedes this sequence. */
     private long at;
 
     private long removed;
@@ -116,7 +116,7 @@ final class MessagePurge implements IncrementalTask {
         return Math.max(1, left);
     }
 
-    /** Goes through the segments once: a search for each next message would look at all subjects again, because some have gone. */
+    /** Makes a single pass over the segments: searching for each next message would rescan all subjects, because some were removed. */
     private int takeMany(int work) {
         long left = (long) work * LOOKS;
         for (int n = segments.numberOf(Math.max(at, totals.first())); n < segments.size(); n++) {
@@ -135,7 +135,7 @@ final class MessagePurge implements IncrementalTask {
         return (int) Math.max(1, left / LOOKS);
     }
 
-    /** Returns how much work is left, in looks; 0 or less if the segment is not done. */
+    /** Returns the unused budget, in examined messages; 0 or less if the segment is not done. */
     private long takeFrom(Segment segment, long looks) {
         SegmentIndex index = segments.indexForChange(segment);
         long left = looks;

@@ -57,7 +57,7 @@ public final class MessageReading {
     }
 
     /**
-     * Shows a message; false if there is none, or none that can be read.
+     * Reads a message into a view; false if it does not exist or is unreadable.
      *
      * @throws MissingMessageException if other replicas may have it
      */
@@ -71,7 +71,7 @@ public final class MessageReading {
         return false;
     }
 
-    /** Shows the subject of a message, from the index. */
+    /** Reads the subject of a message, from the index. */
     public boolean readSubject(long sequence, StoredMessage into) {
         Segment segment = segments.live(sequence);
         SegmentIndex index = segment == null ? null : segments.indexOf(segment);
@@ -108,7 +108,7 @@ public final class MessageReading {
                     return true;
                 }
                 if (isErased(sequence)) {
-                    removal.remove(segment, sequence, false); // what told of its deletion is damaged
+                    removal.remove(segment, sequence, false); // the record of its deletion is damaged
                     return false;
                 }
             }
@@ -146,7 +146,7 @@ public final class MessageReading {
         return true;
     }
 
-    /** The first sequence whose message is not older; last + 1 if there is none. Looks at few messages. */
+    /** The first sequence whose message is not older; last + 1 if there is none. Reads only a few messages. */
     public long firstAtOrAfter(long timeNanos) {
         for (Segment segment : List.copyOf(segments.all())) {
             if (segment.messages > 0 && segment.lastTime >= timeNanos) {
@@ -171,7 +171,7 @@ public final class MessageReading {
                 if (segment.isLive(live)) {
                     return 0; // nothing of the segment can be read
                 }
-                // it was damaged and has left: the same place is looked at again
+                // it was damaged and has been removed: probe the same position again
             } else if (probe.timeNanos() < timeNanos) {
                 low = live + 1;
             } else {

@@ -68,7 +68,7 @@ public final class MessageRemoval {
         leave(segment, index, entry);
     }
 
-    /** A message turned out to be unreadable: it is not there any more, but nothing is written of that. A replica keeps its place for it. */
+    /** Handles a message that turned out to be unreadable: it is dropped without persisting a deletion. A replica keeps its entry, for the repair. */
     void lose(Segment segment, long sequence, String reason) {
         segment.damaged = true;
         progress.markDirty();
@@ -82,12 +82,12 @@ public final class MessageRemoval {
         }
     }
 
-    /** Takes a live message out without noting it as deleted. */
+    /** Removes a live message without recording it as deleted. */
     void forget(Segment segment, long sequence) {
         leave(segment, segments.indexForChange(segment), (int) (sequence - segment.first));
     }
 
-    /** The same for a live message of any segment. */
+    /** Removes a live message of any segment without recording it as deleted. */
     public void forget(long sequence) {
         forget(Objects.requireNonNull(segments.live(sequence)), sequence);
     }
@@ -141,7 +141,7 @@ public final class MessageRemoval {
         }
     }
 
-    /** A message was deleted before the checkpoint that the store stands at; whether it was overwritten after that is unknown. */
+    /** Repeats the erasure of a message deleted before the store's checkpoint, since it is unknown whether it was overwritten afterwards. */
     void eraseAgain(long sequence) {
         progress.markErased();
         int number = segments.numberOf(sequence);
@@ -152,19 +152,19 @@ public final class MessageRemoval {
         }
     }
 
-    /** What is to be overwritten at the next checkpoint; the list is empty afterwards. */
+    /** Returns and clears the erasures that are due at the next checkpoint. */
     List<Erasure> takeErasures() {
         List<Erasure> taken = erasures;
         erasures = new ArrayList<>();
         return taken;
     }
 
-    /** Puts back what could not be done. */
+    /** Requeues erasures that could not be performed. */
     void giveBack(List<Erasure> notDone) {
         erasures.addAll(notDone);
     }
 
-    /** Tells that everything that {@code filter} matched between the two sequences was purged. */
+    /** Notifies the listener that everything that {@code filter} matched between the two sequences was purged. */
     void purged(byte[] filter, long from, long to) {
         if (listener != null) {
             listener.purged(filter, from, to);
@@ -172,9 +172,10 @@ public final class MessageRemoval {
     }
 
     /**
-     * Removes at most {@code most} of the oldest messages, from the live one at {@code from} to before {@code end}. {@link #cleared} follows.
+     * Removes at most {@code most} of the oldest messages, from the live one at {@code from} to before {@code end}. {@link #cleared} must
+     * follow.
      *
-     * @return the sequence to continue from, which may be after the end
+     * @return the sequence to continue from, which may be past the end
      */
     long clear(Segment segment, long from, long end, int most) {
         SegmentIndex index = segments.indexForChange(segment);
@@ -197,7 +198,7 @@ public final class MessageRemoval {
         totals.findFirstAfter(to);
     }
 
-    /** Removes a live message that belongs to a purge, of which the listener is notified as a whole. */
+    /** Removes a live message that belongs to a purge, which is reported to the listener as a whole. */
     void take(Segment segment, long sequence) {
         SegmentIndex index = segments.indexForChange(segment);
         int entry = (int) (sequence - segment.first);
@@ -210,7 +211,7 @@ public final class MessageRemoval {
         }
     }
 
-    /** Overwrites records in their file. Called on the sync thread, with the positions that {@link #takeErasures} gave. */
+    /** Overwrites records in their file. Called on the sync thread, with the positions that {@link #takeErasures} returned. */
     static void overwrite(Disk disk, Path path, List<Integer> offsets) throws IOException {
         RecordCodec codec = new RecordCodec();
         try (DiskFile file = disk.openExisting(path)) {

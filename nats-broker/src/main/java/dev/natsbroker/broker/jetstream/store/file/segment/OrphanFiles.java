@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Removes the files of a stream that do not count any more when it is opened. Used by one thread, once. */
+/** Removes a stream's obsolete files when it is opened. Used by one thread, once. */
 final class OrphanFiles {
     private final StoreContext context;
     private final DamageLog damage;
@@ -34,7 +34,7 @@ final class OrphanFiles {
         this.disk = context.disk();
     }
 
-    /** Removes what was not written to its end. */
+    /** Removes incompletely written files. */
     void removeUnfinished() throws IOException {
         removeUnfinished(found.own());
         removeUnfinished(found.messages());
@@ -50,7 +50,7 @@ final class OrphanFiles {
         }
     }
 
-    /** Removes segments and indexes that the checkpoint does not name: replaced ones, and new ones that the journal holds as well. */
+    /** Removes segments and indexes that the checkpoint does not reference: replaced ones, and new ones that the journal holds as well. */
     void removeUnnamed(CheckpointFile checkpoint) throws IOException {
         Set<Path> named = new HashSet<>();
         for (SegmentEntry segment : checkpoint.segments()) {
@@ -70,7 +70,7 @@ final class OrphanFiles {
     }
 
     /**
-     * Without a checkpoint file: takes back what the segments hold beyond a known end. A leader writes there what may never be committed.
+     * Without a checkpoint file: truncates the segments at a known end, because a leader writes data there that may never be committed.
      *
      * @param end null if it is unknown; no segment is used then
      */
@@ -111,7 +111,7 @@ final class OrphanFiles {
                 disk.delete(path);
             } else {
                 FileFrame.putAside(disk, path);
-                damage.mended(path + " is damaged and needless: kept under the ending .damaged");
+                damage.mended(path + " is damaged and not needed: kept with the suffix .damaged");
             }
         }
     }

@@ -4,27 +4,27 @@ import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 
 /**
- * Records that were read from files out of order, so that what is asked for again and again, like the values of a key-value store, costs no
- * further read. A stored record never changes, and what is gone is not looked for: nothing has to be taken out when files change.
+ * Caches records that were read from files by random access, so that hot data, like the values of a key-value store, needs no further read.
+ * Stored records never change and removed ones are never looked up, so no invalidation is needed when files change.
  *
- * <p>The records lie one after the other in a ring, which starts small and grows while it is in use; the newest overwrites the oldest, and
- * what is found in its older half is written again, so that it stays while it is wanted. Shared by the streams of a lane and owned by it.
+ * <p>The records are stored consecutively in a ring buffer, which starts small and grows with use. The newest overwrites the oldest, and a hit
+ * in the older half is copied to the front, so that hot records stay. Shared by the streams of a lane and owned by it.
  */
 public final class ReadCache {
     private static final int CAPACITY_MIN = 256 << 10;
     private static final int CAPACITY_MAX = 4 << 20;
-    /** One record takes no more than this part of the ring. */
+    /** A record may take at most this fraction (one nth) of the ring. */
     private static final int SHARE = 64;
-    /** There is a slot for each so many bytes of the ring. */
+    /** The bytes of the ring per hash slot. */
     private static final int BYTES_PER_SLOT = 128;
-    /** In how many slots a record can be. */
+    /** The number of slots probed for a record. */
     private static final int PROBES = 4;
 
     private static final int ASSET = Long.BYTES;
 
     private byte[] ring = {};
     private long[] slots = {};
-    /** The place of the next record: places count on over all rounds. */
+    /** The position of the next record; positions keep increasing when the ring wraps. */
     private long head;
 
     private int at;
@@ -39,7 +39,7 @@ public final class ReadCache {
         return at;
     }
 
-    /** Looks for a record; {@link #bytes} and {@link #at} say where it is. */
+    /** Looks up a record; on a hit, {@link #bytes} and {@link #at} locate it. */
     boolean find(long asset, long sequence) {
         int hash = hash(asset, sequence);
         for (int i = 0; i < PROBES && ring.length > 0; i++) {
@@ -57,7 +57,7 @@ public final class ReadCache {
         return false;
     }
 
-    /** Puts in an intact record that was not found, unless it is too large. */
+    /** Caches an intact record after a miss, unless it is too large. */
     void put(long asset, byte[] buffer, int start) {
         int size = ASSET + RecordCodec.length(buffer, start);
         if (size > CAPACITY_MAX / SHARE) {
@@ -73,22 +73,22 @@ public final class ReadCache {
     private void startAnew(int capacity) {
         ring = new byte[capacity];
         slots = new long[capacity / BYTES_PER_SLOT];
-        head = 2L * capacity; // an unused slot says 0, which is too far behind
+        head = 2L * capacity; // an unused slot holds 0, which then counts as overwritten
     }
 
-    /** Writes a record after the newest one, or at the start of the ring if it does not fit before its end; returns its place. */
+    /** Writes a record after the newest one, or at the start of the ring if it does not fit before its end; returns its position. */
     private long append(long asset, byte[] buffer, int start) {
         int length = RecordCodec.length(buffer, start);
         int left = ring.length - offset(head);
         long place = ASSET + length <= left ? head : head + left;
         System.arraycopy(
-                buffer, start, ring, recordAt(place), length); // first: the record may lie in what is overwritten
+                buffer, start, ring, recordAt(place), length); // first: the record may be in what is overwritten
         Bytes.putLong(ring, offset(place), asset);
         head = place + ASSET + length;
         return place;
     }
 
-    /** An unused slot for a record, or the one with the oldest of the records that could be there. */
+    /** An unused slot for a record, or else the candidate slot with the oldest record. */
     private int slotFor(int hash) {
         int oldest = hash & slots.length - 1;
         for (int i = 1; i < PROBES; i++) {

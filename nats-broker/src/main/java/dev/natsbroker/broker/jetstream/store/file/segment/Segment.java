@@ -5,7 +5,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentE
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of one segment all the time. Owned by the stream's lane. */
+/** The metadata of one segment that is always in memory. Owned by the stream's lane. */
 final class Segment {
     /** The first sequence that can be in it. */
     final long first;
@@ -16,15 +16,15 @@ final class Segment {
     int generation;
     long compactedAt;
 
-    /** Up to where the file is written; what follows is in the tail. */
+    /** The bytes written to the file; the rest is in the tail. */
     int written;
 
-    /** The length with the tail. */
+    /** The length including the tail. */
     int length;
 
     long messages;
     long bytes;
-    /** How many messages the file and the tail hold, deleted ones, too. */
+    /** How many messages the file and the tail hold, including deleted ones. */
     long stored;
 
     /** Their accounted size. */
@@ -38,27 +38,27 @@ final class Segment {
     SequenceRanges listed;
     /** Whether its index file was written. */
     boolean indexed;
-    /** Whether it was written to since it was forced last. */
+    /** Whether it was written to since its last sync. */
     boolean unforced;
-    /** Whether a record turned out to be damaged: it is not rewritten then, so that nothing unread is thrown away. */
+    /** Whether a damaged record was found. The segment is then not compacted, so that no unread data is discarded. */
     boolean damaged;
     /**
-     * Whether its index has to wait for one checkpoint. The last one names an index file, and does not know of the damage: after a crash it
-     * would take the new file, which lacks the damaged messages, for all that there is.
+     * Whether writing its index must wait for one checkpoint. The last checkpoint references an index file and predates the damage: after a
+     * crash it would treat the new file, which lacks the damaged messages, as complete.
      */
     boolean awaitsCheckpoint;
-    /** Whether the sync thread works with its file, which must stay open until then. */
+    /** Whether the sync thread is using its file, which must stay open meanwhile. */
     boolean pinned;
-    /** Whether a rewriting found nothing to keep: it goes with the next checkpoint. */
+    /** Whether a compaction found nothing to keep, so that the next checkpoint removes it. */
     boolean needless;
-    /** The number of the checkpoint at which a rewriting was last tried. */
+    /** The number of the checkpoint at which a compaction was last tried. */
     long triedAt;
 
     final Deletions deleted = new Deletions();
 
     @Nullable
     SegmentIndex index;
-    /** The stream's subject ids of a segment with few subjects, to pass it over without its index. */
+    /** The stream-level subject ids of a segment with few subjects, so that it can be skipped without loading its index. */
     int @Nullable [] subjects;
 
     @Nullable
@@ -76,7 +76,7 @@ final class Segment {
         return (int) (last - first + 1);
     }
 
-    /** How a checkpoint file describes it. */
+    /** Its entry in a checkpoint file. */
     SegmentEntry entry(boolean hasIndexFile) {
         return new SegmentEntry(first, last, lastTime, generation, written, sealed, hasIndexFile);
     }
@@ -97,7 +97,7 @@ final class Segment {
         return entry < 0 ? 0 : first + entry;
     }
 
-    /** Notes what the file holds after it was rewritten. */
+    /** Records the contents of the file after a compaction. */
     void countStored(SegmentContents contents) {
         stored = 0;
         storedBytes = 0;
@@ -109,14 +109,14 @@ final class Segment {
         }
     }
 
-    /** Notes that a missing message is back. */
+    /** Records that a missing message was restored. */
     void restore(int entry, int size) {
         deleted.clear(entry);
         messages++;
         bytes += size;
     }
 
-    /** Notes that a message has left. */
+    /** Records that a message was removed. */
     void remove(int entry, int size) {
         deleted.set(entry);
         messages--;

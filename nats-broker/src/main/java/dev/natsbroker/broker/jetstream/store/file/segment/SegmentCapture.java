@@ -16,11 +16,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The segments' share of a checkpoint: which files to sync, index, erase, compact and delete, and what changes when that is done. Owned by
- * the stream's lane.
+ * The segments' part of a checkpoint: which files to sync, index, erase, compact and delete, and what changes when that is done. Owned by the
+ * stream's lane.
  */
 public final class SegmentCapture {
-    /** An empty newest segment that is longer is replaced by a fresh one. */
+    /** An empty newest segment larger than this is replaced by a new one. */
     private static final int EMPTY_MAX = 64 << 10;
 
     private final StoreContext context;
@@ -33,7 +33,7 @@ public final class SegmentCapture {
     private final DamageLog damage;
     private final MessageRemoval removal;
 
-    /** Files that the next checkpoint no longer names. */
+    /** Files that the next checkpoint no longer references. */
     private List<Path> obsolete = new ArrayList<>();
 
     /** The checksum of the copy of deletions that was written last. */
@@ -76,7 +76,7 @@ public final class SegmentCapture {
         captureCompactions(work);
     }
 
-    /** The files that the checkpoint deletes; the list is empty afterwards. */
+    /** Returns and clears the files that the checkpoint deletes. */
     public List<Path> takeObsolete() {
         List<Path> taken = obsolete;
         obsolete = new ArrayList<>();
@@ -96,7 +96,7 @@ public final class SegmentCapture {
             writer.noteLast();
             return;
         }
-        if (newest.length <= EMPTY_MAX || newest.first > totals.last()) { // the fresh one needs another name
+        if (newest.length <= EMPTY_MAX || newest.first > totals.last()) { // the new segment needs a different name
             return;
         }
         if (newest.messages == 0 || isMostlyDead(newest) && full) {
@@ -216,7 +216,7 @@ public final class SegmentCapture {
         }
     }
 
-    /** The segments that the checkpoint file names. */
+    /** The segments that the checkpoint file references. */
     public List<SegmentEntry> entries(SegmentCheckpoint work) {
         List<SegmentEntry> entries = new ArrayList<>();
         for (Segment segment : segments.all()) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The segments' share of one checkpoint: filled by {@link SegmentCapture} on the lane, written on the sync thread. */
+/** The segments' part of one checkpoint: filled by {@link SegmentCapture} on the lane, written on the sync thread. */
 public final class SegmentCheckpoint {
     final Map<Segment, DiskFile> unforced = new LinkedHashMap<>();
     final List<Segment> indexed = new ArrayList<>();

@@ -4,20 +4,20 @@ import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
 
 /**
- * What a segment file holds, without the payloads: as read from its index file or found by a scan. Immutable by convention.
+ * The contents of a segment file, without the payloads: as read from its index file or found by a scan. Immutable by convention.
  *
  * @param first the segment's first sequence
  * @param generation its generation
- * @param length up to where the segment file was looked at
+ * @param length how many bytes of the segment file were scanned
  * @param last the last sequence that it accounts for
  * @param lastTime the time of the last message or skip
- * @param deletes the sequences, of this and older segments, that it says are deleted
- * @param entries how many of the array elements count
+ * @param deletes the sequences, of this and older segments, that it lists as deleted
+ * @param entries how many of the array elements are valid
  * @param offsets where each sequence's record starts, -1 for none
  * @param locals the number of each message's subject
  * @param sizes the accounted size of each message
- * @param subjects the subjects, one after the other
- * @param starts where each subject starts, and after the last
+ * @param subjects the subjects, concatenated
+ * @param starts where each subject starts, followed by the end of the last
  */
 record SegmentContents(
         long first,
@@ -41,7 +41,7 @@ record SegmentContents(
         return first == segment.first && generation == segment.generation && length == segment.length;
     }
 
-    /** The same for a segment that accounts for more sequences than its records tell. */
+    /** A copy for a segment that accounts for more sequences than its records show. */
     SegmentContents endingAt(long sequence, long time) {
         return new SegmentContents(
                 first, generation, length, sequence, time, deletes, entries, offsets, locals, sizes, subjects, starts);
@@ -76,7 +76,7 @@ record SegmentContents(
                 starts);
     }
 
-    /** Whether a message that is not deleted has no name: an index that was written when it was deleted already. */
+    /** Whether a live message has no subject name, as happens if the index was written after the message was deleted. */
     boolean lacksNames(Deletions deleted) {
         for (int i = 0; i < entries; i++) {
             if (offsets[i] >= 0 && !deleted.isSet(i) && starts[locals[i] + 1] == starts[locals[i]]) {
@@ -91,7 +91,7 @@ record SegmentContents(
         return id != SubjectTable.NONE && table.isLive(id) ? table.length(id) : 0;
     }
 
-    /** The index, with the ids that {@code table} has now. */
+    /** Builds the index with the current ids of {@code table}. */
     SegmentIndex index(SubjectTable table) {
         SegmentIndex index = new SegmentIndex(entries, subjectCount());
         for (int i = 0; i < subjectCount(); i++) {
@@ -108,7 +108,7 @@ record SegmentContents(
         return index;
     }
 
-    /** Counts the live messages of a segment that is being opened in the segment and in the stream's table. */
+    /** While a segment is being opened, counts its live messages in the segment and in the stream's subject table. */
     void count(Segment segment, TableLoader loader) {
         loader.begin(subjectCount());
         for (int i = 0; i < entries; i++) {

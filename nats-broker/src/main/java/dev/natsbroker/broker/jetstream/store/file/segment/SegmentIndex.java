@@ -4,17 +4,17 @@ import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import java.util.Arrays;
 
 /**
- * Where the messages of one segment lie and which subjects they have: 16 bytes a message. Owned by the stream's lane.
+ * The offsets and subjects of one segment's messages: 16 bytes per message. Owned by the stream's lane.
  *
- * <p>The entry of a sequence has the number (sequence − the segment's first). Subjects have numbers of their own here, 0 to
- * {@link #subjects} − 1 in the order in which they came; {@code ids} leads from them to the stream's {@link SubjectTable}. The entries of
- * a subject form a chain from {@code firsts} by {@code nexts}. Deleted entries stay in it; who walks it looks at the segment's deletions.
+ * <p>The entry of a sequence has the number (sequence − the segment's first). Subjects have local numbers, 0 to {@link #subjects} − 1 in order
+ * of appearance; {@code ids} maps them to the stream's {@link SubjectTable}. The entries of a subject form a chain that starts in
+ * {@code firsts} and continues in {@code nexts}. Deleted entries stay in the chain, so a traversal must check the segment's deletions.
  */
 final class SegmentIndex {
     static final int NONE = -1;
     private static final int MESSAGE_COST = 16;
     private static final int SUBJECT_COST = 32;
-    /** The segment's open file counts like that much memory, so that not too many are open. */
+    /** The memory charged for the segment's open file, which limits the number of open files. */
     private static final int FILE_COST = 256 << 10;
 
     int[] offsets;
@@ -23,7 +23,7 @@ final class SegmentIndex {
     int[] nexts;
     int entries;
 
-    /** The stream's number of each subject; {@link SubjectTable#NONE} for one that had no message left when this was loaded. */
+    /** The stream-level id of each subject; {@link SubjectTable#NONE} for one that had no message left when this was loaded. */
     int[] ids;
 
     int[] firsts;
@@ -31,7 +31,7 @@ final class SegmentIndex {
     int[] counts;
     int subjects;
 
-    /** Open addressing: id + 1 and local number in turn. */
+    /** Open addressing: id + 1 alternates with the local number. */
     private int[] slots;
 
     /** Where the last walk of a chain ended. */
@@ -51,7 +51,7 @@ final class SegmentIndex {
         slots = new int[slotsFor(Math.max(4, subjectCapacity))];
     }
 
-    /** About how many bytes it takes. */
+    /** The approximate memory usage in bytes. */
     long cost() {
         return (long) offsets.length * MESSAGE_COST + (long) ids.length * SUBJECT_COST + FILE_COST;
     }
@@ -61,7 +61,7 @@ final class SegmentIndex {
         addLocal(offset, size, localOf(id));
     }
 
-    /** The same for a subject's number in this segment. */
+    /** Adds the next message by the local number of its subject. */
     void addLocal(int offset, int size, int local) {
         ensureEntry();
         int entry = entries++;
@@ -132,7 +132,7 @@ final class SegmentIndex {
         }
     }
 
-    /** Two ints for each of at least twice as many places as subjects. */
+    /** The table length: two ints per slot, and at least twice as many slots as subjects. */
     private static int slotsFor(int subjects) {
         return Integer.highestOneBit(subjects * 4 - 1) * 2;
     }
@@ -231,7 +231,7 @@ final class SegmentIndex {
         return NONE;
     }
 
-    /** Gives back what was allocated ahead: for a segment that is sealed. */
+    /** Releases the spare capacity of a sealed segment. */
     void trim() {
         offsets = Arrays.copyOf(offsets, entries);
         locals = Arrays.copyOf(locals, entries);

@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out what is lost with damaged places of a segment: messages that were there and are not deleted. What an earlier start has told of is
- * not told again. Used by one thread, for one segment after the other.
+ * Determines which live messages were lost in the damaged ranges of a segment. Losses that an earlier start has reported are not reported
+ * again. Used by one thread, for one segment at a time.
  */
 public final class SegmentLosses {
     private final StoreContext context;
@@ -29,7 +29,7 @@ public final class SegmentLosses {
     private final MissingData missing;
     private final RecordCodec codec = new RecordCodec();
     private List<ContentsCollector.Damage> damages = List.of();
-    /** What was there once, if an index file tells it; else any sequence may have been a message. */
+    /** The former contents, if an index file has them; otherwise any sequence may have been a message. */
     private @Nullable SegmentContents before;
 
     public SegmentLosses(
@@ -47,22 +47,22 @@ public final class SegmentLosses {
         this.missing = missing;
     }
 
-    /** Says what the segment should hold, as far as that is known. */
+    /** Sets the expected contents of the segment, as far as they are known. */
     void expect(@Nullable SegmentContents contents) {
         before = contents;
     }
 
-    /** A scan of the segment has found these. */
+    /** Sets the damaged ranges that a scan of the segment has found. */
     void found(List<ContentsCollector.Damage> places) {
         damages = places;
     }
 
-    /** Whether the scan has found any. */
+    /** Whether the scan has found any damage. */
     boolean isAny() {
         return !damages.isEmpty();
     }
 
-    /** What was erased in part when the power was cut is erased now; everything else is damage. */
+    /** Completes erasures that a power loss interrupted, and records everything else as damage. */
     void note(Segment segment) throws IOException {
         Path path = segments.path(segment);
         List<Integer> torn = new ArrayList<>();
@@ -72,7 +72,7 @@ public final class SegmentLosses {
             } else {
                 segment.damaged = true;
                 doubtDeletionsUnless(place.isOneMessage());
-                // A replica asks the others for all that may have been there.
+                // A replica requests every message that may have been there from the other replicas.
                 boolean trustsClaim = place.isOneMessage() && !context.hasReplicas();
                 tell(
                         segment,
@@ -89,7 +89,7 @@ public final class SegmentLosses {
         }
     }
 
-    /** The whole segment cannot be read. */
+    /** Records that the whole segment is unreadable. */
     void all(Segment segment, SegmentEntry entry, @Nullable SegmentContents contents, @Nullable String reason) {
         before = contents;
         damages = List.of();
@@ -99,7 +99,7 @@ public final class SegmentLosses {
         before = null;
     }
 
-    /** What cannot be read may have been a list of deletions, which only an index file repeats. */
+    /** Unreadable data may have been a list of deletions, which only an index file duplicates. */
     private void doubtDeletionsUnless(boolean wasMessage) {
         if (!wasMessage && before == null && context.hasReplicas()) {
             missing.add(RepairPart.DELETIONS, 1, totals.last());
@@ -134,7 +134,7 @@ public final class SegmentLosses {
         return sequence < segment.first || segment.deleted.isSet((int) (sequence - segment.first));
     }
 
-    /** Takes out what is known to be lost and the index still lists, unless it can be read by now. */
+    /** Removes known lost messages that the index still lists, unless they have become readable. */
     void leaveOutKnown(Segment segment, SegmentContents contents) throws IOException {
         if (damage.sequences().count() == 0) {
             return;
@@ -172,7 +172,7 @@ public final class SegmentLosses {
             byte[] record = new byte[length];
             return file.read(ByteBuffer.wrap(record), offset) == length && codec.isIntact(record, 0, length);
         } catch (IOException e) {
-            return false; // as it was before
+            return false; // still unreadable
         }
     }
 }

@@ -27,8 +27,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Inserts records from another replica, as a new segment or as the next generation of the segment that covers their sequences. A patch is planned
- * and installed on the stream's lane, and written in the background. No checkpoint may run meanwhile; the next one syncs the file and names it.
+ * Inserts records from another replica, as a new segment or as the next generation of the segment that covers their sequences. A patch is
+ * planned and installed on the stream's lane, and written in the background. No checkpoint may run meanwhile; the next one syncs and
+ * references the file.
  */
 public record SegmentPatches(
         StoreContext context,
@@ -44,9 +45,9 @@ public record SegmentPatches(
     private static final int SPAN_MAX = SegmentHeader.SPAN_MAX / 4;
 
     /**
-     * The patches for records that rise, and lie before the newest segment.
+     * Plans the patches for records that are in ascending order and precede the newest segment.
      *
-     * @param unknown no new segment spans these sequences: it would be rewritten, and grow, with each batch that has some of them
+     * @param unknown sequences that no new segment may span: it would be rewritten, and grow, with each batch that contains some of them
      */
     public List<Patch> plan(List<byte[]> records, SequenceSet unknown) {
         List<Patch> patches = new ArrayList<>();
@@ -95,7 +96,7 @@ public record SegmentPatches(
             this.last = old == null ? sequence : old.last;
             this.limit = old == next ? next.last : Math.min(next.first, sequence + SPAN_MAX) - 1;
             this.checkpoint = progress.checkpointNumber();
-            // Not the name of a segment that has gone missing: the last checkpoint still describes that one.
+            // Must differ from the name of a missing segment, which the last checkpoint still describes.
             this.generation = old == null ? Math.toIntExact(checkpoint + 1) : old.generation + 1;
             this.deleted = old == null ? new Deletions() : old.deleted.copy();
             if (old != null && old.listed != null) {
@@ -103,7 +104,7 @@ public record SegmentPatches(
             }
         }
 
-        /** Waits for the device. */
+        /** Blocks on disk I/O. */
         public void write() throws IOException {
             Disk disk = context.disk();
             List<byte[]> all = new ArrayList<>(records);
@@ -121,14 +122,14 @@ public record SegmentPatches(
             try (DiskFile file = disk.open(path)) {
                 file.write(ByteBuffer.wrap(bytes), 0);
             } catch (IOException e) {
-                disk.delete(path); // what little there was space for is needed
+                disk.delete(path); // frees the space of the partial write
                 throw e;
             }
             SegmentContents found = collector.contents(generation, bytes.length);
             result = found.endingAt(last, Math.max(found.lastTime(), old == null ? 0 : old.lastTime));
         }
 
-        /** Adds the live messages of the old generation, and takes over its lists of deletions, which concern older segments, too. */
+        /** Adds the live messages of the old generation, and carries over its lists of deletions, which also concern older segments. */
         private void keepIntact(Disk disk, Segment segment, List<byte[]> all) throws IOException {
             Set<Long> replaced =
                     all.stream().map(record -> RecordCodec.sequence(record, 0)).collect(Collectors.toSet());
@@ -168,7 +169,11 @@ public record SegmentPatches(
             return Arrays.copyOf(bytes, at);
         }
 
-        /** @param obsolete takes the files that the next checkpoint does not name */
+        /**
+         * Installs the written file in the store.
+         *
+         * @param obsolete receives the files that the next checkpoint does not reference
+         */
         public void install(List<Path> obsolete) {
             SegmentContents contents = Objects.requireNonNull(result, "The patch was not written");
             Segment segment = old == null ? new Segment(first, generation) : old;
@@ -192,7 +197,7 @@ public record SegmentPatches(
             totals.findFirst();
         }
 
-        /** Rewriting has read the whole segment, and may have found more damage. */
+        /** The rewrite has read the whole segment, and may have found more damage. */
         private void forgetUnreadable(Segment segment, SegmentContents contents) {
             for (long sequence = segment.nextLive(first); sequence != 0; sequence = segment.nextLive(sequence + 1)) {
                 int entry = (int) (sequence - first);
@@ -203,7 +208,7 @@ public record SegmentPatches(
             }
         }
 
-        /** The log may have deleted a message while it was on its way. */
+        /** The log may have deleted a message while it was in transit. */
         private void count(Segment segment, byte[] record) {
             long sequence = RecordCodec.sequence(record, 0);
             if (!segment.isLive(sequence) && missing.lacks(RepairPart.MESSAGES, sequence)) {

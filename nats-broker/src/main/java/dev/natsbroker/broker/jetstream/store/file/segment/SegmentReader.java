@@ -6,14 +6,14 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds records: in the tail, in what was written last, in a few windows on files that grow while they are read in order (read-ahead), or
- * among those that were read out of order. Each record that comes from a file has its checksum verified. Owned by the stream's lane.
+ * Locates records: in the tail, in the last written buffer, in a few read-ahead windows that grow during sequential reads, or in the cache of
+ * random reads. The checksum of each record read from a file is verified. Owned by the stream's lane.
  */
 public final class SegmentReader {
     private static final int WINDOWS = 4;
     private static final int FIRST_READ = 1 << 10;
     private static final int READ_MAX = 128 << 10;
-    /** A window with a larger buffer, made for a large message, is not kept. */
+    /** A window whose buffer has grown larger for a large message is not retained. */
     private static final int KEPT_MAX = 1 << 20;
 
     private static final class Window {
@@ -39,7 +39,7 @@ public final class SegmentReader {
     private @Nullable ReadCache cache;
     private long clock;
 
-    /** Where the record is that was found last. */
+    /** The buffer that holds the last record found. */
     byte[] buffer = {};
 
     int at;
@@ -54,13 +54,13 @@ public final class SegmentReader {
         }
     }
 
-    /** Keeps what is read out of order in {@code shared}; to be called on the lane that owns it. */
+    /** Caches random reads in {@code shared}; to be called on the lane that owns it. */
     public void cache(ReadCache shared) {
         cache = shared;
     }
 
     /**
-     * Finds the record of {@code sequence} at {@code offset}; {@link #buffer} and {@link #at} say where it is then.
+     * Finds the record of {@code sequence} at {@code offset}; {@link #buffer} and {@link #at} then locate it.
      *
      * @return false if it is damaged
      */
@@ -106,7 +106,7 @@ public final class SegmentReader {
         return found(window.buffer, local) && codec.isIntact(buffer, local, window.length);
     }
 
-    /** A window that holds at least a record's header at {@code offset}, if need be after reading on where it ends; null if there is none. */
+    /** A window that holds at least a record's header at {@code offset}, reading ahead from its end if necessary; null if there is none. */
     private @Nullable Window windowAt(Segment segment, int offset) throws IOException {
         Window continued = null;
         for (Window window : windows) {
@@ -125,7 +125,7 @@ public final class SegmentReader {
         return continued;
     }
 
-    /** The window that was not used for the longest time. */
+    /** The least recently used window. */
     private Window oldest() {
         Window oldest = windows[0];
         for (Window window : windows) {
@@ -155,13 +155,13 @@ public final class SegmentReader {
         window.length = read;
     }
 
-    /** A buffer of {@code bytes} at least to go on with when another is given to {@link #keep}. */
+    /** A buffer of at least {@code bytes} to replace the one that is passed to {@link #keep}. */
     byte[] replacement(int bytes) {
         byte[] replaced = recent.buffer;
         return replaced.length >= bytes && replaced.length <= KEPT_MAX ? replaced : new byte[bytes];
     }
 
-    /** Keeps what was just written for reading; to be called after {@link #replacement}. */
+    /** Retains the buffer that was just written, for reads; to be called after {@link #replacement}. */
     void keep(Segment segment, byte[] written, int start, int length) {
         recent.buffer = written;
         recent.segment = segment;
@@ -169,7 +169,7 @@ public final class SegmentReader {
         recent.length = length;
     }
 
-    /** Forgets what was read of a segment, because its file has changed. */
+    /** Invalidates the buffered data of a segment whose file has changed. */
     void forget(Segment segment) {
         if (recent.segment == segment) {
             recent.segment = null;

@@ -14,22 +14,26 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a stream's segments hold beyond its checkpoint. The journal has that as well, so that it is thrown away; only if the journal is damaged
- * it is put aside, in files {@code FIRST.rest}, and the records that the journal lacks are taken from there. Used by the thread that recovers.
+ * The data in a stream's segments beyond its checkpoint. The journal holds it too, so it is normally discarded. Only if the journal is damaged
+ * is it set aside, in files {@code FIRST.rest}, to supply the records that the journal lacks. Used by the recovering thread.
  */
 public final class SegmentSuffix {
     private final StoreContext context;
     private final Disk disk;
     private final boolean wanted;
 
-    /** @param wanted whether the journal is damaged */
+    /**
+     * Creates the suffix handler of one store.
+     *
+     * @param wanted whether the journal is damaged
+     */
     public SegmentSuffix(StoreContext context, boolean wanted) {
         this.context = context;
         this.disk = context.disk();
         this.wanted = wanted;
     }
 
-    /** Removes what a recovery has left that was cut short, unless the journal is still damaged. */
+    /** Removes the files of an interrupted recovery, unless the journal is still damaged. */
     void removeIfNeedless(List<Path> messageFiles) throws IOException {
         for (Path path : messageFiles) {
             if (!wanted && StreamFiles.isRest(path)) {
@@ -38,7 +42,7 @@ public final class SegmentSuffix {
         }
     }
 
-    /** Puts a segment aside that no checkpoint names; false if it is not needed. */
+    /** Sets aside a segment that no checkpoint references; false if it is not needed. */
     boolean keep(Path segment) throws IOException {
         StreamFiles.SegmentName name = StreamFiles.segmentName(segment);
         if (!wanted || name == null || name.generation() > 0) {
@@ -46,14 +50,14 @@ public final class SegmentSuffix {
         }
         Path aside = context.files().rest(name.first());
         if (disk.exists(aside)) {
-            disk.delete(segment); // made by a recovery that was cut short, out of that
+            disk.delete(segment); // an interrupted recovery created this segment from the file that was set aside
         } else {
             disk.move(segment, aside);
         }
         return true;
     }
 
-    /** Puts aside what the newest segment holds after {@code from}, where its next message is {@code first}. */
+    /** Sets aside what the newest segment holds after {@code from}, where its next message is {@code first}. */
     void keepEnd(DiskFile segment, int from, long first) throws IOException {
         Path aside = context.files().rest(first);
         if (!wanted || disk.exists(aside)) {
@@ -77,7 +81,7 @@ public final class SegmentSuffix {
         return files;
     }
 
-    /** Shows the intact records of all files, each in its order; nothing if the journal is whole. */
+    /** Visits the intact records of all files, each in file order; none if the journal is intact. */
     public void forEach(SegmentScan.Visitor visitor) throws IOException {
         if (wanted) {
             for (Path path : files()) {

@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * <p>On a full disk the tail stays in memory, and appends are rejected until it is written. Any other failure is final.
  */
 public final class SegmentWriter {
-    /** A gap that is longer starts a new segment instead of array elements without messages. */
+    /** A longer gap starts a new segment instead of adding empty index entries. */
     static final int GAP_MAX = 1024;
 
-    /** The most ranges of deleted sequences that are buffered. */
+    /** The maximum number of buffered ranges of deleted sequences. */
     private static final int RANGES_MAX = 1 << 14;
 
     private final StoreContext context;
@@ -104,10 +104,10 @@ public final class SegmentWriter {
     }
 
     /**
-     * Makes the tail ready for a record.
+     * Prepares the tail for a record.
      *
-     * @return where in the tail's buffer it goes
-     * @throws StoreFullException if there is no space on the device
+     * @return its offset in the tail's buffer
+     * @throws StoreFullException if there is no space on the disk
      */
     int prepare(long sequence, long lengthMax) {
         if (shared != null) {
@@ -133,7 +133,7 @@ public final class SegmentWriter {
         return tail.buffer;
     }
 
-    /** Where an offset of {@link #buffer} is in the segment file. */
+    /** Converts an offset in {@link #buffer} to one in the segment file. */
     int fileOffset(int at) {
         return tail.offset + at;
     }
@@ -170,10 +170,10 @@ public final class SegmentWriter {
     }
 
     /**
-     * Writes a large record that already follows the tail, before it is logged: once it is, a full disk must have space for what waits in
-     * memory. Nothing has changed if there is none.
+     * Writes a large record, already placed after the tail, before it is logged: once it is logged, even a full disk must have space for what
+     * is buffered in memory. Nothing has changed if there is no space.
      *
-     * @return whether it is so large; {@link #wroteAhead} is to follow when it was appended
+     * @return whether the record is that large; if so, call {@link #wroteAhead} after it is appended
      */
     boolean writeAhead(int recordLength) {
         Segment newest = segments.newest();
@@ -202,7 +202,7 @@ public final class SegmentWriter {
         }
     }
 
-    /** The whole tail is in the file. */
+    /** Records that the whole tail is in the file. */
     void wroteAhead() {
         Segment newest = segments.newest();
         if (newest != null) {
@@ -211,7 +211,7 @@ public final class SegmentWriter {
         }
     }
 
-    /** Throws if a small record could not be appended now; what is prepared here needs no space on the device afterwards. */
+    /** Throws if a small record could not be appended now; what is prepared here needs no space on the disk afterwards. */
     void ensureCapacity(long sequence) {
         prepare(sequence, RecordCodec.HEADER);
         if (tail.isFull()) {
@@ -219,7 +219,7 @@ public final class SegmentWriter {
         }
     }
 
-    /** One that begins at this sequence holds only lists of deletions. However long it is, a successor would have its name. */
+    /** A segment that begins at this sequence holds only lists of deletions. It is never rolled, because its successor would have the same name. */
     private boolean isAtEnd(Segment newest, long sequence, long lengthMax) {
         if (newest.first == sequence) {
             return false;
@@ -231,7 +231,7 @@ public final class SegmentWriter {
                 || sequence - newest.first >= SegmentHeader.SPAN_MAX - GAP_MAX;
     }
 
-    /** Starts a segment. */
+    /** Starts a new segment. */
     void roll(long firstSequence) {
         Segment sealed = segments.newest();
         if (sealed != null && !sealed.sealed) {
@@ -265,7 +265,7 @@ public final class SegmentWriter {
         segments.add(segment);
     }
 
-    /** Makes sure that the newest segment begins after {@code sequence}, so that the files before it stay as they are. */
+    /** Makes sure that the newest segment begins after {@code sequence}, so that the files before it no longer change. */
     public void sealUpTo(long sequence) {
         Segment newest = segments.newest();
         if (newest == null || newest.first <= sequence) {
@@ -286,19 +286,19 @@ public final class SegmentWriter {
         }
     }
 
-    /** Records the stream's last sequence in the newest segment, where no message has it. */
+    /** Records the stream's last sequence in the newest segment, if no message carries it. */
     void noteLast() {
         tail.ensure(RecordCodec.HEADER);
         appended(codec.encodePlain(tail.buffer, tail.length, RecordCodec.SKIP, totals.last(), totals.lastTime(), 0));
     }
 
-    /** Goes on with a segment that was found when the stream was opened. */
+    /** Continues writing a segment that was found when the stream was opened. */
     void resume(Segment newest, SequenceRanges itsDeletes) {
         tail.startAt(newest.written, newest.written);
         listed = itsDeletes;
     }
 
-    /** Takes over a record that was put where {@link #prepare} said. */
+    /** Adds the record that was written at the offset from {@link #prepare}. */
     void appended(int recordLength) {
         tail.appended(recordLength);
         Segment newest = segments.newest();
@@ -308,7 +308,7 @@ public final class SegmentWriter {
         count();
     }
 
-    /** Notes removed sequences, to be written with the next flush. */
+    /** Records removed sequences, to be written with the next flush. */
     void deleted(long from, long to) {
         deletes.add(from, to);
         if (deletes.size() > RANGES_MAX && !full) {
@@ -334,15 +334,15 @@ public final class SegmentWriter {
                 "No space for stream data in " + context.files().directory(), cause);
     }
 
-    /** Writes the tail unless there is no space, or the store has failed or does so now. */
+    /** Writes the tail unless there is no space, or the store has failed or fails now. */
     public void flushIfPossible() {
         try {
             flush();
         } catch (DiskFullException e) {
-            // remembered: isFull() says it, and the next append or flush tries again
+            // reported by isFull(); the next append or flush retries
             full = true;
         } catch (StoreFailedException e) {
-            // remembered, too: hasFailed() says it, and the next change is refused with the cause
+            // reported by hasFailed(); the next change is rejected with the cause
         }
     }
 
@@ -359,7 +359,7 @@ public final class SegmentWriter {
         tail.startAt(newest.written, newest.written);
     }
 
-    /** Writes a full tail up to its last multiple of the tail's size; the record that goes on after it stays in the tail as a whole. */
+    /** Writes a full tail up to its last multiple of the tail's size; the record that crosses this boundary stays in the tail as a whole. */
     private void spill() {
         Segment newest = segments.newest();
 
@@ -383,7 +383,7 @@ public final class SegmentWriter {
         tail.appended(kept);
     }
 
-    /** Writes the tail up to {@code end}; its buffer is another one then, with space for {@code kept} bytes. */
+    /** Writes the tail up to {@code end}; its buffer is replaced by one with space for {@code kept} bytes. */
     private void writeUpTo(Segment newest, int end, int kept) throws DiskFullException {
         try {
             write(newest, end, reader.replacement(kept)); // first of all: there may be no memory for it

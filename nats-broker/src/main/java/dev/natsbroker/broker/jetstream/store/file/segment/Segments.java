@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The segments of a stream in the order of their sequences, with the files and indexes that are open. Owned by the stream's lane. */
 public final class Segments {
-    /** The subjects of a segment stay in memory if there are no more than that. */
+    /** The subjects of a segment stay in memory if there are no more than this. */
     private static final int RESIDENT_SUBJECTS = 512;
 
     private final StoreContext context;
@@ -52,7 +52,7 @@ public final class Segments {
         return list;
     }
 
-    /** The one that is written to, or null if there is none. */
+    /** The segment being written, or null if there is none. */
     @Nullable
     Segment newest() {
         return list.isEmpty() ? null : list.get(list.size() - 1);
@@ -72,7 +72,7 @@ public final class Segments {
         latest = 0;
     }
 
-    /** Has a segment stand for another generation of its file, which lacks what was deleted at checkpoint {@code compactedAt}. */
+    /** Switches a segment to another generation of its file, which omits what was deleted at checkpoint {@code compactedAt}. */
     void replaceFile(Segment segment, SegmentContents contents, long compactedAt) {
         release(segment);
         segment.generation = contents.generation();
@@ -85,7 +85,7 @@ public final class Segments {
         segment.countStored(contents);
     }
 
-    /** Takes segments out of the list and releases what they hold. */
+    /** Removes segments from the list and releases their resources. */
     void removeAll(List<Segment> dead) {
         list.removeAll(dead);
         dead.forEach(this::release);
@@ -130,7 +130,7 @@ public final class Segments {
         return context.files().segment(segment.first, segment.generation);
     }
 
-    /** The segment's file, open. */
+    /** The segment's file, opened if necessary. */
     DiskFile file(Segment segment) throws IOException {
         DiskFile file = segment.file;
         if (file == null) {
@@ -143,7 +143,7 @@ public final class Segments {
         return file;
     }
 
-    /** The segment's index, loaded if it is not there. */
+    /** The segment's index, loaded if necessary. */
     private SegmentIndex index(Segment segment) throws IOException {
         SegmentIndex index = segment.index;
         if (index == null) {
@@ -189,7 +189,7 @@ public final class Segments {
                     return contents;
                 }
             } catch (DamagedFileException | java.nio.file.NoSuchFileException e) {
-                // derived data: the segment itself tells the same
+                // derived data, which can be rebuilt from the segment
                 segment.indexed = false;
             }
         }
@@ -229,7 +229,7 @@ public final class Segments {
         closeFile(segment);
     }
 
-    /** Forgets the index; it is loaded again when it is needed. */
+    /** Evicts the index; it is loaded again when it is needed. */
     private void dropIndex(Segment segment) {
         if (segment.index != null && segment.sealed) {
             loadedBytes -= segment.index.cost();
@@ -244,13 +244,13 @@ public final class Segments {
             try {
                 file.close();
             } catch (IOException e) {
-                // what was to be kept was forced, or stands in the journal
+                // all data that matters is synced, or is in the journal
                 segment.used = 0;
             }
         }
     }
 
-    /** Closes what was not used since a while: cold segments need no memory and no open file. */
+    /** Releases idle segments: cold segments need no memory and no open file. */
     public void releaseAll() {
         list.forEach(segment -> {
             if (segment.sealed && segment.indexed && !segment.pinned) {
@@ -259,7 +259,7 @@ public final class Segments {
         });
     }
 
-    /** The files are gone: nothing is found from now on. */
+    /** Drops all segments after their files were deleted; every later lookup misses. */
     public void forgetAll() {
         close();
         list.clear();
@@ -283,7 +283,7 @@ public final class Segments {
         } catch (IOException e) {
             segment.damaged = true;
             damage.report("Cannot read " + path(segment) + ": " + e);
-            if (context.hasReplicas()) { // opening the store again finds out which messages are missing
+            if (context.hasReplicas()) { // reopening the store determines which messages are missing
                 throw health.failWith(e);
             }
             return null;
@@ -299,7 +299,7 @@ public final class Segments {
         return index;
     }
 
-    /** What the index file of a sealed segment is to contain. */
+    /** The contents for the index file of a sealed segment. */
     SegmentContents contents(Segment segment, SegmentIndex index, SequenceRanges deletes) {
         return SegmentContents.of(segment, index, table, deletes);
     }

@@ -27,11 +27,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a stream to where its last checkpoint left it. The checkpoint file says which files count and how far; sealed segments are
- * known from their index files, the newest is read. Without a usable checkpoint file all segments are read as far as they make sense,
- * and the journal is replayed from its beginning.
+ * Restores a stream to its last checkpoint. The checkpoint file lists the valid files and their lengths; sealed segments are loaded from their
+ * index files, and the newest is scanned. Without a usable checkpoint file, all segments are scanned as far as they are valid, and the journal
+ * is replayed from its beginning.
  *
- * <p>Goes from the newest segment to the oldest: what is deleted in a segment, newer ones tell. Used by one thread, once.
+ * <p>Proceeds from the newest segment to the oldest, because newer segments record the deletions in older ones. Used by one thread, once.
  */
 public final class StoreRecovery {
     private final StoreContext context;
@@ -49,7 +49,7 @@ public final class StoreRecovery {
     /** All segments that should be there, oldest first. */
     private final List<Segment> expected = new ArrayList<>();
 
-    /** The deletions that lost segments have told of; the next segment is to tell of them. */
+    /** The deletions that lost segments had listed; the next segment must list them again. */
     private final SequenceRanges orphaned = new SequenceRanges();
 
     private long highestNumber;
@@ -78,7 +78,7 @@ public final class StoreRecovery {
         this.loader = new TableLoader(table);
     }
 
-    /** Loads the segments that {@code checkpoint} names, or all if there is none. */
+    /** Loads the segments that {@code checkpoint} references, or all if there is none. */
     public void load(@Nullable CheckpointFile checkpoint, FoundFiles found) throws IOException {
         OrphanFiles leftovers = new OrphanFiles(context, damage, rest, found);
         leftovers.removeUnfinished();
@@ -101,7 +101,7 @@ public final class StoreRecovery {
         new OrphanFiles(context, damage, rest, found).cutAfter(end);
     }
 
-    /** The last checkpoint, or null if there is none to be trusted. */
+    /** The last checkpoint, or null if there is no valid one. */
     public @Nullable CheckpointFile readCheckpoint() throws IOException {
         try {
             return CheckpointFile.read(disk, context.files().checkpoint(), context.asset());
@@ -112,7 +112,7 @@ public final class StoreRecovery {
         }
     }
 
-    /** The segments that lie there, each in its highest generation. */
+    /** The segments in the directory, each in its highest generation. */
     private List<SegmentEntry> entriesOfFiles() throws IOException {
         TreeMap<Long, Integer> found = new TreeMap<>();
         for (Path path : disk.list(context.files().messages())) {
@@ -153,7 +153,7 @@ public final class StoreRecovery {
         }
         segment.lastTime = Math.max(contents.lastTime(), entry.lastTime());
         contents.deletes().forEach(this::markDeleted);
-        if (segment.indexed && contents.lacksNames(segment.deleted)) { // the index is younger than the checkpoint
+        if (segment.indexed && contents.lacksNames(segment.deleted)) { // the index is newer than the checkpoint
             segment.indexed = false;
             contents = scan(segment, entry, SegmentScan.read(disk, segments.path(segment), segment.written));
         }
@@ -164,7 +164,7 @@ public final class StoreRecovery {
         totals.restored(segment.messages, segment.bytes);
         segments.addOldest(segment);
         if (newest && (!complete || !segment.sealed)) {
-            // what follows a damaged place goes into a file of its own
+            // records after a damaged range go into a new file
             segment.sealed = segment.damaged;
         }
         if (newest || !segment.indexed) {
@@ -174,7 +174,7 @@ public final class StoreRecovery {
     }
 
     private void lose(Segment segment, SegmentEntry entry, boolean newest, String reason) throws IOException {
-        segment.length = entry.length(); // the index tells of the segment as it was
+        segment.length = entry.length(); // the index describes the segment before the damage
         SegmentContents index = indexOf(segment);
         SequenceRanges deletes = index != null ? index.deletes() : newest ? copyOfDeletions() : new SequenceRanges();
         deletes.forEach(this::markDeleted);
@@ -182,7 +182,7 @@ public final class StoreRecovery {
         losses.all(segment, entry, index, reason);
     }
 
-    /** A replica asks the others: the copy cannot tell a message that was missing from one that was deleted. */
+    /** A replica queries the others instead: the backup cannot distinguish a missing message from a deleted one. */
     private SequenceRanges copyOfDeletions() throws IOException {
         return context.hasReplicas()
                 ? new SequenceRanges()
@@ -222,7 +222,7 @@ public final class StoreRecovery {
         return found;
     }
 
-    /** All that a header says is known from elsewhere; only a file without any record may be something else. */
+    /** Repairs a header, whose fields are all known from elsewhere; only a file without any record may be a foreign one. */
     private void mendHeader(Segment segment, DiskFile file, SegmentContents found) throws IOException {
         Path path = segments.path(segment);
         if (found.entries() == 0 && found.deletes().isEmpty()) {
@@ -235,7 +235,7 @@ public final class StoreRecovery {
         damage.mended("The header of " + path + " was damaged and is rewritten");
     }
 
-    /** What the segment's index file says, or null if there is none that fits: it is derived data. */
+    /** The contents of the segment's index file, or null if there is no matching one: it is derived data. */
     private @Nullable SegmentContents indexOf(Segment segment) throws IOException {
         try {
             SegmentContents contents =
@@ -262,7 +262,7 @@ public final class StoreRecovery {
         return collector.contents(segment.generation, segment.length);
     }
 
-    /** Deletes a range in the segments that it touches; these are not newer than the one that tells of it. */
+    /** Marks a range as deleted in the segments that it overlaps, none of which is newer than the segment that lists it. */
     private void markDeleted(long from, long to) {
         for (int i = numberOf(from); i < expected.size() && expected.get(i).first <= to; i++) {
             Segment segment = expected.get(i);

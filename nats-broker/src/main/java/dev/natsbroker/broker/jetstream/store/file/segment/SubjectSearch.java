@@ -8,16 +8,16 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds messages by their subjects. Segments without a matching subject are passed over, in the others the chains of the matching
- * subjects are followed if they are few, else the entries are looked at. Owned by the stream's lane.
+ * Finds messages by subject. Segments without a matching subject are skipped. In the others, the chains of the matching subjects are followed
+ * if they are few; otherwise the entries are scanned. Owned by the stream's lane.
  *
- * <p>The first sequence of a subject in the {@link SubjectTable} is a lower bound: when the first message of a subject is removed, the
- * next is not looked for until somebody asks.
+ * <p>The first sequence of a subject in the {@link SubjectTable} is a lower bound: when the first message of a subject is removed, the next
+ * one is looked up lazily.
  */
 public final class SubjectSearch {
-    /** So many subjects are few. */
+    /** The number of subjects that counts as few. */
     private static final int FEW = 8;
-    /** So many entries are looked at before all subjects are compared with a new filter. */
+    /** The number of entries scanned before all subjects are matched against a new filter. */
     private static final int NEAR = 512;
 
     private final SubjectTable table;
@@ -57,12 +57,12 @@ public final class SubjectSearch {
         return count >= 0 ? nextOfFew(count, from) : nextOfMany(filter, from);
     }
 
-    /** Whether a question would look at many subjects first, of which a filter that is asked once needs few. */
+    /** Whether a query would first have to evaluate many subjects, of which a one-off filter needs only a few. */
     private boolean isNew(SubjectFilter filter) {
         return !filter.isLiteral() && table.matched(filter).unresolved() > NEAR;
     }
 
-    /** The first match among some entries beside a sequence, upwards (1) or downwards (-1), or 0. */
+    /** The first match among the entries near a sequence, searching upward (1) or downward (-1), or 0. */
     private long near(SubjectFilter filter, long start, int direction) {
         int number = segments.numberOf(start);
         Segment segment = number == segments.size() ? null : segments.get(number);
@@ -81,7 +81,7 @@ public final class SubjectSearch {
         return 0;
     }
 
-    /** Puts the matching ids into {@link #few} and returns how many they are, -1 if too many. */
+    /** Puts the matching ids into {@link #few} and returns their number, -1 if too many. */
     private int fewIds(SubjectFilter filter) {
         MatchedSubjects matched = table.matched(filter);
         int count = 0;
@@ -148,12 +148,12 @@ public final class SubjectSearch {
         return best == Integer.MAX_VALUE ? 0 : segment.first + best;
     }
 
-    /** Whether so few subjects match that {@link #next} finds each message at once. */
+    /** Whether so few subjects match that {@link #next} finds each message directly. */
     boolean isFew(SubjectFilter filter) {
         return fewIds(filter) >= 0;
     }
 
-    /** Which subjects of a segment match, by their numbers there; valid until the next search. Null if none does. */
+    /** Which subjects of a segment match, by their local numbers; valid until the next search. Null if none does. */
     boolean @Nullable [] matchingIn(SubjectFilter filter, SegmentIndex index) {
         return match(filter, index) == 0 ? null : Arrays.copyOf(matching, index.subjects);
     }
@@ -177,7 +177,7 @@ public final class SubjectSearch {
         return 0;
     }
 
-    /** Finds out which subjects of a segment match; returns how many. */
+    /** Determines which subjects of a segment match; returns how many. */
     private int match(SubjectFilter filter, SegmentIndex index) {
         boolean known = matchedIndex == index && matchedFilter == filter && matchedGeneration == table.generation();
         int from = known ? matchedSubjects : 0;

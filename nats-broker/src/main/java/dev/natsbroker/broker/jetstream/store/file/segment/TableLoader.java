@@ -4,8 +4,8 @@ import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import java.util.Arrays;
 
 /**
- * Brings the subjects of segments into the stream's table while it is opened: from the newest segment to the oldest, because only the
- * newer ones tell what is deleted in the older. Used by one thread.
+ * Loads the subjects of segments into the stream's table while it is opened, from the newest segment to the oldest, because only newer
+ * segments record the deletions in older ones. Used by one thread.
  */
 final class TableLoader {
     private final SubjectTable table;
@@ -35,7 +35,7 @@ final class TableLoader {
         lasts[local] = sequence;
     }
 
-    /** Ends a subject of the segment: its messages go into the table. */
+    /** Completes a subject of the segment, adding its messages to the table. */
     void subject(int local, byte[] bytes, int offset, int length) {
         if (counts[local] > 0) {
             table.prepend(bytes, offset, length, counts[local], firsts[local], lasts[local]);

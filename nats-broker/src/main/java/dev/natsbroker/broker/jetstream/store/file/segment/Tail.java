@@ -3,13 +3,13 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 import java.util.Arrays;
 
 /**
- * The records at the end of the newest segment that are not in its file yet, or not as a whole. Allocated when needed, released when idle.
- * Owned by the stream's lane.
+ * The write buffer of the newest segment: the records that are not yet, or only partly, in its file. Allocated when needed, released when
+ * idle. Owned by the stream's lane.
  */
 public final class Tail {
     private static final byte[] NOTHING = {};
 
-    /** A tail whose write is postponed grows to so many times its usual size. */
+    /** A tail whose write is postponed grows to this multiple of its usual size. */
     private static final int OVERRUN_FACTOR = 3;
 
     private final int usual;
@@ -20,30 +20,30 @@ public final class Tail {
     int length;
     /** Where the first of its records begins in the file. */
     int offset;
-    /** Where in the buffer the record begins that was appended last. */
+    /** The buffer offset of the last appended record. */
     int last;
-    /** The end in the file at which it is full. */
+    /** The file offset at which the tail is full. */
     private int spillAt;
 
     /**
-     * A tail without records.
+     * Creates an empty tail.
      *
-     * @param usual how much is gathered before it is written, in bytes
+     * @param usual how many bytes are buffered before they are written
      */
     public Tail(int usual) {
         this.usual = usual;
     }
 
-    /** Up to where the file goes with the tail. */
+    /** The length of the file including the tail. */
     int end() {
         return offset + length;
     }
 
     /**
-     * Starts again, without records.
+     * Resets to an empty tail.
      *
      * @param start where the next record begins in the file
-     * @param written up to where the file is written; the tail is full at the next multiple of its usual size
+     * @param written the bytes written to the file; the tail is full at the next multiple of its usual size
      */
     void startAt(int start, int written) {
         offset = start;
@@ -66,23 +66,23 @@ public final class Tail {
         return length / OVERRUN_FACTOR < usual;
     }
 
-    /** Whether it has taken records since it was full. */
+    /** Whether it has accepted records since it became full. */
     boolean hasRunOver() {
         return offset + last >= spillAt;
     }
 
-    /** Up to where a full tail is to be written: the last multiple of its size. */
+    /** The offset up to which a full tail is written: the last multiple of its size. */
     int spillEnd() {
         return end() / usual * usual;
     }
 
-    /** Takes in a record that was put after the others. */
+    /** Adds a record that was written after the others. */
     void appended(int recordLength) {
         last = length;
         length += recordLength;
     }
 
-    /** Makes space for {@code more} bytes after the present ones. */
+    /** Ensures capacity for {@code more} bytes after the current ones. */
     void ensure(long more) {
         long needed = length + more;
         if (needed <= buffer.length) {

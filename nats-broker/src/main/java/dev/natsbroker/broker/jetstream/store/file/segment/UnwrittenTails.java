@@ -4,8 +4,8 @@ import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 
 /**
- * What the streams of a lane hold in memory and not in their files yet. It is bounded, so that there is space for all of it when the disk is
- * full and the store's reserve was given up: the streams that began to gather first write theirs first. Owned by the lane.
+ * Tracks the data that the streams of a lane have buffered but not yet written to their files. The total is bounded, so that all of it fits
+ * when the disk is full and the store's reserve was released. The streams that started buffering first are flushed first. Owned by the lane.
  */
 public final class UnwrittenTails {
     private final long bytesMax;
@@ -14,13 +14,13 @@ public final class UnwrittenTails {
     private final ArrayDeque<SegmentWriter> postponed = new ArrayDeque<>();
     private long bytes;
 
-    /** At most about {@code bytesMax} in memory. While {@code isLogAwaited}, a full tail waits for {@link #writePostponed}: the log goes first. */
+    /** Allows about {@code bytesMax} in memory. While {@code isLogAwaited}, a full tail waits for {@link #writePostponed}: the log has priority. */
     public UnwrittenTails(long bytesMax, BooleanSupplier isLogAwaited) {
         this.bytesMax = bytesMax;
         this.isLogAwaited = isLogAwaited;
     }
 
-    /** Full tails never wait. */
+    /** Creates an instance that writes full tails immediately. */
     public static UnwrittenTails writtenAtOnce(long bytesMax) {
         return new UnwrittenTails(bytesMax, () -> false);
     }
@@ -29,7 +29,7 @@ public final class UnwrittenTails {
         return isLogAwaited.getAsBoolean();
     }
 
-    /** {@code writer} has a full tail, and goes on filling it. */
+    /** Records that {@code writer} has a full tail, and keeps filling it. */
     void postpones(SegmentWriter writer) {
         postponed.add(writer);
     }
@@ -41,21 +41,21 @@ public final class UnwrittenTails {
         }
     }
 
-    /** {@code writer} begins to gather. */
+    /** Records that {@code writer} has started buffering. */
     void begins(SegmentWriter writer) {
         gathering.add(writer);
     }
 
-    /** There is {@code more} in memory, or less. */
+    /** Adjusts the total by {@code more}, which may be negative. */
     void changed(int more) {
         bytes += more;
     }
 
-    /** Has the oldest written until there is no more than allowed. Called between two changes. */
+    /** Flushes the oldest tails until the total is within the limit. Called between two changes. */
     void bound() {
         for (int turns = gathering.size();
                 bytes > bytesMax && turns > 0;
-                turns--) { // who finds no space goes on waiting
+                turns--) { // a writer that finds no space stays queued
             gathering.remove().writeShared();
         }
     }

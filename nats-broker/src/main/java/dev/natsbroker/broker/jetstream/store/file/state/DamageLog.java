@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What could not be read. Texts are for the life in which the damage was found; the lost sequences are kept in a file, so that the next start
- * knows them and does not tell of them again. Bounded, so that a broken disk does not fill the memory. A replica loses
+ * Records unreadable data. Reports last only until the store is closed; the lost sequences are persisted in a file, so that the next start
+ * does not report them again. Bounded, so that a broken disk does not fill the memory. A replica loses
  * nothing until it {@linkplain #giveUp gives up}: what it cannot read is missing. Owned by the stream's lane.
  *
  * <pre>
@@ -39,12 +39,16 @@ public final class DamageLog {
     private int told;
     private boolean dirty;
 
-    /** @param missing null unless the store has replicas */
+    /**
+     * Creates an empty damage log.
+     *
+     * @param missing null unless the store has replicas
+     */
     public DamageLog(@Nullable MissingData missing) {
         this.missing = missing;
     }
 
-    /** The configuration or the ids of messages cannot be read. */
+    /** Reports that the configuration or the message ids cannot be read. */
     public void report(RepairPart part, String text) {
         report(text);
         if (missing != null) {
@@ -52,7 +56,7 @@ public final class DamageLog {
         }
     }
 
-    /** Something is lost, or may be. */
+    /** Reports that data is lost, or may be. */
     public void report(String text) {
         if (reports.size() < REPORTS_MAX && !reports.contains(text)) {
             reports.add(text);
@@ -61,31 +65,31 @@ public final class DamageLog {
         }
     }
 
-    /** Something was damaged, but is known from another place: nothing is lost. */
+    /** Reports damage that was recovered from elsewhere, without loss. */
     public void mended(String text) {
         if (mended.size() < REPORTS_MAX) {
             mended.add(text);
         }
     }
 
-    /** What was reported since this was asked last. */
+    /** The reports since the last call. */
     public List<String> news() {
         List<String> news = List.copyOf(reports.subList(told, reports.size()));
         if (missing != null) {
-            reports.clear(); // they will be repaired, and are no part of the stream's state
+            reports.clear(); // the data will be repaired, so the reports are not part of the stream's state
         }
         told = reports.size();
         return news;
     }
 
-    /** What was mended since this was asked last. */
+    /** The recovered damage since the last call. */
     public List<String> newlyMended() {
         List<String> news = List.copyOf(mended);
         mended.clear();
         return news;
     }
 
-    /** Messages are lost, {@code to} inclusive; returns how many of them were not known to be. */
+    /** Records lost messages, {@code to} inclusive; returns how many of them were not already known to be lost. */
     public long lost(long from, long to) {
         if (missing == null) {
             return giveUp(from, to);
@@ -93,14 +97,14 @@ public final class DamageLog {
         return sequences.contains(from) ? 0 : missing.add(RepairPart.MESSAGES, from, to);
     }
 
-    /** The same for messages that no replica has either. */
+    /** Records messages as lost that no other replica has either. */
     public long giveUp(long from, long to) {
         long added = sequences.add(from, to);
         dirty |= added > 0;
         return added;
     }
 
-    /** These sequences are not lost: they can be read, or were deleted. */
+    /** Clears sequences that are not lost: they can be read, or were deleted. */
     public void notLost(long from, long to) {
         if (sequences.count() > 0) {
             dirty |= sequences.remove(from, to) > 0;
@@ -111,7 +115,7 @@ public final class DamageLog {
         return sequences;
     }
 
-    /** Bytes of a file mean nothing. */
+    /** Counts damaged bytes of a file. */
     public void bytes(long count) {
         if (missing == null) {
             bytes += count;
@@ -119,7 +123,7 @@ public final class DamageLog {
         }
     }
 
-    /** Whether anything was wrong in this life: the next checkpoint puts it right as far as it can. */
+    /** Whether no damage was found since the store was opened. The next checkpoint corrects any damage as far as it can. */
     public boolean isEmpty() {
         return reports.isEmpty() && mended.isEmpty() && !dirty;
     }
@@ -134,7 +138,7 @@ public final class DamageLog {
         return dirty;
     }
 
-    /** The file that keeps it; {@link #giveBack} if it was not written. */
+    /** Captures the file's content; call {@link #giveBack} if it was not written. */
     public byte[] capture(long asset) {
         SequenceRanges ranges = new SequenceRanges();
         sequences.forEach(0, Long.MAX_VALUE, ranges::add);
@@ -149,7 +153,7 @@ public final class DamageLog {
         dirty = true;
     }
 
-    /** Reads what earlier lives have found. */
+    /** Loads the losses that earlier runs have found. */
     public void load(Disk disk, Path path) throws IOException {
         try {
             FileFrame frame = FileFrame.read(disk, path, FileFrame.LOST);
@@ -163,7 +167,7 @@ public final class DamageLog {
             ranges.forEach(sequences::add);
         } catch (DamagedFileException e) {
             dirty = true;
-            mended("The list of lost messages starts again: " + e.getMessage());
+            mended("The list of lost messages is reset: " + e.getMessage());
         }
     }
 }

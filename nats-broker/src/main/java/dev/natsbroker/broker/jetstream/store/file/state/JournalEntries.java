@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
  * The effects of a stream as entries of the journal. Little-endian. Owned by the stream's lane.
  *
  * <pre>
- *   APPEND           the record, as it stands in the segment
+ *   APPEND           the record, as it is stored in the segment
  *   SKIP             last sequence u64 | time i64
  *   REMOVE           sequence u64 | erase u8
  *   PURGE            below u64 | last sequence u64, 0: unchanged | filter
@@ -20,10 +20,10 @@ import java.nio.charset.StandardCharsets;
  *   GROUP_BEGIN      nothing: what follows up to GROUP_END is applied together, or not at all
  *   GROUP_END        nothing
  *   MESSAGE_ID       sequence u64 | date i64 | id, of a message that was skipped
- *   NOTE             what the stream has noted
+ *   NOTE             the stream's note
  * </pre>
  *
- * A purge is logged with what it came down to: applied twice it does nothing the second time.
+ * A purge is logged with its resolved bounds, so that replaying it is idempotent.
  */
 public final class JournalEntries {
     public static final byte APPEND = 1;
@@ -52,7 +52,7 @@ public final class JournalEntries {
         this.progress = progress;
     }
 
-    /** Nothing is logged any more: the stream is being deleted, and a crash before that is done must leave it as it was. */
+    /** Stops logging: the stream is being deleted, and a crash before that completes must leave it unchanged. */
     public void silence() {
         silent = true;
     }

@@ -5,7 +5,7 @@ import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
 
 /**
- * What all parts of one stream's store work on. Immutable.
+ * The context that all parts of one stream's store share. Immutable.
  *
  * @param disk the file layer
  * @param log the journal of the stream's lane, or the Raft log of its group

@@ -1,13 +1,13 @@
 package dev.natsbroker.broker.jetstream.store.file.state;
 
 /**
- * A write or a sync of the store failed for another reason than missing space. Nothing more is written until the broker is restarted;
- * what is intact can be read.
+ * Thrown when a write or sync of the store failed for a reason other than a full disk. Nothing more is written until the broker is restarted;
+ * intact data can still be read.
  */
 public final class StoreFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** With what failed. */
+    /** Creates the exception with a message that names the failed operation. */
     public StoreFailedException(String message, Throwable cause) {
         super(message, cause);
     }

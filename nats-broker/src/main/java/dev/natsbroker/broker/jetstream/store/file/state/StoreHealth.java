@@ -40,7 +40,7 @@ public final class StoreHealth {
 
     private StoreFailedException rejection(Throwable cause) {
         return new StoreFailedException(
-                "The store in " + context.files().directory() + " takes no changes until the next start: " + cause,
+                "The store in " + context.files().directory() + " rejects all changes until the next start: " + cause,
                 cause);
     }
 

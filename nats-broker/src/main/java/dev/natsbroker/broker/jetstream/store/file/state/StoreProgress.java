@@ -56,7 +56,7 @@ public final class StoreProgress {
         checkpointNumber = Math.max(checkpointNumber, number);
     }
 
-    /** A change was logged or replayed at this position. */
+    /** Records that a change was logged or replayed at this position. */
     public void advanceTo(long logged) {
         position = logged;
     }
@@ -80,17 +80,17 @@ public final class StoreProgress {
         erasedAt = Math.min(erasedAt, covered);
     }
 
-    /** A checkpoint has captured all changes. */
+    /** Records that a checkpoint has captured all changes. */
     public void markClean() {
         isDirty = false;
     }
 
-    /** A message was erased; the next checkpoint overwrites it. */
+    /** Records that a message was erased; the next checkpoint overwrites it. */
     public void markErased() {
         erasedAt = NOT_CHECKPOINTED;
     }
 
-    /** Messages may have been erased up to this log position. */
+    /** Records that messages may have been erased up to this log position. */
     public void erasedUpTo(long erased) {
         erasedAt = Math.max(erasedAt, erased);
     }
