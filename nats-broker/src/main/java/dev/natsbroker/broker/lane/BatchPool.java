@@ -3,24 +3,24 @@ package dev.natsbroker.broker.lane;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Where one publishing thread fills its parcels for a lane. Owned by that thread, but for {@link #giveBack}. */
+/** The reusable message batches of one publishing thread for one lane. Owned by that thread, except for {@link #giveBack}. */
 final class BatchPool {
     private final LaneIntake intake;
     private @Nullable MessageBatch current;
     private final AtomicReference<@Nullable MessageBatch> spare = new AtomicReference<>();
-    /** A lane on another thread gives parcels back several at a time, and a new one would have to grow again. */
+    /** A lane on another thread returns several batches at a time, and a new batch would have to grow again. */
     private final AtomicReference<@Nullable MessageBatch> secondSpare = new AtomicReference<>();
 
     BatchPool(LaneIntake intake) {
         this.intake = intake;
     }
 
-    /** Whether no parcel is being filled. */
+    /** Whether no batch is being filled. */
     boolean isClear() {
         return current == null;
     }
 
-    /** The parcel that is being filled, or a new one. */
+    /** The batch that is being filled, or a new one. */
     MessageBatch open() {
         MessageBatch messageBatch = current;
         if (messageBatch == null) {
@@ -36,7 +36,7 @@ final class BatchPool {
         return messageBatch;
     }
 
-    /** Gives away the parcel that was filled, or null. */
+    /** Detaches and returns the batch that was being filled, or null. */
     @Nullable
     MessageBatch close() {
         MessageBatch messageBatch = current;
@@ -44,7 +44,7 @@ final class BatchPool {
         return messageBatch;
     }
 
-    /** The lane has emptied a parcel, which can be filled again. */
+    /** Returns a batch that the lane has drained, for reuse. */
     void giveBack(MessageBatch messageBatch) {
         if (!spare.compareAndSet(null, messageBatch)) {
             secondSpare.set(messageBatch);

@@ -9,14 +9,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * A lane on an event loop. Its tasks run between the loop's own; what that loop itself brings (the messages of a read) runs at once,
- * so that a request is answered in the pass that has read it.
+ * A lane on an event loop. Its tasks run between the loop's own. Messages that the loop itself has read are processed immediately, so that a
+ * request gets its response in the iteration that read it.
  */
 final class HostedLane extends Lane {
     private final LaneHost host;
     private final AtomicBoolean awake = new AtomicBoolean();
     private final Runnable batch = this::runBatch;
-    /** Whether the host's thread is in a task of this lane; touched by that thread only. */
+    /** Whether the host's thread is in a task of this lane; accessed by that thread only. */
     private boolean running;
 
     private volatile boolean closed;
@@ -32,7 +32,7 @@ final class HostedLane extends Lane {
             try {
                 host.execute(batch);
             } catch (RejectedExecutionException e) {
-                closed = true; // the host has ended: nobody will look there again
+                closed = true; // the host has shut down: the mailbox will never be drained
             }
         }
     }
@@ -50,14 +50,14 @@ final class HostedLane extends Lane {
         }
     }
 
-    /** A loop runs its tasks for up to a second before it looks at its sockets; what is scheduled waits until it has done that. */
+    /** A loop runs its tasks for up to a second before it polls its sockets; a scheduled task runs only after that poll. */
     @Override
     void wakeLater() {
         if (!awake.getAndSet(true)) {
             try {
                 host.schedule(batch, 0, TimeUnit.NANOSECONDS);
             } catch (RejectedExecutionException e) {
-                closed = true; // the host has ended: nobody will look there again
+                closed = true; // the host has shut down: the mailbox will never be drained
             }
         }
     }

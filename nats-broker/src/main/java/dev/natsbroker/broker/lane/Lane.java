@@ -14,20 +14,19 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A mailbox and timers that are served by one thread: whatever is only touched by its tasks is owned by the lane, and needs no locks.
+ * A task queue (the mailbox) with timers, served by one thread. State that only its tasks access is owned by the lane, and needs no locks.
  *
- * <p>Tasks run in the order in which they came. When a batch of them is done (the mailbox is empty, or many have run) the hooks of
- * {@link #atBatchEnd} run: there the work of the whole batch is written and answered at once. A task that throws is reported and
- * does not end the lane.
+ * <p>Tasks run in submission order. At the end of a batch (the mailbox is empty, or many tasks have run) the hooks of {@link #atBatchEnd} run,
+ * which flush the writes and responses of the whole batch. A task that throws is reported and does not stop the lane.
  *
- * <p>A lane either has a thread of its own ({@link #start}) or lives on an event loop ({@link #on}): then what that loop's
- * connections send it needs no hop between threads at all.
+ * <p>A lane either has its own thread ({@link #start}) or runs on an event loop ({@link #on}), where messages from that loop's connections
+ * need no thread hand-off.
  */
 public abstract class Lane implements Executor, AutoCloseable {
-    /** So that answers do not wait long for a mailbox that never gets empty. */
+    /** Bounds the delay of responses when the mailbox never becomes empty. */
     private static final int BATCH_TASKS_MAX = 64;
 
-    /** Ends a batch where it stands in the mailbox. */
+    /** A marker in the mailbox that ends the batch. */
     private static final Runnable BATCH_END = () -> {};
 
     private final String name;
@@ -35,7 +34,7 @@ public abstract class Lane implements Executor, AutoCloseable {
     private final List<Runnable> batchEnds = new ArrayList<>();
     private final Consumer<Throwable> onFailure;
     private final Timers timers;
-    /** Whether there is a {@link #BATCH_END} in the mailbox; touched on the lane only. */
+    /** Whether there is a {@link #BATCH_END} in the mailbox; accessed on the lane only. */
     private boolean endsEarly;
     /** Whether the last batch has ended before a task of {@link #executeNext}. */
     private boolean hasSteps;
@@ -57,14 +56,14 @@ public abstract class Lane implements Executor, AutoCloseable {
         });
     }
 
-    /** Starts a lane with a thread of its own, a daemon. */
+    /** Starts a lane with its own daemon thread. */
     public static Lane start(String name, BrokerClock clock, Consumer<Throwable> onFailure) {
         ThreadLane lane = new ThreadLane(name, clock, onFailure);
         lane.start();
         return lane;
     }
 
-    /** A lane on the thread of {@code host}, which it shares with others. */
+    /** Creates a lane on the thread of {@code host}, which it shares with others. */
     public static Lane on(LaneHost host, String name, BrokerClock clock, Consumer<Throwable> onFailure) {
         return new HostedLane(host, name, clock, onFailure);
     }
@@ -77,8 +76,8 @@ public abstract class Lane implements Executor, AutoCloseable {
     }
 
     /**
-     * Runs {@code task} in the next batch, after what waits now: for long work that is done in steps. In between the lane's thread sees
-     * to everything else that it does. Called on the lane.
+     * Runs {@code task} in the next batch, after the tasks that are queued now: for long-running work that is split into steps. The lane's
+     * thread handles its other work in between. Called on the lane.
      */
     public void executeNext(Runnable task) {
         requireCurrent();
@@ -90,15 +89,15 @@ public abstract class Lane implements Executor, AutoCloseable {
         wakeLater();
     }
 
-    /** Runs {@code task} on the lane, now if the caller is its thread and nothing waits before it. */
+    /** Runs {@code task} on the lane, immediately if the caller is its thread and no other task is queued. */
     void executeSoon(Runnable task) {
         execute(task);
     }
 
-    /** Makes sure that the thread looks into the mailbox. */
+    /** Ensures that the thread checks the mailbox. */
     abstract void wake();
 
-    /** The same, once the thread has handled its other work. Called on the lane. */
+    /** Like {@link #wake}, but only after the thread has handled its other work. Called on the lane. */
     void wakeLater() {
         wake();
     }
@@ -112,11 +111,11 @@ public abstract class Lane implements Executor, AutoCloseable {
     /** Whether {@link #close} was called. */
     abstract boolean isClosed();
 
-    /** Ends the lane after the tasks that are in its mailbox, and waits for that unless the caller is its thread. */
+    /** Stops the lane after the queued tasks have run, and waits for that unless the caller is its thread. */
     @Override
     public abstract void close();
 
-    /** Runs {@code question} on the lane; the answer comes on the lane, or at once if this is it. */
+    /** Evaluates {@code question} on the lane. The future completes on the lane, immediately if the caller is on it. */
     public <T> CompletableFuture<T> ask(Supplier<T> question) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Runnable task = () -> {
@@ -158,7 +157,7 @@ public abstract class Lane implements Executor, AutoCloseable {
         batchEnds.add(hook);
     }
 
-    /** Runs the hooks now: what was done so far is written and answered. To be called on the lane. */
+    /** Runs the hooks now: pending writes and responses are flushed. To be called on the lane. */
     public void endBatch() {
         for (int i = 0; i < batchEnds.size(); i++) {
             runSafely(batchEnds.get(i));
@@ -193,7 +192,7 @@ public abstract class Lane implements Executor, AutoCloseable {
         return done;
     }
 
-    /** Runs {@code task} at once; what it throws is reported, and nothing else. To be called on the lane. */
+    /** Runs {@code task} immediately; an exception is reported, not propagated. To be called on the lane. */
     public void runSafely(Runnable task) {
         try {
             task.run();

@@ -10,7 +10,11 @@ public final class LaneFailures {
     private final ServerLog log;
     private final MemoryWatch memory;
 
-    /** @param memory is notified when memory has ended */
+    /**
+     * Creates the failure logger.
+     *
+     * @param memory is notified of out-of-memory errors
+     */
     public LaneFailures(ServerLog log, MemoryWatch memory) {
         this.log = log;
         this.memory = memory;
@@ -24,7 +28,7 @@ public final class LaneFailures {
             failure.printStackTrace(new PrintWriter(trace));
             log.error(who + " failed: " + trace);
         } catch (OutOfMemoryError e) {
-            memory.note(e); // there is none for a text either: health reports it
+            memory.note(e); // no memory even for the message: the health check reports it
         }
     }
 }

@@ -4,7 +4,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** A thread that a lane lives on together with other work: an event loop. */
+/** A thread that runs a lane along with other work: an event loop. */
 public interface LaneHost extends Executor {
     /** Whether the caller is this thread. */
     boolean isCurrent();

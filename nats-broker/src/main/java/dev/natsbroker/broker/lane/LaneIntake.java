@@ -16,18 +16,18 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where publishing threads leave messages for a lane. Each has a parcel of its own here, which goes to the lane when the thread
- * flushes its batch: one task for all messages of one read.
+ * Passes messages from publishing threads to a lane. Each thread fills its own {@link MessageBatch}, which is submitted to the lane when the
+ * thread flushes: one task for all messages of one read.
  *
  * <p>Thread-safe.
  */
 public final class LaneIntake implements BatchedOutput {
-    /** With this much waiting, publishers pause for a moment. */
+    /** Publishers stall briefly when this many bytes are pending. */
     private static final long STALL_BYTES = 16L << 20;
 
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** The pause of publishers while what is behind the lane does not keep up. */
+    /** How long publishers stall while the lane's downstream cannot keep up. */
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Lane lane;
@@ -41,10 +41,10 @@ public final class LaneIntake implements BatchedOutput {
     private volatile boolean slow;
 
     /**
-     * The intake of {@code lane}.
+     * Creates the intake of {@code lane}.
      *
-     * @param waitingMessagesMax beyond so many waiting messages, further ones are refused
-     * @param waitingBytesMax the same in bytes
+     * @param waitingMessagesMax the number of pending messages beyond which further ones are rejected
+     * @param waitingBytesMax the same limit in bytes
      * @param onFailure is notified, on the lane, of receivers that threw
      */
     public LaneIntake(
@@ -52,7 +52,7 @@ public final class LaneIntake implements BatchedOutput {
         this(lane, waitingMessagesMax, waitingBytesMax, onFailure, UnaryOperator.identity());
     }
 
-    /** The same; {@code interceptor} is asked for each receiver once, what is to take its place. */
+    /** Creates an intake whose {@code interceptor} is called once for each receiver and returns its replacement. */
     public LaneIntake(
             Lane lane,
             long waitingMessagesMax,
@@ -67,19 +67,19 @@ public final class LaneIntake implements BatchedOutput {
         this.interceptor = interceptor;
     }
 
-    /** Makes publishers pause longer while what is behind the lane (a disk) does not keep up, whatever is waiting. Thread-safe. */
+    /** Stalls publishers longer while the lane's downstream (a disk) cannot keep up, regardless of the backlog. Thread-safe. */
     public void slowDown(boolean newSlow) {
         if (slow != newSlow) {
             slow = newSlow;
         }
     }
 
-    /** The sink that brings what it is given to {@code receiver} on the lane; for subscriptions. */
+    /** Returns a sink for subscriptions that delivers to {@code receiver} on the lane. */
     public MessageSink sinkOf(LaneReceiver receiver) {
         return new ReceiverSink(receiver, true);
     }
 
-    /** The same for what only clients of this server may ask: other servers do not learn of it. */
+    /** Like {@link #sinkOf}, for local clients only: the interest is not propagated to other servers. */
     public MessageSink localSinkOf(LaneReceiver receiver) {
         return new ReceiverSink(receiver, false);
     }

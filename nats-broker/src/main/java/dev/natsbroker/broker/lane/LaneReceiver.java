@@ -4,17 +4,15 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.StreamOutcome;
 import org.jspecify.annotations.Nullable;
 
-/** Takes messages on a lane: a stream, the acknowledgements of a consumer, an API. */
+/** Receives messages on a lane: a stream, a consumer's ack handler, or an API. */
 public interface LaneReceiver {
-    /** Takes {@code message}, a view that is valid during the call. Called on the lane. */
+    /** Receives {@code message}, a view that is valid during the call. Called on the lane. */
     void receive(Message message);
 
-    /**
-     * Is notified of a message that came while too much was waiting for the lane: its headers and payload are gone. Called on the lane.
-     */
+    /** Handles a message that was rejected because the lane's backlog was full; its headers and payload are dropped. Called on the lane. */
     default void refused(Message message) {}
 
-    /** What it would do with {@code message} now, if it is a stream; changes nothing. Called on the lane, for traces. */
+    /** Predicts what a stream would do with {@code message} now, without side effects. Called on the lane, for message tracing. */
     default @Nullable StreamOutcome foresee(Message message) {
         return null;
     }

@@ -8,13 +8,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one read of one publishing thread brought for one lane. Filled by that thread, then run and emptied by the lane, then perhaps
- * filled again: ownership goes with the parcel.
+ * The messages of one read of one publishing thread for one lane. Filled by that thread, run and drained by the lane, then possibly reused:
+ * ownership moves with the batch.
  */
 final class MessageBatch implements Runnable {
     private static final int FIRST_BYTES = 16 << 10;
     private static final int FIRST_MESSAGES = 64;
-    /** A parcel that has grown beyond this is not kept. */
+    /** A batch that has grown beyond this size is not reused. */
     private static final int KEPT_BYTES_MAX = 1 << 20;
 
     private static final int FIELDS = 5;
@@ -25,7 +25,7 @@ final class MessageBatch implements Runnable {
     private final Message view = new Message();
     private byte[] bytes = new byte[FIRST_BYTES];
     private int length;
-    // Lists, see CONTRIBUTING.md: stores into arrays of an interface make the JIT compiler start over.
+    // Lists, see CONTRIBUTING.md: stores into arrays of an interface cause JIT deoptimization.
     private final List<LaneReceiver> receivers = new ArrayList<>(FIRST_MESSAGES);
     private final List<@Nullable MessageSender> origins = new ArrayList<>(FIRST_MESSAGES);
     /** Per message: offset, subject, reply, headers (or {@link #REFUSED}) and body length. */

@@ -62,7 +62,7 @@ final class ThreadLane extends Lane {
 
     private void sleep() {
         sleeping = true;
-        // A task that came before the flag was seen would be missed without this second look.
+        // A task that arrived before the flag was seen would be missed without this second check.
         if (isMailboxEmpty() && !closed) {
             if (alarm == null) {
                 LockSupport.park(this);

@@ -6,10 +6,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one traced message on a lane, and tells the trace what becomes of it.
+ * Receives one traced message on a lane, and reports its outcome to the trace.
  *
- * @param asked knows what becomes of it
- * @param taker takes it; null if it is only traced
+ * @param asked predicts the outcome
+ * @param taker receives the message; null if it is only traced
  */
 record TracedReceiver(LaneReceiver asked, @Nullable LaneReceiver taker, Consumer<@Nullable StreamOutcome> outcome)
         implements LaneReceiver {
@@ -18,7 +18,7 @@ record TracedReceiver(LaneReceiver asked, @Nullable LaneReceiver taker, Consumer
         StreamOutcome foreseen = null;
         try {
             foreseen = asked.foresee(message);
-        } finally { // a store that cannot be read still has to refuse the message
+        } finally { // a store that cannot be read still has to reject the message
             outcome.accept(foreseen);
             if (taker != null) {
                 taker.receive(message);

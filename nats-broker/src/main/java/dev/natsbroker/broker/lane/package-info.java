@@ -1,4 +1,4 @@
-/** Lanes: threads that each own the state of many streams, and the way of messages to them. */
+/** Lanes: threads that each own the state of many streams, and the delivery of messages to them. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.lane;

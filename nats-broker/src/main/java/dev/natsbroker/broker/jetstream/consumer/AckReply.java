@@ -4,14 +4,14 @@ import dev.natsbroker.broker.message.Digits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reply subject of a delivered message, which acknowledgements are sent to (ADR-15):
+ * The reply subject of a delivered message, which acknowledgments are sent to (ADR-15):
  *
  * <pre>
  * v1  $JS.ACK.stream.consumer.deliveries.stream-seq.consumer-seq.time.pending                           9 tokens
  * v2  $JS.ACK.domain.account-hash.stream.consumer.deliveries.stream-seq.consumer-seq.time.pending[.…]   11 or more
  * </pre>
  *
- * Writes and reads in place; reused for one message after the other, owned by the lane.
+ * Formats and parses in place; reused for each message, owned by the lane.
  */
 final class AckReply {
     private static final int V1_TOKENS = 9;
@@ -26,9 +26,9 @@ final class AckReply {
     long consumerSequence;
 
     /**
-     * For the messages of one consumer.
+     * Creates the ack subject codec of one consumer.
      *
-     * @param v2Scope the domain (or {@code _}) and the account's hash for the second form, null for the first one
+     * @param v2Scope the domain (or {@code _}) and the account hash for v2 subjects; null for v1
      */
     AckReply(String stream, String consumer, @Nullable String v2Scope) {
         prefix = AsciiBuffer.of("$JS.ACK." + (v2Scope == null ? "" : v2Scope + ".") + stream + "." + consumer + ".");
@@ -58,9 +58,9 @@ final class AckReply {
     }
 
     /**
-     * Reads deliveries and sequences of a subject that an acknowledgement came to.
+     * Parses the delivery count and sequences from the subject of an ack.
      *
-     * @return false if it is none
+     * @return false if it is not an ack subject
      */
     boolean read(byte[] subject, int offset, int length) {
         int end = offset + length;

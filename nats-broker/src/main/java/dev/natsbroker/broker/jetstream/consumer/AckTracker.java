@@ -12,9 +12,9 @@ import dev.natsbroker.broker.text.GoDuration;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Takes acknowledgements in all their forms. Owned by the lane. */
+/** Processes all kinds of acknowledgments. Owned by the lane. */
 final class AckTracker {
-    /** Takes the pull request that may come with an acknowledgement. */
+    /** Receives the pull request that may come with an acknowledgment. */
     interface NextTaker {
         void next(byte[] bytes, int offset, int length, byte[] buffer, int replyOffset, int replyLength);
     }
@@ -59,7 +59,7 @@ final class AckTracker {
         configured();
     }
 
-    /** The configuration has changed. */
+    /** Applies a changed configuration. */
     void configured() {
         String frequency = context.config().sampleFrequency();
         String digits = frequency.endsWith("%") ? frequency.substring(0, frequency.length() - 1) : frequency;
@@ -70,7 +70,7 @@ final class AckTracker {
         }
     }
 
-    /** The end of a batch: what was acknowledged in it was acknowledged now. */
+    /** Called at the end of a batch: records the current time for the acks in it. */
     void settle() {
         if (hasAcked) {
             hasAcked = false;
@@ -78,12 +78,12 @@ final class AckTracker {
         }
     }
 
-    /** Pending messages were removed from the stream, which counts as their acknowledgement. */
+    /** Pending messages were removed from the stream, which counts as acknowledging them. */
     void removed() {
         context.state.ackedAt(context.clock.epochNanos());
     }
 
-    /** Takes one acknowledgement. */
+    /** Processes one ack. */
     void take(Message message) {
         byte[] bytes = message.buffer();
         if (!reply.read(bytes, message.subjectOffset(), message.subjectLength())) {
@@ -112,7 +112,7 @@ final class AckTracker {
         }
     }
 
-    /** Acknowledges; returns whether that may be answered: what was never delivered is not. */
+    /** Acknowledges a message; returns whether the ack may be confirmed, which it is not for a message that was never delivered. */
     private boolean acknowledge(long sequence, long consumerSequence, boolean mayBeSampled) {
         AckPolicy policy = context.config().ackPolicy();
         if (sequence >= context.cursor.position() && !context.config().flowControl() || policy == AckPolicy.NONE) {
@@ -148,7 +148,7 @@ final class AckTracker {
         }
     }
 
-    /** Acknowledges everything up to a message: that of the policy {@code all}, or the last one before a flow-control reply. */
+    /** Acknowledges everything up to a message: the one acked under policy {@code all}, or the last one before a flow control reply. */
     void acknowledgeAll(long sequence, long consumerSequence) {
         long[] done = context.isKeptByLimits() ? NOTHING : pendingUpTo(sequence);
         state.ackAll(sequence, consumerSequence);
@@ -181,7 +181,7 @@ final class AckTracker {
         }
     }
 
-    /** What cannot be read counts as no delay. */
+    /** Parses a nak delay; a malformed value counts as no delay. */
     private long delay(String argument) {
         try {
             if (argument.startsWith("{")) {

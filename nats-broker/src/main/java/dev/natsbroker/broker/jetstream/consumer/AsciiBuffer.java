@@ -4,7 +4,7 @@ import dev.natsbroker.broker.message.Digits;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A text that grows, in the bytes in which it is sent. Reused; owned by one thread. */
+/** A growable ASCII string, held in its wire format. Reused; owned by one thread. */
 final class AsciiBuffer {
     private byte[] bytes;
     private int length;
@@ -51,7 +51,7 @@ final class AsciiBuffer {
         return put(of(text));
     }
 
-    /** A number, perhaps a negative one. */
+    /** Appends a decimal number, which may be negative. */
     AsciiBuffer put(long number) {
         if (number < 0) {
             return put(Long.toString(number));

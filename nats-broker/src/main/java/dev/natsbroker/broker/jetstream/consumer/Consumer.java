@@ -15,11 +15,11 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One consumer of a stream: delivers its messages and takes their acknowledgements. Owned by the stream's lane; all methods are
- * called there unless they say otherwise. Configurations are valid and complete: the registry has checked them, and keeps them.
+ * A consumer of a stream: delivers its messages and processes their acks. Owned by the stream's lane; all methods are called there unless
+ * stated otherwise. Configurations are valid and complete: the registry has validated them, and persists them.
  *
- * <p>What comes in only changes the state; a round at the end of the lane's batch delivers what has become possible, logs all changes as
- * one effect, and answers acknowledgements that want an answer.
+ * <p>Inbound messages only change the state. A round at the end of the lane's batch then delivers what it can, logs all changes as one effect,
+ * and confirms the acks that have a reply subject.
  */
 public final class Consumer implements StreamListener {
     private final ConsumerContext context;
@@ -46,12 +46,11 @@ public final class Consumer implements StreamListener {
     private boolean closed = true;
 
     /**
-     * A consumer; does nothing before {@link #create} or {@link #resume}.
+     * Creates a consumer, which is inactive until {@link #create} or {@link #resume}.
      *
-     * @param state empty for a new consumer, else what was kept
-     * @param consumerStore where changes of the state are logged
-     * @param ackScope the domain (or {@code _}) and the account's hash, joined by a dot, for acknowledgement subjects of the second
-     *     form; null for the first form
+     * @param state empty for a new consumer, otherwise the recovered state
+     * @param consumerStore where state changes are logged
+     * @param ackScope the domain (or {@code _}) and the account hash, joined by a dot, for v2 ack subjects; null for v1
      * @param lifecycle is notified of inactivity
      */
     @SuppressWarnings("this-escape") // the parts only keep the references
@@ -85,16 +84,17 @@ public final class Consumer implements StreamListener {
         this.interests = new ConsumerSubscriptions(context, ackScope);
     }
 
-    /** Takes its place in the stream as a new consumer, by its deliver policy, and logs it. */
+    /** Sets the start position of a new consumer according to its deliver policy, and logs it. */
     public void begin() {
         new StartPosition(context).begin();
         state.log(consumerStore);
     }
 
-    /** Goes on as a new consumer that has {@linkplain #begin begun}. */
+    /** Activates a new consumer after {@link #begin}. */
     public void create() {
         start();
-        // A cluster of nats-servers announces only what its meta leader assigns, which direct consumers are not.
+        // A nats-server cluster sends advisories only for what its meta leader assigns, which excludes direct
+        // consumers.
         if (!context.config().direct() || context.host.cluster() == null) {
             advisories.created();
         }
@@ -103,7 +103,7 @@ public final class Consumer implements StreamListener {
         }
     }
 
-    /** Goes on as a consumer that was kept. */
+    /** Activates a recovered consumer. */
     public void resume() {
         PendingMessages pending = state.pending();
         long first = context.store.firstSequence();
@@ -133,32 +133,32 @@ public final class Consumer implements StreamListener {
         schedule();
     }
 
-    /** The name; any thread may ask. */
+    /** The name; callable from any thread. */
     public String name() {
         return context.name;
     }
 
-    /** The configuration in force; any thread may ask. */
+    /** The current configuration; callable from any thread. */
     public ConsumerConfig config() {
         return context.config();
     }
 
-    /** When it was created; any thread may ask. */
+    /** The creation time; callable from any thread. */
     public Instant created() {
         return created;
     }
 
-    /** How far it has come; not to be changed by others. */
+    /** The delivery and ack state; callers must not modify it. */
     public ConsumerState state() {
         return state;
     }
 
-    /** Where its state is kept. */
+    /** The store of its state. */
     public ConsumerStore store() {
         return consumerStore;
     }
 
-    /** The position in the journal after all that has happened so far, which is logged if it was not: what shows its state waits for that. */
+    /** Logs pending state changes and returns the journal position after them. A response that exposes the state waits until that is durable. */
     public long position() {
         if (!closed) {
             state.log(consumerStore);
@@ -166,7 +166,7 @@ public final class Consumer implements StreamListener {
         return consumerStore.position();
     }
 
-    /** What is known of it, with {@code shown} as its configuration. */
+    /** The consumer info, with {@code shown} as its configuration. */
     public ConsumerInfo info(ConsumerConfig shown) {
         PendingMessages pending = state.pending();
         boolean isPush = context.config().isPush();
@@ -190,12 +190,12 @@ public final class Consumer implements StreamListener {
                 group.states());
     }
 
-    /** When something happened; not in the future, even if the wall clock was set back since. */
+    /** Converts a timestamp, capped at the current time in case the wall clock was set back. */
     private @Nullable Instant time(long epochNanos) {
         return epochNanos == 0 ? null : Instant.EPOCH.plusNanos(Math.min(epochNanos, context.clock.epochNanos()));
     }
 
-    /** Takes an acknowledgement, whose subject names this consumer. */
+    /** Processes an ack whose subject names this consumer. */
     public void receiveAck(Message message) {
         if (!closed && context.hasAckSubjects() && !consumerStore.hasFailed()) {
             acks.take(message);
@@ -252,7 +252,7 @@ public final class Consumer implements StreamListener {
 
     private void work() {
         if (closed || consumerStore.hasFailed()) {
-            return; // what cannot be logged must not happen
+            return; // a change that cannot be logged must not be applied
         }
         if (isTouched) {
             isTouched = false;
@@ -321,7 +321,7 @@ public final class Consumer implements StreamListener {
         schedule();
     }
 
-    /** Where it goes on at the earliest: if all that it wants was in the purge, after what that has left of it. */
+    /** The earliest sequence to continue at: if the purge covered the consumer's whole filter, the first that the purge has left. */
     private long nextBehindPurge(byte[] filter, long first) {
         SubjectFilter purged = SubjectFilter.of(filter);
         if (purged.isAll() || !context.filter().isCoveredBy(filter)) {
@@ -339,7 +339,7 @@ public final class Consumer implements StreamListener {
     @Override
     public boolean needs(long sequence) {
         if (state.pending().find(sequence) != PendingMessages.NONE) {
-            return true; // pending, or given up and still to be acknowledged
+            return true; // pending, or out of deliveries and still unacknowledged
         }
         if (context.config().ackPolicy() == AckPolicy.EXPLICIT
                 || context.config().ackPolicy() == AckPolicy.NONE) {
@@ -361,26 +361,23 @@ public final class Consumer implements StreamListener {
     @Override
     public void streamClosed(boolean deleted) {
         if (deleted) {
-            deleted(); // what its store keeps goes with the stream's
+            deleted(); // its stored state is deleted with the stream's
         } else {
             stop();
         }
     }
 
-    /** Ends the consumer until the server is started again: waiting clients are notified. */
+    /** Stops the consumer until the server restarts, and notifies waiting clients. */
     public void stop() {
         close("409 Server Shutdown", true);
     }
 
-    /** Ends the consumer on this server because another one continues it: waiting clients are notified. */
+    /** Stops the consumer on this server because another server takes it over, and notifies waiting clients. */
     public void resign() {
         close("409 Leadership Change", true);
     }
 
-    /**
-     * Puts another configuration in force; the caller has checked that the change is allowed, and has stored it. The pause is that of the
-     * old one: see {@link #pause}.
-     */
+    /** Applies a new configuration; the caller has validated and stored it. The pause is not affected: see {@link #pause}. */
     public void update(ConsumerConfig newConfig) {
         ConsumerConfig old = context.config();
         ConsumerConfig config =
@@ -406,7 +403,7 @@ public final class Consumer implements StreamListener {
         schedule();
     }
 
-    /** Pauses the delivery until a time, or goes on (null, or a time that has passed). Returns the configuration to be stored. */
+    /** Pauses delivery until the given time, or resumes it (null, or a time in the past). Returns the configuration to be stored. */
     public ConsumerConfig pause(@Nullable Instant until) {
         context.config(context.config().toBuilder().pauseUntil(until).build());
         pause.configured();
@@ -415,7 +412,7 @@ public final class Consumer implements StreamListener {
         return context.config();
     }
 
-    /** What is left of the pause in nanoseconds, 0 if there is none. */
+    /** The remaining pause in nanoseconds, 0 if not paused. */
     public long pauseRemainingNanos() {
         return pause.remainingNanos();
     }
@@ -426,15 +423,15 @@ public final class Consumer implements StreamListener {
     }
 
     /**
-     * Delivers from another sequence on and forgets what is pending.
+     * Restarts delivery at another sequence and discards the pending messages.
      *
      * @param sequence the stream sequence, 0 for the ack floor
-     * @return the sequence that it goes on at
+     * @return the sequence at which delivery continues
      * @throws dev.natsbroker.broker.jetstream.model.JetStreamException if the deliver policy does not allow it
      */
     public long reset(long sequence) {
         long from = new ResetRules(context).check(sequence);
-        acks.settle(); // or an acknowledgement of this batch would count as activity after the reset
+        acks.settle(); // otherwise an ack in this batch would count as activity after the reset
         state.start(from, 0);
         context.cursor.moveTo(from);
         redelivery.reset();
@@ -445,18 +442,18 @@ public final class Consumer implements StreamListener {
         return from;
     }
 
-    /** Takes the pin from the client that has it. */
+    /** Unpins the pinned client. */
     public void unpin() {
         group.unpin("admin");
     }
 
-    /** Ends the consumer for good: waiting clients are notified. What its store keeps is deleted. */
+    /** Deletes the consumer and its stored state, and notifies waiting clients. */
     public void delete() {
         if (!closed) {
             state.log(consumerStore);
             consumerStore.delete(); // first: if it fails, the consumer is still there
             deleted();
-            // Messages that were given up may lie below the ack floor.
+            // Messages that ran out of deliveries may be below the ack floor.
             context.stream.interestLost(context.filter(), context.store.firstSequence());
         }
     }

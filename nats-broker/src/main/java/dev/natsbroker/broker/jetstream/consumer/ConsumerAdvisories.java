@@ -10,9 +10,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** Tells whoever listens what happens to a consumer. Nothing is built while nobody does. Owned by the lane. */
+/** Publishes the advisories of a consumer. Nothing is built while there is no subscriber. Owned by the lane. */
 final class ConsumerAdvisories {
-    /** One of the consumer's advisories: what is said of it after the common fields. */
+    /** A consumer advisory, with the writer of the fields that follow the common ones. */
     private record Event(String subject, String type, Consumer<JsonGenerator> fields) implements Advisory {
         @Override
         public void writeFields(JsonGenerator json) {
@@ -20,7 +20,7 @@ final class ConsumerAdvisories {
         }
     }
 
-    /** Where one kind of event goes. */
+    /** The subject of one kind of advisory. */
     private final class Topic {
         private final String subject;
         private final byte[] bytes;
@@ -73,7 +73,7 @@ final class ConsumerAdvisories {
         publisher.publish(AssetAction.ofConsumer(context.streamName, context.name, AssetAction.Action.DELETE));
     }
 
-    /** With the new end of a pause, or null for none. */
+    /** Publishes the pause advisory with the new deadline, or null for none. */
     void paused(@Nullable Instant until) {
         boolean isPaused = until != null && context.clock.now().isBefore(until);
         publisher.publish(
@@ -127,7 +127,7 @@ final class ConsumerAdvisories {
         }
     }
 
-    /** The metric of a sampled acknowledgement; {@code ackNanos} after the delivery. */
+    /** Publishes the metric of a sampled ack, received {@code ackNanos} after the delivery. */
     void acknowledged(long consumerSequence, long sequence, long ackNanos, long deliveries) {
         if (acknowledged.isWanted()) {
             acknowledged.publish(json -> {

@@ -13,7 +13,7 @@ import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.Timers;
 import java.util.random.RandomGenerator;
 
-/** What the parts of one consumer share. Owned by the stream's lane. */
+/** The state that the parts of one consumer share. Owned by the stream's lane. */
 final class ConsumerContext {
     final Stream stream;
     final ReadableStore store;
@@ -53,7 +53,7 @@ final class ConsumerContext {
         return config;
     }
 
-    /** Returns whether the filter is another one. */
+    /** Sets the configuration; returns whether the filter has changed. */
     boolean config(ConsumerConfig newConfig) {
         boolean sameFilter = newConfig.filters().equals(config.filters());
         config = newConfig;
@@ -67,27 +67,27 @@ final class ConsumerContext {
         return filter;
     }
 
-    /** Whether deliveries wait for an acknowledgement. */
+    /** Whether deliveries wait for an acknowledgment. */
     boolean isAcked() {
         return config.ackPolicy() != AckPolicy.NONE;
     }
 
-    /** Whether clients acknowledge messages by the subjects that come with them. */
+    /** Whether clients acknowledge messages on their reply subjects. */
     boolean hasAckSubjects() {
         return isAcked() && config.ackPolicy() != AckPolicy.FLOW_CONTROL;
     }
 
-    /** Most pending messages, 0 for no limit. */
+    /** The maximum number of pending messages, 0 for no limit. */
     long maxAckPending() {
         return isAcked() ? Math.max(0, config.maxAckPending()) : 0;
     }
 
-    /** Whether acknowledgements do not remove messages. */
+    /** Whether the stream has limits retention, so that acks do not remove messages. */
     boolean isKeptByLimits() {
         return stream.config().retention() == RetentionPolicy.LIMITS;
     }
 
-    /** Tells the stream that this consumer needs a message no more. */
+    /** Notifies the stream that this consumer no longer needs a message. */
     void done(long sequence) {
         if (!isKeptByLimits()) {
             stream.acknowledged(sequence);

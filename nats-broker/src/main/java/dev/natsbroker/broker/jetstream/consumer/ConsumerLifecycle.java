@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
-/** Who decides about the life of consumers: the registry. */
+/** Manages the lifecycle of consumers; implemented by the registry. */
 @FunctionalInterface
 public interface ConsumerLifecycle {
-    /** {@code consumer} has not been used for its inactive threshold: it is to be deleted. Called on the lane. */
+    /** Requests the deletion of {@code consumer}, which has exceeded its inactive threshold. Called on the lane. */
     void inactive(Consumer consumer);
 }

@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The subjects that a consumer listens to. Owned by the lane. */
+/** The internal subscriptions of a consumer. Owned by the lane. */
 final class ConsumerSubscriptions {
     private final ConsumerContext context;
     private final @Nullable String v2Scope;
     private final List<Subscription> subscriptions = new ArrayList<>();
 
-    /** @param v2Scope the domain and the account's hash for subjects of the second form, null for the first one */
+    /** @param v2Scope the domain and the account hash for v2 subjects; null for v1 */
     ConsumerSubscriptions(ConsumerContext context, @Nullable String v2Scope) {
         this.context = context;
         this.v2Scope = v2Scope;

@@ -6,8 +6,8 @@ import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import java.util.Arrays;
 
 /**
- * Where a consumer looks for the next message that it has not delivered yet. With deliver policy last_per_subject a list of sequences
- * comes first. Owned by the lane.
+ * The position of a consumer's next undelivered message. With deliver policy last_per_subject, a list of sequences is delivered first. Owned
+ * by the lane.
  */
 final class Cursor {
     private static final long[] NO_LIST = {};
@@ -28,14 +28,14 @@ final class Cursor {
         return position;
     }
 
-    /** Goes on at {@code sequence}; a list is forgotten. */
+    /** Continues at {@code sequence}, discarding any list. */
     void moveTo(long sequence) {
         position = sequence;
         list = NO_LIST;
         listAt = 0;
     }
 
-    /** Delivers the sequences of {@code wanted}, rising, and goes on at {@code then}. */
+    /** Delivers the ascending sequences of {@code wanted}, then continues at {@code then}. */
     void moveTo(long[] wanted, long then) {
         list = wanted;
         listAt = 0;
@@ -54,7 +54,7 @@ final class Cursor {
         return list.length - listAt;
     }
 
-    /** Where it goes on after the list. */
+    /** The sequence at which delivery continues after the list. */
     long resume() {
         return hasList() ? resume : position;
     }
@@ -68,9 +68,9 @@ final class Cursor {
     }
 
     /**
-     * Shows the next message without passing it.
+     * Reads the next message without advancing.
      *
-     * @param upTo only messages up to this sequence
+     * @param upTo the highest sequence to consider
      * @return its sequence, or 0 if there is none
      */
     long peek(long upTo, StoredMessage into) {
@@ -107,7 +107,7 @@ final class Cursor {
         return 0;
     }
 
-    /** Goes beyond {@code sequence}. */
+    /** Advances past {@code sequence}. */
     void pass(long sequence) {
         if (hasList()) {
             listAt++;
@@ -121,7 +121,7 @@ final class Cursor {
         }
     }
 
-    /** A listed message has left the stream. */
+    /** Drops a listed message that was removed from the stream. */
     void forget(long sequence) {
         int at = hasList() ? Arrays.binarySearch(list, listAt, list.length, sequence) : -1;
         if (at >= 0) {
@@ -130,7 +130,7 @@ final class Cursor {
         }
     }
 
-    /** Nothing before {@code first} is in the stream any more. */
+    /** Skips to {@code first}, the new first sequence of the stream. */
     void raise(long first) {
         while (hasList() && list[listAt] < first) {
             pass(list[listAt]);

@@ -6,26 +6,23 @@ import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Delivers messages in rounds: what is to be delivered again first, then new ones, to pull requests or to the deliver subject. Owned by
- * the lane.
- */
+/** Delivers messages in rounds, to pull requests or to the deliver subject: redeliveries first, then new messages. Owned by the lane. */
 final class Delivery {
     /** Why a round has ended. */
     enum End {
-        /** Nobody may get anything at the moment: no request, no subscriber, a pause. */
+        /** There is no receiver: no pull request, no subscriber, or the consumer is paused. */
         NO_RECEIVER,
         /** There is nothing to deliver. */
         DRAINED,
-        /** As many messages are pending as may be. */
+        /** The {@code max_ack_pending} limit is reached. */
         STALLED,
-        /** The next message has to wait for its time. */
+        /** The next message is not due yet. */
         PACED,
-        /** Others get their turn; there is more. */
+        /** More messages are available, but the round yields to other work. */
         YIELDED
     }
 
-    /** So many messages are delivered before other work of the lane gets its turn. */
+    /** The number of messages delivered before yielding to the lane's other work. */
     private static final int ROUND = 256;
 
     private final ConsumerContext context;
@@ -72,7 +69,7 @@ final class Delivery {
         configured();
     }
 
-    /** The configuration has changed. */
+    /** Applies a changed configuration. */
     void configured() {
         long messageMax = context.stream.config().maxMsgSize();
         rateLimit.configure(
@@ -93,7 +90,7 @@ final class Delivery {
         if (isPush ? !push.isOpen() : requests.isEmpty()) {
             return End.NO_RECEIVER;
         }
-        // A leader that was paused or cut off must not deliver what has been acknowledged to the next one.
+        // A paused or partitioned leader must not deliver messages that were acknowledged to its successor.
         if (nowNanos - stalledUntilNanos < 0 || !context.host.claimLease(onPaced)) {
             return End.PACED;
         }
@@ -171,7 +168,7 @@ final class Delivery {
         return null;
     }
 
-    /** Finds the next message without passing it. */
+    /** Finds the next message without advancing. */
     private @Nullable End peek() {
         for (entry = pending.queueHead(); entry != PendingMessages.NONE; entry = pending.queueHead()) {
             if (context.store.read(pending.sequence(entry), message)) {
@@ -200,7 +197,7 @@ final class Delivery {
         return writer.prepare(message, deliveries, left);
     }
 
-    /** The number of messages, the one at hand included. */
+    /** The number of messages, including the current one. */
     private long available() {
         return isAgain() ? pendingCount.value() + 1 : Math.max(1, pendingCount.value());
     }

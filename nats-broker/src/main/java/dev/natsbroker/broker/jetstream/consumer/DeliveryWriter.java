@@ -5,8 +5,8 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes stored messages as they are delivered: under their own subject, with the acknowledgement's subject as reply, perhaps with
- * further headers or without payload. Owned by the lane.
+ * Formats stored messages for delivery: with their original subject, the ack subject as reply, and possibly extra headers or no payload. Owned
+ * by the lane.
  */
 final class DeliveryWriter {
     private static final byte[] EMPTY_BLOCK = AsciiBuffer.of("NATS/1.0\r\n");
@@ -34,7 +34,7 @@ final class DeliveryWriter {
         return (long) message.subjectLength() + ackReply.length() + headersLength(message) + payloadLength(message);
     }
 
-    /** Adds the header that tells a pinned client its pin. */
+    /** Adds the pin id header for a pinned client. */
     void addPin(String pin) {
         added.put(PIN).put(pin).put(LINE_END);
     }
@@ -44,7 +44,7 @@ final class DeliveryWriter {
         return (long) target.length + ackReply.length() + headersLength(message) + payloadLength(message);
     }
 
-    /** Sends what was prepared; returns whether anybody took it. */
+    /** Sends the prepared message; returns whether any subscriber received it. */
     boolean send(byte[] target, StoredMessage message) {
         OutboundMessage out = context.host.outbound();
         byte[] bytes = message.buffer();

@@ -5,10 +5,7 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Who wants to hear that an acknowledgement was taken: an empty message answers, as soon as what the acknowledgement changed is durable.
- * Owned by the lane.
- */
+/** The acks whose senders expect a confirmation. Each gets an empty reply as soon as its state change is durable. Owned by the lane. */
 final class DoubleAcks {
     private static final byte[] NOTHING = {};
 
@@ -36,7 +33,7 @@ final class DoubleAcks {
         ends[count++] = texts.length();
     }
 
-    /** Everything that was acknowledged so far is logged: answers when the log is durable. */
+    /** Called when all acks so far are logged: sends the replies once the log is durable. */
     void answer() {
         AsciiBuffer texts = replies;
         if (texts == null) {

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import java.util.Arrays;
 
-/** Sequences by the time when they are due: a heap in arrays. Owned by the lane. */
+/** An array-based heap of sequences, ordered by due time. Owned by the lane. */
 final class DueTimes {
     private long[] dues = new long[16];
     private long[] sequences = new long[16];

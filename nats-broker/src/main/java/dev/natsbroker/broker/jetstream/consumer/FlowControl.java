@@ -8,8 +8,8 @@ import dev.natsbroker.broker.subject.Subjects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Flow control of a push consumer: counts what was delivered since the client last said that it has got everything, asks it
- * when the window is half full, and stops the delivery when the window is full. Owned by the lane.
+ * Flow control of a push consumer: counts the bytes delivered since the client's last flow control reply, sends a request when the window is
+ * half full, and stalls delivery when it is full. Owned by the lane.
  */
 final class FlowControl {
     private static final long WINDOW_MAX = 32L << 20;
@@ -27,7 +27,7 @@ final class FlowControl {
     private long asked;
     private byte[] awaited = NONE;
 
-    /** @param v2Scope the domain and the account's hash for subjects of the second form, null for the first one */
+    /** @param v2Scope the domain and the account hash for v2 subjects; null for v1 */
     FlowControl(ConsumerContext context, StatusMessages statuses, @Nullable String v2Scope) {
         this.context = context;
         this.statuses = statuses;
@@ -44,12 +44,12 @@ final class FlowControl {
         return context.config().flowControl();
     }
 
-    /** Where a reply is awaited, empty if nowhere. */
+    /** The reply subject of the outstanding request; empty if there is none. */
     byte[] awaited() {
         return awaited;
     }
 
-    /** A message of that size was delivered. */
+    /** Counts a delivered message of the given size. */
     void sent(long size, byte[] target) {
         if (!isOn()) {
             return;
@@ -74,14 +74,14 @@ final class FlowControl {
         return context.config().ackPolicy() == AckPolicy.FLOW_CONTROL;
     }
 
-    /** Asks for a reply if none is awaited, for messages that only a reply acknowledges. */
+    /** Sends a request unless one is outstanding, for messages that only a flow control reply acknowledges. */
     void askForPending(byte[] target) {
         if (acknowledges() && awaited.length == 0 && context.state.pending().pendingCount() > 0) {
             ask(target);
         }
     }
 
-    /** Asks for a reply if none is awaited and no more messages may be pending. */
+    /** Sends a request if none is outstanding and {@code max_ack_pending} is reached. */
     void askWhenFull(byte[] target) {
         if (awaited.length == 0 && isFullOfPending()) {
             ask(target);
@@ -94,7 +94,7 @@ final class FlowControl {
         statuses.request(target, awaited, "100 FlowControl Request");
     }
 
-    /** Takes a reply; returns whether it was the awaited one. */
+    /** Processes a reply; returns whether it was the expected one. */
     boolean answered(Message reply) {
         boolean isAwaited = reply.subjectLength() == awaited.length
                 && Subjects.equal(awaited, 0, reply.buffer(), reply.subjectOffset(), awaited.length);

@@ -5,7 +5,7 @@ import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Notices when a consumer has not been used for its inactive threshold. Owned by the lane. */
+/** Detects when a consumer has exceeded its inactive threshold. Owned by the lane. */
 final class Inactivity {
     private static final long JITTER_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
@@ -25,7 +25,7 @@ final class Inactivity {
         this.alarm = new ResettableTimer(context.timers, context.clock, this::look);
     }
 
-    /** Begins to watch, and begins again when the configuration has changed. */
+    /** Starts monitoring, or restarts it after a configuration change. */
     void configured() {
         ConsumerConfig config = context.config();
         alarm.cancel();
@@ -38,7 +38,7 @@ final class Inactivity {
         }
     }
 
-    /** Acknowledgements have come: the threshold counts from now, and what was pending may not have to be waited for any more. */
+    /** Restarts the threshold after acks have arrived, which may also end the wait for pending messages. */
     void acknowledged(long nowNanos) {
         requests.touch(nowNanos);
         if (thresholdNanos > 0) {
@@ -77,7 +77,7 @@ final class Inactivity {
         return thresholdNanos - (context.clock.nanoTime() - activeNanos);
     }
 
-    /** Who processes a message may be silent until its ack wait is over. */
+    /** A client that is processing a message may be silent until its ack wait expires. */
     private long pendingWait() {
         PendingMessages pending = context.state.pending();
         List<Long> backoff = context.config().backoffNanos();

@@ -13,13 +13,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The payload of MSG.NEXT: nothing, a number, or JSON, read leniently as the reference does. JSON in the form
- * that clients write is read without detours; anything else by the common reader, which has the error texts.
+ * The payload of MSG.NEXT: empty, a number, or JSON, parsed as leniently as nats-server does. JSON in the form that clients send takes a fast
+ * path; anything else goes to the general parser, which produces the error messages.
  */
 final class NextRequest {
     private static final byte[] API_LEVEL = AsciiBuffer.of("Nats-Required-Api-Level:");
 
-    /** The fields are those of an embedded struct, so the reference's error texts do not name their type. */
+    /** The fields are those of an embedded struct, so nats-server's error messages do not name their type. */
     private static final JsonFields<NextRequest, NextRequest> FIELDS = JsonFields.<NextRequest, NextRequest>of("")
             .optional("expires", JsonType.DURATION, r -> r.expiresNanos, (r, value) -> r.expiresNanos = value)
             .optional("batch", JsonType.INT, r -> r.batch, (r, value) -> r.batch = value)
@@ -39,7 +39,7 @@ final class NextRequest {
     long maxBytes;
     boolean noWait;
     long heartbeatNanos;
-    /** Whether it came as JSON, which is what the rules of priority groups apply to. */
+    /** Whether the request was JSON; the rules of priority groups apply only then. */
     boolean hasGroup;
 
     String group = "";
@@ -51,9 +51,9 @@ final class NextRequest {
     private NextRequest() {}
 
     /**
-     * Reads a payload.
+     * Parses a payload.
      *
-     * @throws GoJsonException with the text for the status line
+     * @throws GoJsonException with the message for the status line
      */
     static NextRequest read(byte[] bytes, int offset, int length) {
         int start = offset;
@@ -105,7 +105,7 @@ final class NextRequest {
         return value == ' ' || value >= '\t' && value <= '\r';
     }
 
-    /** An object of plain names, whole numbers, plain texts and booleans. */
+    /** Parses a flat object of unescaped names and strings, integers and booleans. */
     private static final class FlatJson {
         private static final int EXPIRES = 0;
         private static final int BATCH = 1;
@@ -142,7 +142,7 @@ final class NextRequest {
             this.end = end;
         }
 
-        /** Returns false if it is something else; the request is half filled then. */
+        /** Returns false for any other input, leaving the request partly filled. */
         boolean read(NextRequest into) {
             if (peek() == '}') {
                 return at + 1 == end;
@@ -242,7 +242,7 @@ final class NextRequest {
             return true;
         }
 
-        /** Moves after a text without escapes, of ASCII only. */
+        /** Skips an ASCII string without escapes. */
         private boolean skipText() {
             at++;
             while (at < end && bytes[at] != '"') {
@@ -263,7 +263,7 @@ final class NextRequest {
         }
     }
 
-    /** Whether this server has the API level that the headers of a pull ask for. */
+    /** Whether this server has the API level that the headers of a pull request require. */
     static boolean isApiLevelMet(Message pull) {
         String level = HeaderLines.value(pull, API_LEVEL);
         return level == null || ApiLevel.isMet(level);

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Knows whether a consumer is paused, and when that ends: at a date (ADR-28). Owned by the lane. */
+/** Tracks whether a consumer is paused, and the deadline of the pause (ADR-28). Owned by the lane. */
 final class Pause {
     private static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE / 4);
 
@@ -14,7 +14,7 @@ final class Pause {
     private Timers.@Nullable Timer timer;
     private boolean active;
 
-    /** @param onEnd is notified when a pause ends by itself */
+    /** @param onEnd is notified when a pause expires */
     Pause(ConsumerContext context, Runnable onEnd) {
         this.context = context;
         this.onEnd = onEnd;
@@ -24,7 +24,7 @@ final class Pause {
         return active;
     }
 
-    /** What is left of the pause in nanoseconds, 0 if it is none, also if the wall clock was set back since it ended. */
+    /** The remaining pause in nanoseconds; 0 if not paused, even if the wall clock was set back after the pause expired. */
     long remainingNanos() {
         return active ? leftNanos() : 0;
     }
@@ -38,7 +38,7 @@ final class Pause {
         return left.compareTo(LONGEST) < 0 ? left.toNanos() : saturated(until);
     }
 
-    /** Go's durations end after 292 years. */
+    /** Saturates at 292 years, as Go's durations do. */
     private long saturated(@Nullable Instant until) {
         return until == null ? 0 : Math.max(0, StartPosition.nanos(until) - context.clock.epochNanos());
     }

@@ -6,8 +6,8 @@ import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ClockWatch;
 
 /**
- * The wall clock as the times of pending messages need it. They are dates, so that they go on after a restart, and stand for durations: when
- * the wall clock is set, they move with it. Owned by the lane.
+ * The wall clock for the timestamps of pending messages. They are absolute times, so that they survive a restart, but they measure durations:
+ * when the wall clock is stepped, they shift with it. Owned by the lane.
  */
 final class PendingClock {
     private final BrokerClock clock;
@@ -21,7 +21,10 @@ final class PendingClock {
         this.watch = new ClockWatch(clock);
     }
 
-    /** Begins with what was kept: a delivery that lies in the future counts as one of now. {@code listener} is notified when times have moved. */
+    /**
+     * Starts from the recovered state, treating a delivery time in the future as now. {@code listener} is notified when the timestamps have
+     * shifted.
+     */
     void start(Runnable listener) {
         long now = now();
         PendingMessages pending = state.pending();
@@ -34,12 +37,12 @@ final class PendingClock {
         onSet = listener;
     }
 
-    /** The time now, in nanoseconds since 1970; the pending messages' times are comparable to it. */
+    /** The current time in nanoseconds since the epoch, comparable to the timestamps of pending messages. */
     long now() {
         return now(clock.nanoTime());
     }
 
-    /** The same for who has read the monotonic clock already. */
+    /** The current time, for a caller that has already read the monotonic clock. */
     long now(long nanoTime) {
         long now = clock.epochNanos();
         long moved = watch.movedNanos(nanoTime, now);

@@ -4,11 +4,11 @@ import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 
 /**
- * How many messages match and were not delivered yet ({@code num_pending}). Kept up to date by what happens, instead of being counted
- * for each message. Owned by the lane.
+ * The number of matching messages not yet delivered ({@code num_pending}). Maintained incrementally instead of being recounted for each
+ * message. Owned by the lane.
  */
 final class PendingCount {
-    /** After so many new messages it is faster to ask the store. */
+    /** Above this many new messages it is faster to query the store. */
     private static final int ONE_BY_ONE_MAX = 1_024;
 
     private final ConsumerContext context;
@@ -22,7 +22,7 @@ final class PendingCount {
         this.store = context.store;
     }
 
-    /** Counts again: the filter or the position is another one, or many messages have gone. */
+    /** Recounts after the filter or the position has changed, or many messages were removed. */
     void recount() {
         Cursor cursor = context.cursor;
         long from = cursor.resume();
@@ -67,7 +67,7 @@ final class PendingCount {
         }
     }
 
-    /** A message, which the filter matches, is about to leave or has left the stream. */
+    /** Accounts for a matching message that is being removed from the stream, or has been. */
     void removed(long sequence) {
         if (sequence <= countedTo && context.cursor.isAhead(sequence) && count > 0) {
             count--;

@@ -8,19 +8,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules of priority groups (ADR-42): who may ask, who is served, who is pinned. Only the first group of the configuration
- * has a pin. Owned by the lane.
+ * The rules of priority groups (ADR-42): which pull requests are accepted, served and pinned. Only the first group of the configuration has a
+ * pin. Owned by the lane.
  */
 final class PriorityGroup {
-    /** What becomes of a request now. */
+    /** The decision on a pull request. */
     enum Verdict {
-        /** It gets the message. */
+        /** The request receives the message. */
         SERVE,
-        /** It gets the message and has just been pinned for it. */
+        /** The request receives the message, and its client has just been pinned. */
         SERVE_NEWLY_PINNED,
-        /** It has to wait. */
+        /** The request keeps waiting. */
         PASS_OVER,
-        /** It names a pin that is not valid any more. */
+        /** The request carries a pin id that is no longer valid. */
         WRONG_PIN
     }
 
@@ -48,7 +48,7 @@ final class PriorityGroup {
         return policy() == PriorityPolicy.PINNED_CLIENT;
     }
 
-    /** The group that has a pin, for those who ask about the consumer; empty without groups. */
+    /** The state of the pinned group, for consumer info; empty without groups. */
     List<PriorityGroupState> states() {
         List<String> groups = context.config().priorityGroups();
         return groups.isEmpty()
@@ -56,12 +56,12 @@ final class PriorityGroup {
                 : List.of(new PriorityGroupState(groups.get(0), pin, pinnedAt == null ? GoTime.ZERO : pinnedAt));
     }
 
-    /** The pin in force, empty if there is none. */
+    /** The current pin id, empty if there is none. */
     String pin() {
         return pin;
     }
 
-    /** The status line to refuse a request with, or null. Requests that are no JSON are not checked. */
+    /** The status line to reject a request with, or null. Requests that are not JSON are not checked. */
     @Nullable
     String refusalOf(NextRequest asked) {
         if (!asked.hasGroup) {
@@ -99,9 +99,9 @@ final class PriorityGroup {
     }
 
     /**
-     * What becomes of a request.
+     * Decides on a request.
      *
-     * @param available how many messages there are, the one to deliver included
+     * @param available the number of messages, including the one to deliver
      */
     Verdict verdict(PullRequest request, long available) {
         PriorityPolicy policy = policy();
@@ -126,7 +126,7 @@ final class PriorityGroup {
         return request.pin.isEmpty() ? Verdict.PASS_OVER : Verdict.WRONG_PIN;
     }
 
-    /** Thresholds are alternatives. */
+    /** Reaching either threshold is enough. */
     private boolean overflows(NextRequest asked, long available) {
         if (asked.minPending <= 0 && asked.minAckPending <= 0) {
             return true;
@@ -149,14 +149,14 @@ final class PriorityGroup {
         return true;
     }
 
-    /** Takes a pin back from a request that could not be served. */
+    /** Revokes the pin of a request that could not be served. */
     void release(Verdict verdict) {
         if (verdict == Verdict.SERVE_NEWLY_PINNED) {
             clear();
         }
     }
 
-    /** Ends the pin, if there is one. */
+    /** Clears the pin, if there is one. */
     void unpin(String reason) {
         if (!pin.isEmpty()) {
             String group = pinnedGroup;

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a client asked for by MSG.NEXT, and what is left of it. Times are of the monotonic clock. Owned by the lane. */
+/** A MSG.NEXT request and its remaining budget. Times are from the monotonic clock. Owned by the lane. */
 final class PullRequest {
     static final int LOWEST_PRIORITY = Integer.MAX_VALUE;
 
@@ -18,7 +18,7 @@ final class PullRequest {
     /** The pin that its client holds, empty if none. */
     String pin;
 
-    /** Whether its client listens, if that is in another account: at the reply subject itself the server always does. */
+    /** Whether a client in another account still has interest; on the reply subject itself, the server always has. */
     @Nullable
     BooleanSupplier importer;
 

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pull requests of one consumer: takes them, finds the one that gets the next message, and ends them with a status line: 404 if
- * there are no messages, 408 on expiry, 409 at a limit or a conflict. Owned by the lane.
+ * The waiting pull requests of one consumer. Accepts them, selects the one that gets the next message, and terminates them with a status: 404
+ * if there are no messages, 408 on expiry, 409 at a limit or a conflict. Owned by the lane.
  */
 final class PullRequests {
     private static final long FULL_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -38,7 +38,7 @@ final class PullRequests {
         return ring.isEmpty();
     }
 
-    /** When the last request came or expired, or the last message was delivered or acknowledged. */
+    /** When the last request arrived or expired, or the last message was delivered or acknowledged. */
     long lastActiveNanos() {
         return lastActiveNanos;
     }
@@ -53,7 +53,7 @@ final class PullRequests {
         return ring.size();
     }
 
-    /** Takes a request; returns whether it waits now, so that a delivery may be possible. */
+    /** Accepts a request; returns whether it is now waiting, so that a delivery may be possible. */
     boolean take(byte[] bytes, int offset, int length, byte[] buffer, int replyOffset, int replyLength) {
         ConsumerConfig config = context.config();
         String refusal;
@@ -98,7 +98,7 @@ final class PullRequests {
         }
     }
 
-    /** The status line to refuse with, empty to refuse silently, or null to accept. */
+    /** The status line to reject with, empty to reject silently, or null to accept. */
     private @Nullable String refusalOf(NextRequest asked, ConsumerConfig config, long nowNanos) {
         String refusal = limitRefusal(asked, config);
         if (refusal == null) {
@@ -146,9 +146,9 @@ final class PullRequests {
     }
 
     /**
-     * The request that gets a message of {@code size} bytes next. Those that cannot have it are ended or passed over.
+     * Selects the request for a message of {@code size} bytes. Requests that cannot take it are terminated or skipped.
      *
-     * @param available how many messages there are, this one included
+     * @param available the number of messages, including this one
      */
     @Nullable
     PullRequest next(long size, long available, long nowNanos) {
@@ -184,7 +184,7 @@ final class PullRequests {
         return request.asked.maxBytes <= 0 || size <= request.bytesLeft;
     }
 
-    /** The request has got a message of {@code size} bytes. */
+    /** Charges a delivered message of {@code size} bytes to the request. */
     void served(PullRequest request, long size, long nowNanos) {
         lastActiveNanos = nowNanos;
         if (request.asked.maxBytes > 0) {
@@ -206,19 +206,19 @@ final class PullRequests {
         ring.requeue(request, context.config().priorityPolicy() == PriorityPolicy.PRIORITIZED);
     }
 
-    /** Nobody listens at the reply subject of the request any more. */
+    /** Drops a request whose reply subject has no interest any more. */
     void lost(PullRequest request) {
         ring.remove(request);
     }
 
-    /** There is nothing to deliver at the moment: requests that do not wait end here. */
+    /** Terminates the no-wait requests, because there is nothing to deliver. */
     void drained() {
         if (ring.oneShots() > 0) {
             check(true, context.clock.nanoTime());
         }
     }
 
-    /** Whether nothing can be delivered until something is acknowledged. */
+    /** Sets whether delivery is stalled until an ack arrives. */
     void stalled(boolean isStalled) {
         stalled = isStalled;
     }
@@ -228,10 +228,10 @@ final class PullRequests {
     }
 
     /**
-     * Ends what has expired or lost its client, sends heartbeats.
+     * Terminates the requests that have expired or lost their client, and sends heartbeats.
      *
      * @param drained whether there is nothing to deliver
-     * @return how many messages the remaining requests ask for
+     * @return how many messages the remaining requests still expect
      */
     private long check(boolean drained, long nowNanos) {
         lastCheckNanos = nowNanos;
@@ -263,7 +263,7 @@ final class PullRequests {
         return asked;
     }
 
-    /** Whether a request that does not wait ends: nothing is there, or nothing may follow what it has got, and its heartbeat is due. */
+    /** Whether a no-wait request is finished: no message is available, or none may follow those it has received and its heartbeat is due. */
     private boolean isOver(PullRequest request, boolean drained, long nowNanos) {
         return drained && request.asked.expiresNanos == 0
                 || request.delivered > 0 && (drained || stalled && isHeartbeatDue(request, nowNanos));
@@ -273,7 +273,7 @@ final class PullRequests {
         return request.hasHeartbeat() && request.heartbeatNanos - nowNanos <= 0;
     }
 
-    /** A client that has waited until now was active until now. */
+    /** A waiting request counts as activity until it expires. */
     private void expire(PullRequest request, long nowNanos) {
         lastActiveNanos = nowNanos;
         end(request, "408 Request Timeout");
@@ -284,7 +284,7 @@ final class PullRequests {
         statuses.sendWithRest(request.reply, line, request.messagesLeft, request.bytesLeft);
     }
 
-    /** Ends all requests: the consumer is gone. */
+    /** Terminates all requests because the consumer is gone. */
     void endAll(String line) {
         alarm.cancel();
         for (PullRequest request = ring.head(); request != null; request = ring.head()) {
@@ -292,7 +292,7 @@ final class PullRequests {
         }
     }
 
-    /** The same without what is left. */
+    /** Like {@link #endAll}, without the headers for pending messages and bytes. */
     void endAllPlainly(String line) {
         alarm.cancel();
         for (PullRequest request = ring.head(); request != null; request = ring.head()) {

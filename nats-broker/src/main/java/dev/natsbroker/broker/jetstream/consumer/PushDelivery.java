@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving side of a push consumer: whether anybody listens, heartbeats, flow control. Owned by the lane.
+ * The receiving side of a push consumer: interest, heartbeats and flow control. Owned by the lane.
  *
- * <p>The account tells when subscriptions to the deliver subject come and go. Only when a message was taken by nobody although somebody
- * seems to listen it looks again by itself, quickly at first, then more rarely.
+ * <p>The account reports when subscriptions to the deliver subject are added and removed. This class polls, with backoff, only when a message
+ * reached no subscriber despite apparent interest.
  */
 final class PushDelivery {
     private static final long LOOK_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
@@ -29,7 +29,7 @@ final class PushDelivery {
     private long lastSentNanos;
     private long lostNanos;
 
-    /** @param onOpen is notified when there is somebody to deliver to again */
+    /** @param onOpen is notified when there is interest again */
     PushDelivery(ConsumerContext context, StatusMessages statuses, FlowControl flowControl, Runnable onOpen) {
         this.context = context;
         this.statuses = statuses;
@@ -41,7 +41,7 @@ final class PushDelivery {
         this.lastSentNanos = lostNanos;
     }
 
-    /** Begins, and begins again when the configuration has changed. */
+    /** Starts, or restarts after a configuration change. */
     void configured() {
         ConsumerConfig config = context.config();
         target = AsciiBuffer.of(config.deliverSubject());
@@ -74,12 +74,12 @@ final class PushDelivery {
         isOpen();
     }
 
-    /** Who listens to a wildcard, or in another queue group, has not come for this consumer and would use up its messages. */
+    /** Ignores wildcard subscriptions and other queue groups: they are not meant for this consumer and would use up its messages. */
     private boolean hasInterest() {
         return context.host.publisher().hasLiteralInterest(target, group);
     }
 
-    /** Looks whether anybody listens. */
+    /** Checks whether there is interest. */
     boolean isOpen() {
         if (target.length == 0) {
             return false;
@@ -88,7 +88,7 @@ final class PushDelivery {
         if (hasInterest != open) {
             open = hasInterest;
             if (open) {
-                onOpen.run(); // whoever has noticed it, what waits is delivered now
+                onOpen.run(); // whichever caller noticed the interest, waiting messages are delivered now
             } else {
                 lost();
             }
@@ -96,7 +96,7 @@ final class PushDelivery {
         return open;
     }
 
-    /** Since when nobody listens. */
+    /** When interest was lost. */
     long lostNanos() {
         return lostNanos;
     }
@@ -109,7 +109,7 @@ final class PushDelivery {
         return target;
     }
 
-    /** Nobody listens any more. */
+    /** Records the loss of interest. */
     void lost() {
         open = false;
         lostNanos = context.clock.nanoTime();
@@ -125,7 +125,7 @@ final class PushDelivery {
         flowControl.sent(size, target);
     }
 
-    /** As many messages are pending as may be. */
+    /** Called when {@code max_ack_pending} is reached. */
     void stalledOnPending() {
         if (open) {
             flowControl.askWhenFull(target);

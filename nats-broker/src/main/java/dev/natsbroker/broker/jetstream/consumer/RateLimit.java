@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
-/** A bucket of bytes that fills at the rate of {@code rate_limit_bps}. Owned by the lane. */
+/** A token bucket of bytes that fills at {@code rate_limit_bps}. Owned by the lane. */
 final class RateLimit {
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -24,7 +24,7 @@ final class RateLimit {
         return bytesPerNano > 0;
     }
 
-    /** How long a message of that size has to wait, 0 if it may go. One larger than the bucket waits for a full one. */
+    /** The delay for a message of the given size, 0 if it may be sent now. A message larger than the bucket waits for a full bucket. */
     long waitNanos(long size, long nowNanos) {
         level = Math.min(capacity, level + (nowNanos - filledNanos) * bytesPerNano);
         filledNanos = nowNanos;
@@ -32,7 +32,7 @@ final class RateLimit {
         return missing <= 0 ? 0 : (long) Math.ceil(missing / bytesPerNano);
     }
 
-    /** A message of that size goes. */
+    /** Charges a sent message of the given size. */
     void take(long size) {
         level -= size;
     }

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when a pending message is delivered again: its ack wait or back-off has run out, or it was negatively acknowledged.
- * One timer for the earliest deadline. Times are those of {@link PendingClock}. Owned by the lane.
+ * Schedules the redelivery of pending messages whose ack wait or backoff has expired, or that got a nak. Uses one timer, for the earliest
+ * deadline. Times are from {@link PendingClock}. Owned by the lane.
  */
 final class Redelivery {
     private static final String GONE = "Unacknowledged message was deleted";
-    /** Deadlines close to each other are met together. */
+    /** Deadlines this close to each other are coalesced. */
     private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final ConsumerContext context;
@@ -25,7 +25,7 @@ final class Redelivery {
     private final ResettableTimer alarm;
     private long[] expired = new long[16];
 
-    /** @param onQueued is notified when something is to be delivered again */
+    /** @param onQueued is notified when a message is queued for redelivery */
     Redelivery(ConsumerContext context, ConsumerAdvisories advisories, Runnable onQueued) {
         this.context = context;
         this.advisories = advisories;
@@ -35,7 +35,7 @@ final class Redelivery {
         this.alarm = new ResettableTimer(context.timers, context.clock, this::ring);
     }
 
-    /** Begins, after a restart with what is pending already. */
+    /** Starts, including any messages that were pending before a restart. */
     void start() {
         context.pendingClock.start(this::clockSet);
         pending.waitLists(Math.max(1, context.config().backoffNanos().size()));
@@ -56,14 +56,14 @@ final class Redelivery {
         }
     }
 
-    /** The configuration has changed. */
+    /** Applies a changed configuration. */
     void configured() {
         pending.waitLists(Math.max(1, context.config().backoffNanos().size()));
         alarm.cancel();
         setAlarm(0);
     }
 
-    /** Nothing is pending any more. */
+    /** Called when no messages are pending any more. */
     void reset() {
         delayed.clear();
         alarm.cancel();
@@ -73,7 +73,7 @@ final class Redelivery {
         alarm.cancel();
     }
 
-    /** A message was delivered, or is in progress, at {@code nowNanos} of the monotonic clock: its wait begins. */
+    /** Starts the ack wait of a message that was delivered, or reported in progress, at {@code nowNanos} of the monotonic clock. */
     void delivered(int deliveries, long nowNanos) {
         long wait = waitNanos(deliveries - 1);
         if (wait > 0) {
@@ -81,7 +81,7 @@ final class Redelivery {
         }
     }
 
-    /** The ack wait of messages with {@code list + 1} deliveries; 0 for ever. */
+    /** The ack wait of messages with {@code list + 1} deliveries; 0 for no timeout. */
     private long waitNanos(int list) {
         ConsumerConfig config = context.config();
         List<Long> backoff = config.backoffNanos();
@@ -91,14 +91,14 @@ final class Redelivery {
         return backoff.get(Math.min(list, backoff.size() - 1));
     }
 
-    /** Delivers a pending message again, at once or after a delay. */
+    /** Redelivers a pending message, immediately or after a delay. */
     void nak(int entry, long delayNanos) {
         long now = context.pendingClock.now();
         if (delayNanos > 0) {
             long due = now + delayNanos;
             state.delay(entry, due);
             if (delayed.size() > 2 * pending.pendingCount() + 64) {
-                delayed.clear(); // most of it is outdated
+                delayed.clear(); // most entries are stale
                 addDelayed();
             } else {
                 delayed.add(due, pending.sequence(entry));
@@ -111,7 +111,7 @@ final class Redelivery {
         }
     }
 
-    /** All pending messages are delivered again: there is another receiver. */
+    /** Redelivers all pending messages, because the receiver has changed. */
     void expireAll() {
         int next;
         for (int entry = pending.first(); entry != PendingMessages.NONE; entry = next) {
@@ -127,7 +127,7 @@ final class Redelivery {
         }
     }
 
-    /** Gives a message up that was delivered as often as allowed; returns whether it was. */
+    /** Stops redelivering a message that has reached {@code max_deliver}; returns whether it has. */
     boolean exhaustIfDone(int entry) {
         long max = context.config().maxDeliver();
         if (max <= 0 || pending.deliveries(entry) < max) {
@@ -138,7 +138,7 @@ final class Redelivery {
         return true;
     }
 
-    /** A pending or exhausted message has left the stream. */
+    /** Called when a pending or exhausted message was removed from the stream. */
     void gone(int entry) {
         long sequence = pending.sequence(entry);
         boolean wasPending = pending.isPending(entry);

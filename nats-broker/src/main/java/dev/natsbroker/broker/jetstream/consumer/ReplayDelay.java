@@ -4,8 +4,8 @@ import dev.natsbroker.broker.jetstream.model.ReplayPolicy;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the time between stored messages with replay policy {@code original}, until the consumer has caught up with what was in the
- * stream when it began. Owned by the lane.
+ * Reproduces the intervals between stored messages for replay policy {@code original}, until the consumer has caught up with the messages that
+ * existed when it started. Owned by the lane.
  */
 final class ReplayDelay {
     private static final long GAP_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -21,7 +21,7 @@ final class ReplayDelay {
         this.lastSequence = context.store.lastSequence();
     }
 
-    /** How long the message has to wait, 0 if it may go. */
+    /** The delay for the message, 0 if it may be sent now. */
     long waitNanos(long sequence, long timeNanos, long nowNanos) {
         if (!original || !hasLast || sequence > lastSequence) {
             return 0;

@@ -31,7 +31,7 @@ final class RequestRing {
         insertBehind(tail, request);
     }
 
-    /** After all with the same or a higher priority (a lower number). */
+    /** Inserts a request after all with the same or a higher priority (a lower number). */
     void addByPriority(PullRequest request) {
         PullRequest before = tail;
         while (before != null && before.priority() > request.priority()) {

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.consumer;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import java.time.Instant;
 
-/** Where a consumer may be reset to. */
+/** Validates the sequence of a consumer reset. */
 final class ResetRules {
     private final ConsumerContext context;
 
@@ -11,7 +11,7 @@ final class ResetRules {
         this.context = context;
     }
 
-    /** The sequence to go on at; throws what the API answers. */
+    /** Returns the sequence to continue at, or throws the API error. */
     long check(long sequence) {
         if (sequence == 0) {
             return context.state.settledStream() + 1;

@@ -5,8 +5,8 @@ import dev.natsbroker.broker.runtime.Timers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One timer that is set again and again. Rings at the earliest of the times that it was set to since it rang last; whoever is called
- * looks what is due and sets it again. Owned by the lane.
+ * A reusable timer. It fires at the earliest deadline set since it last fired; the callback checks what is due and sets it again. Owned by the
+ * lane.
  */
 final class ResettableTimer {
     private final Timers timers;
@@ -21,7 +21,7 @@ final class ResettableTimer {
         this.task = task;
     }
 
-    /** Rings at {@code nanos} of the monotonic clock, unless it is set to an earlier time. */
+    /** Fires at {@code nanos} of the monotonic clock, unless it is set to an earlier time. */
     void at(long nanos) {
         if (timer != null) {
             if (ringNanos - nanos <= 0) {
@@ -33,12 +33,12 @@ final class ResettableTimer {
         timer = timers.after(nanos - clock.nanoTime(), this::ring);
     }
 
-    /** Rings in {@code nanos}, unless it is set to an earlier time. */
+    /** Fires in {@code nanos}, unless it is set to an earlier time. */
     void in(long nanos) {
         at(clock.nanoTime() + Math.max(0, nanos));
     }
 
-    /** Rings in {@code nanos}, whatever it was set to. */
+    /** Fires in {@code nanos}, replacing any other deadline. */
     void resetIn(long nanos) {
         cancel();
         in(nanos);

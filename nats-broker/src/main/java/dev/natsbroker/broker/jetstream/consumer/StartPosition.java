@@ -9,7 +9,7 @@ import dev.natsbroker.broker.jetstream.stream.ReadyFilter;
 import java.time.Instant;
 import java.util.Arrays;
 
-/** Where a consumer begins, by its deliver policy, and where it goes on after a restart. Owned by the lane. */
+/** Determines where a consumer starts according to its deliver policy, and where it resumes after a restart. Owned by the lane. */
 final class StartPosition {
     private final ConsumerContext context;
     private final ReadableStore store;
@@ -19,14 +19,14 @@ final class StartPosition {
         this.store = context.store;
     }
 
-    /** Begins a new consumer. */
+    /** Positions a new consumer. */
     void begin() {
         ConsumerState state = context.state;
         if (isLastPerSubject()) {
             ReadyFilter ready = context.stream.filters().withLasts();
             long last = ready == null ? store.lastSequence() : ready.end();
             long[] list = ready == null ? lastOfSubjects(last) : ready.lasts();
-            long first = list.length > 0 ? list[0] : last; // as the reference shows it
+            long first = list.length > 0 ? list[0] : last; // as nats-server reports it
             state.start(Math.max(1, first), last);
             context.cursor.moveTo(list, last + 1);
         } else {
@@ -36,7 +36,7 @@ final class StartPosition {
         }
     }
 
-    /** Goes on where the state says. */
+    /** Resumes from the recovered state. */
     void resume() {
         ConsumerState state = context.state;
         if (state.deliveredStream() >= state.skipUntil()) {
@@ -85,7 +85,7 @@ final class StartPosition {
         }
     }
 
-    /** The last sequence of each subject that matches, up to {@code end}; rising. */
+    /** The last sequence of each matching subject up to {@code end}, in ascending order. */
     private long[] lastOfSubjects(long end) {
         LastOfSubjects lasts = new LastOfSubjects(store, context.filter(), end);
         IncrementalTask.finish(lasts);

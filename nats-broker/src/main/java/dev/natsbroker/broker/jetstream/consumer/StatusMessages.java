@@ -4,7 +4,7 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.message.OutboundMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the messages without payload by which a consumer speaks to its clients. Owned by the lane. */
+/** Writes the header-only status messages that a consumer sends to its clients. Owned by the lane. */
 final class StatusMessages {
     private static final byte[] START = AsciiBuffer.of("NATS/1.0 ");
     private static final byte[] LINE_END = AsciiBuffer.of("\r\n");
@@ -21,25 +21,25 @@ final class StatusMessages {
         this.host = host;
     }
 
-    /** A status line alone, e.g. {@code 404 No Messages}. */
+    /** Sends only a status line, e.g. {@code 404 No Messages}. */
     void send(byte[] subject, String line) {
         begin(line).put(LINE_END);
         publish(subject, 0, subject.length, null);
     }
 
-    /** The same to a subject within other bytes. */
+    /** Sends a status line to a subject given as a slice of an array. */
     void send(byte[] subject, int offset, int length, String line) {
         begin(line).put(LINE_END);
         publish(subject, offset, length, null);
     }
 
-    /** A status line that asks for a reply. */
+    /** Sends a status line with a reply subject. */
     void request(byte[] subject, byte[] reply, String line) {
         begin(line).put(LINE_END);
         publish(subject, 0, subject.length, reply);
     }
 
-    /** A status line with what is left of a pull request. */
+    /** Sends a status line with the pending messages and bytes of a pull request. */
     void sendWithRest(byte[] subject, String line, long messages, long bytes) {
         begin(line)
                 .put(PENDING_MESSAGES)
@@ -53,9 +53,9 @@ final class StatusMessages {
     }
 
     /**
-     * A heartbeat.
+     * Sends an idle heartbeat.
      *
-     * @param stalled where a flow-control reply is awaited, empty if nowhere
+     * @param stalled the reply subject of the outstanding flow control request; empty if there is none
      */
     void heartbeat(byte[] subject, long lastConsumer, long lastStream, byte[] stalled) {
         begin("100 Idle Heartbeat")

@@ -9,16 +9,16 @@ import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * What an account uses of JetStream. Immutable.
+ * The JetStream usage of an account. Immutable.
  *
- * @param totals over all tiers
- * @param domain of the server
- * @param api its requests
- * @param tiers by name, when its limits are tiered
+ * @param totals the usage over all tiers
+ * @param domain the server's JetStream domain
+ * @param api the account's API statistics
+ * @param tiers the usage by tier name, if its limits are tiered
  */
 public record AccountInfo(AccountTier totals, String domain, ApiStats api, Map<String, AccountTier> tiers)
         implements JsonWritable {
-    /** The members in the order of the reference, for responses that have them among others. */
+    /** The JSON fields in nats-server's order, for responses that embed them. */
     public static final JsonFields<AccountInfo, Void> FIELDS = JsonFields.<AccountInfo, Void>of(
                     "server.JetStreamAccountStats")
             .include(AccountTier.FIELDS, AccountInfo::totals, none -> none)

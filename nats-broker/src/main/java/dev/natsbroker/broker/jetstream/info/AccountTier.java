@@ -9,15 +9,15 @@ import dev.natsbroker.broker.json.JsonWritable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * What an account uses of what it may. Immutable.
+ * The usage and limits of an account in one tier. Immutable.
  *
  * @param memory bytes in memory
  * @param storage bytes in files
  * @param reservedMemory bytes in memory that streams have reserved
  * @param reservedStorage bytes in files that streams have reserved
- * @param streams streams
- * @param consumers consumers
- * @param limits what it may use
+ * @param streams the number of streams
+ * @param consumers the number of consumers
+ * @param limits the limits of the tier
  */
 public record AccountTier(
         long memory,
@@ -28,7 +28,7 @@ public record AccountTier(
         long consumers,
         JetStreamAccountLimits limits)
         implements JsonWritable {
-    /** The members in the order of the reference, for responses that have them among others. */
+    /** The JSON fields in nats-server's order, for responses that embed them. */
     public static final JsonFields<AccountTier, Void> FIELDS = JsonFields.<AccountTier, Void>of("server.JetStreamTier")
             .field("memory", UINT64, AccountTier::memory)
             .field("storage", UINT64, AccountTier::storage)

@@ -1,14 +1,14 @@
 package dev.natsbroker.broker.jetstream.info;
 
 /**
- * The requests to the API that a server has not answered yet.
+ * The API requests that a server has not responded to yet.
  *
- * @param waitingRequests those that wait for their turn, but for infos
- * @param waitingInfos requests for infos that wait for their turn
- * @param running those that are worked on
+ * @param waitingRequests queued requests, except for info requests
+ * @param waitingInfos queued info requests
+ * @param running requests in progress
  */
 public record ApiBacklog(int waitingRequests, int waitingInfos, int running) {
-    /** Those that wait. */
+    /** The number of all queued requests. */
     public int waiting() {
         return waitingRequests + waitingInfos;
     }

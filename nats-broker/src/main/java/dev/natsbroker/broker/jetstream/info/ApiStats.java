@@ -12,12 +12,12 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** Requests to the API since the start. Immutable. */
+/** The API request counters since the server started. Immutable. */
 @API(status = API.Status.STABLE)
-@SuppressWarnings("deprecation") // no record, because programs for version 0.1.0 call it through the superclass
+@SuppressWarnings("deprecation") // not a record: programs for version 0.1.0 call it through the superclass
 public final class ApiStats extends dev.natsbroker.broker.jetstream.model.ApiStats implements JsonWritable {
     /**
-     * The members in the order of the reference, for responses that have them among others.
+     * The JSON fields in nats-server's order, for responses that embed them.
      *
      * @hidden
      */

@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Who leads a stream or consumer and who follows. On a single server only the leader is named. Immutable.
+ * The leader and followers of a stream or consumer. On a standalone server only the leader is set. Immutable.
  *
- * @param name name of the cluster
- * @param raftGroup its group
- * @param leader name of the server that leads
- * @param leaderSince since when
- * @param systemAccount whether traffic uses the system account
- * @param trafficAccount account of the traffic
- * @param replicas the others
- * @param desired where it is moving, or null
+ * @param name the name of the cluster
+ * @param raftGroup the name of the Raft group
+ * @param leader the name of the leading server
+ * @param leaderSince when it became the leader
+ * @param systemAccount whether replication traffic uses the system account
+ * @param trafficAccount the account that carries that traffic
+ * @param replicas the followers
+ * @param desired the target of a move in progress, or null
  */
 public record ClusterInfo(
         String name,
@@ -36,7 +36,7 @@ public record ClusterInfo(
         List<PeerInfo> replicas,
         @Nullable DesiredCluster desired)
         implements JsonWritable {
-    /** The members in the order of the reference, for responses that have them among others. */
+    /** The JSON fields in nats-server's order, for responses that embed them. */
     public static final JsonFields<ClusterInfo, Void> FIELDS = JsonFields.<ClusterInfo, Void>of("server.ClusterInfo")
             .optional("name", TEXT, ClusterInfo::name)
             .optional("raft_group", TEXT, ClusterInfo::raftGroup)
@@ -54,7 +54,7 @@ public record ClusterInfo(
         replicas = List.copyOf(replicas);
     }
 
-    /** Of a single server. */
+    /** The cluster info of a standalone server. */
     public static ClusterInfo ledBy(String server) {
         return new ClusterInfo("", "", server, null, false, "", List.of(), null);
     }

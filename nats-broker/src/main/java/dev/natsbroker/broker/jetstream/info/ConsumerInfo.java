@@ -19,23 +19,23 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * What is known of a consumer. Immutable.
+ * The configuration and state of a consumer. Immutable.
  *
  * @param stream its stream
  * @param name its name
- * @param created when it was made
+ * @param created when it was created
  * @param config its configuration
  * @param delivered last delivery
- * @param ackFloor up to where everything is acknowledged
- * @param numAckPending deliveries without acknowledgement
- * @param numRedelivered of these more than once
+ * @param ackFloor the sequences up to which everything is acknowledged
+ * @param numAckPending the number of unacknowledged messages
+ * @param numRedelivered how many of them were redelivered
  * @param numWaiting waiting pull requests
  * @param numPending messages still to deliver
- * @param cluster who leads
- * @param pushBound whether somebody listens to the deliver subject
+ * @param cluster the leader and followers
+ * @param pushBound whether the deliver subject has a subscriber
  * @param paused whether it is paused
- * @param pauseRemainingNanos how long still
- * @param time when this was gathered
+ * @param pauseRemainingNanos the remaining pause
+ * @param time when this info was collected
  * @param priorityGroups its priority groups
  */
 public record ConsumerInfo(
@@ -56,7 +56,7 @@ public record ConsumerInfo(
         Instant time,
         List<PriorityGroupState> priorityGroups)
         implements JsonWritable {
-    /** The members in the order of the reference, for responses that have them among others. */
+    /** The JSON fields in nats-server's order, for responses that embed them. */
     public static final JsonFields<ConsumerInfo, Void> FIELDS = JsonFields.<ConsumerInfo, Void>of("server.ConsumerInfo")
             .field("stream_name", TEXT, ConsumerInfo::stream)
             .field("name", TEXT, ConsumerInfo::name)
@@ -85,7 +85,7 @@ public record ConsumerInfo(
         priorityGroups = List.copyOf(priorityGroups);
     }
 
-    /** The same without its configuration. */
+    /** Returns a copy without the configuration. */
     public ConsumerInfo withoutConfig() {
         return new ConsumerInfo(
                 stream,

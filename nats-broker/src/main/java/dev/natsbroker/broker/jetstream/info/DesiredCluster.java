@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Where a stream is moving. Immutable.
+ * The target of a stream that is being moved. Immutable.
  *
  * @param created when the move began
  * @param name the name of the cluster

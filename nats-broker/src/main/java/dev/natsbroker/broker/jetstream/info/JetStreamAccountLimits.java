@@ -10,16 +10,16 @@ import dev.natsbroker.broker.json.JsonWritable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * What an account may use; -1 is without limit. Immutable.
+ * The JetStream limits of an account; -1 means unlimited. Immutable.
  *
  * @param maxMemory bytes in memory
  * @param maxStorage bytes in files
- * @param maxStreams streams
- * @param maxConsumers consumers
- * @param maxAckPending pending acknowledgements of a consumer
+ * @param maxStreams the number of streams
+ * @param maxConsumers the number of consumers
+ * @param maxAckPending pending acknowledgments of a consumer
  * @param memoryStreamBytesMax bytes of a stream in memory
  * @param storageStreamBytesMax bytes of a stream in files
- * @param maxBytesRequired whether streams must say how many bytes
+ * @param maxBytesRequired whether streams must set {@code max_bytes}
  */
 public record JetStreamAccountLimits(
         long maxMemory,
@@ -31,7 +31,7 @@ public record JetStreamAccountLimits(
         long storageStreamBytesMax,
         boolean maxBytesRequired)
         implements JsonWritable {
-    /** The members in the order of the reference, for responses that have them among others. */
+    /** The JSON fields in nats-server's order, for responses that embed them. */
     public static final JsonFields<JetStreamAccountLimits, Void> FIELDS = JsonFields.<JetStreamAccountLimits, Void>of(
                     "server.JetStreamAccountLimits")
             .field("max_memory", INT64, JetStreamAccountLimits::maxMemory)

@@ -8,10 +8,10 @@ import dev.natsbroker.broker.json.JsonType;
 import java.util.List;
 
 /**
- * What a store could not recover. Immutable.
+ * The messages that a store could not recover. Immutable.
  *
- * @param messages the sequences
- * @param bytes how many bytes they had
+ * @param messages their sequences
+ * @param bytes their size
  */
 public record LostData(List<Long> messages, long bytes) {
     static final JsonFields<LostData, Draft> FIELDS = JsonFields.<LostData, Draft>of("server.LostStreamData")
@@ -25,7 +25,7 @@ public record LostData(List<Long> messages, long bytes) {
         messages = List.copyOf(messages);
     }
 
-    /** What has been read so far. */
+    /** The fields parsed so far. */
     static final class Draft {
         private List<Long> messages = List.of();
         private long bytes;

@@ -11,20 +11,20 @@ import dev.natsbroker.broker.json.JsonWritable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * A server that takes part in a stream or consumer of a cluster. Immutable.
+ * A server that holds a replica of a stream or consumer. Immutable.
  *
  * @param name its name
  * @param current whether it is up to date
- * @param offline whether it is away
- * @param activeNanos time since it was last heard of
- * @param lag operations that it is behind
+ * @param offline whether it is unreachable
+ * @param activeNanos the time since the last contact
+ * @param lag how many operations it is behind
  * @param peer its id
  * @param pending whether it still has to join
  */
 public record PeerInfo(
         String name, boolean current, boolean offline, long activeNanos, long lag, String peer, boolean pending)
         implements JsonWritable {
-    /** The members in the order of the reference, for responses that have them among others. */
+    /** The JSON fields in nats-server's order, for responses that embed them. */
     public static final JsonFields<PeerInfo, Void> FIELDS = JsonFields.<PeerInfo, Void>of("server.PeerInfo")
             .field("name", TEXT, PeerInfo::name)
             .field("current", BOOL, PeerInfo::current)

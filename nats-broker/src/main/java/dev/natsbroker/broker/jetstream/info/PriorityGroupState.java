@@ -10,14 +10,14 @@ import java.time.Instant;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * What a priority group does. Immutable.
+ * The state of a priority group. Immutable.
  *
  * @param group its name
  * @param pinnedClientId id of the pinned client
- * @param pinnedTime since when it is pinned
+ * @param pinnedTime when it was pinned
  */
 public record PriorityGroupState(String group, String pinnedClientId, Instant pinnedTime) implements JsonWritable {
-    /** The members in the order of the reference, for responses that have them among others. */
+    /** The JSON fields in nats-server's order, for responses that embed them. */
     public static final JsonFields<PriorityGroupState, Void> FIELDS = JsonFields.<PriorityGroupState, Void>of(
                     "server.PriorityGroupState")
             .field("group", TEXT, PriorityGroupState::group)

@@ -12,15 +12,15 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * A pair of sequences. Immutable.
+ * A pair of consumer and stream sequences. Immutable.
  *
- * @param consumerSeq of deliveries
- * @param streamSeq of messages
- * @param lastActive when it last moved
+ * @param consumerSeq the consumer sequence, which counts deliveries
+ * @param streamSeq the stream sequence
+ * @param lastActive when it last advanced
  */
 public record SequenceInfo(
         long consumerSeq, long streamSeq, @Nullable Instant lastActive) implements JsonWritable {
-    /** The members in the order of the reference, for responses that have them among others. */
+    /** The JSON fields in nats-server's order, for responses that embed them. */
     public static final JsonFields<SequenceInfo, Void> FIELDS = JsonFields.<SequenceInfo, Void>of("server.SequenceInfo")
             .field("consumer_seq", UINT64, SequenceInfo::consumerSeq)
             .field("stream_seq", UINT64, SequenceInfo::streamSeq)

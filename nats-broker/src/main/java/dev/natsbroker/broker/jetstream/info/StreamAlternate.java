@@ -8,14 +8,14 @@ import dev.natsbroker.broker.json.JsonWritable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * A mirror that may be nearer. Immutable.
+ * A mirror of a stream that may be closer to the client. Immutable.
  *
  * @param name its name
  * @param domain its domain
  * @param cluster its cluster
  */
 public record StreamAlternate(String name, String domain, String cluster) implements JsonWritable {
-    /** The members in the order of the reference, for responses that have them among others. */
+    /** The JSON fields in nats-server's order, for responses that embed them. */
     public static final JsonFields<StreamAlternate, Void> FIELDS = JsonFields.<StreamAlternate, Void>of(
                     "server.StreamAlternate")
             .field("name", TEXT, StreamAlternate::name)

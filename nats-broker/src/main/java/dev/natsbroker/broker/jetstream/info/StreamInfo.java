@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * What is known of a stream. Immutable.
+ * The configuration and state of a stream. Immutable.
  *
  * @param config its configuration
- * @param created when it was made
- * @param state what it holds
+ * @param created when it was created
+ * @param state its state
  * @param domain its domain
- * @param cluster who leads
- * @param mirror how far the mirror has come
- * @param sources how far the sources have come
- * @param alternates mirrors that may be nearer
- * @param time when this was gathered
+ * @param cluster the leader and followers
+ * @param mirror the progress of the mirror
+ * @param sources the progress of the sources
+ * @param alternates mirrors that may be closer to the client
+ * @param time when this info was collected
  */
 public record StreamInfo(
         StreamConfig config,
@@ -38,7 +38,7 @@ public record StreamInfo(
         List<StreamAlternate> alternates,
         Instant time)
         implements JsonWritable {
-    /** The members in the order of the reference, for responses that have them among others. */
+    /** The JSON fields in nats-server's order, for responses that embed them. */
     public static final JsonFields<StreamInfo, Void> FIELDS = JsonFields.<StreamInfo, Void>of("server.StreamInfo")
             .field("config", StreamConfig.jsonType(), StreamInfo::config)
             .field("created", TIME, StreamInfo::created)

@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * How far a mirror or a source has come. Immutable.
+ * The progress of a mirror or a source. Immutable.
  *
- * @param name the stream that is copied
- * @param external how it is reached
- * @param lag messages still to come
- * @param seq last sequence of the origin that was stored; of sources only
- * @param activeNanos time since it was last heard of, -1 for never
- * @param error why it does not go on
- * @param filterSubject which subjects
- * @param subjectTransforms several filters with rewrites
+ * @param name the name of the origin
+ * @param external how an external origin is reached
+ * @param lag the number of messages still to be copied
+ * @param seq the last origin sequence that was stored; for sources only
+ * @param activeNanos the time since the last contact, -1 for never
+ * @param error why copying has stopped
+ * @param filterSubject the subject filter
+ * @param subjectTransforms the filters with their subject transforms
  */
 public record StreamSourceInfo(
         String name,
@@ -38,7 +38,7 @@ public record StreamSourceInfo(
         String filterSubject,
         List<SubjectTransformConfig> subjectTransforms)
         implements JsonWritable {
-    /** The members in the order of the reference, for responses that have them among others. */
+    /** The JSON fields in nats-server's order, for responses that embed them. */
     public static final JsonFields<StreamSourceInfo, Void> FIELDS = JsonFields.<StreamSourceInfo, Void>of(
                     "server.StreamSourceInfo")
             .field("name", TEXT, StreamSourceInfo::name)

@@ -19,20 +19,20 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * What a stream holds. Sequences are unsigned. Immutable.
+ * The state of a stream. Sequences are unsigned. Immutable.
  *
- * @param messages how many
- * @param bytes how many, as the storage counts
+ * @param messages the number of messages
+ * @param bytes their size, as the storage type accounts it
  * @param firstSeq first sequence; last + 1 when nothing is left, 0 when there was nothing yet
  * @param firstTime its time, {@link GoTime#ZERO} without a message
  * @param lastSeq last sequence, 0 when there was nothing yet
  * @param lastTime its time, {@link GoTime#ZERO} when there was nothing yet
- * @param numSubjects how many different subjects
- * @param subjects messages by subject, when asked for
- * @param numDeleted gaps between first and last
- * @param deleted these gaps, when asked for
+ * @param numSubjects the number of distinct subjects
+ * @param subjects messages by subject, if requested
+ * @param numDeleted the number of deleted sequences between first and last
+ * @param deleted those sequences, if requested
  * @param lost what could not be recovered
- * @param consumers how many consumers
+ * @param consumers the number of consumers
  */
 public record StreamState(
         long messages,
@@ -48,7 +48,7 @@ public record StreamState(
         @Nullable LostData lost,
         long consumers)
         implements JsonWritable {
-    /** Of a stream that never held anything. */
+    /** The state of a stream that never held a message. */
     public static final StreamState EMPTY = new StreamStateBuilder().build();
 
     static final JsonFields<StreamState, StreamStateBuilder> FIELDS = JsonFields.<StreamState, StreamStateBuilder>of(
@@ -75,15 +75,15 @@ public record StreamState(
         deleted = List.copyOf(deleted);
     }
 
-    /** For tables of documents that contain one. */
+    /** The JSON mapping, for documents that embed this type. */
     public static JsonType<StreamState> jsonType() {
         return JSON;
     }
 
     /**
-     * Reads one.
+     * Parses a state.
      *
-     * @throws dev.natsbroker.broker.json.GoJsonException if it is none
+     * @throws dev.natsbroker.broker.json.GoJsonException if the JSON is not a stream state
      */
     public static StreamState read(byte[] json) {
         return GoJsonReader.read(json, GoJsonReader.Unknown.IGNORE, FIELDS, builder())
@@ -95,7 +95,7 @@ public record StreamState(
         return new StreamStateBuilder();
     }
 
-    /** The same with another number of consumers. */
+    /** Returns a copy with another number of consumers. */
     public StreamState withConsumers(int count) {
         return new StreamState(
                 messages,

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a {@link StreamState}. For one thread. */
+/** Builds a {@link StreamState}. Not thread-safe. */
 public final class StreamStateBuilder {
     private long messages;
     private long bytes;

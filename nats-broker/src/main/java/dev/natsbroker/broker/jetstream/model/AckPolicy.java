@@ -2,15 +2,15 @@ package dev.natsbroker.broker.jetstream.model;
 
 import dev.natsbroker.broker.json.JsonType;
 
-/** What an acknowledgement covers. */
+/** How messages are acknowledged. */
 public enum AckPolicy implements WireName {
-    /** There are none: delivered is done. */
+    /** No acks: a message is done when it is delivered. */
     NONE("none"),
-    /** The message and all before it. */
+    /** An ack covers the message and all before it. */
     ALL("all"),
-    /** The message alone. */
+    /** An ack covers only its message. */
     EXPLICIT("explicit"),
-    /** What flow control has confirmed. */
+    /** Flow control replies acknowledge messages. */
     FLOW_CONTROL("flow_control");
 
     static final JsonType<AckPolicy> JSON = WireName.json(values(), WireName::unknownValue);

@@ -9,11 +9,11 @@ import dev.natsbroker.broker.json.JsonWritable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * An error as clients see it.
+ * A JetStream API error.
  *
- * @param code the status, as HTTP numbers them
- * @param errCode what clients tell errors by
- * @param description the text
+ * @param code the HTTP-like status
+ * @param errCode the code by which clients identify the error
+ * @param description the error message
  */
 public record ApiError(int code, int errCode, String description) implements JsonWritable {
     private static final JsonFields<ApiError, Void> FIELDS = JsonFields.<ApiError, Void>of("server.ApiError")
@@ -22,10 +22,10 @@ public record ApiError(int code, int errCode, String description) implements Jso
             .optional("description", TEXT, ApiError::description)
             .build();
 
-    /** For the fields of responses and infos. */
+    /** The JSON mapping, for fields of responses and infos. */
     public static final JsonType<ApiError> JSON = JsonType.object(FIELDS);
 
-    /** Whether it is an instance of that entry of the catalogue. */
+    /** Whether this is an instance of the given catalog entry. */
     public boolean is(JetStreamError error) {
         return errCode == error.errCode();
     }
@@ -34,7 +34,7 @@ public record ApiError(int code, int errCode, String description) implements Jso
         return new JetStreamException(this);
     }
 
-    /** The text as the reference shows it inside of other texts and in logs. */
+    /** The error as nats-server formats it within other messages and in logs. */
     @Override
     public String toString() {
         return description + " (" + errCode + ')';

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.model;
 
 /**
- * Requests to the API since the start, under their name of version 0.1.0.
+ * The API request counters since the server started, under their class name of version 0.1.0.
  *
  * @deprecated use {@code dev.natsbroker.broker.jetstream.info.ApiStats}
  */

@@ -2,13 +2,13 @@ package dev.natsbroker.broker.jetstream.model;
 
 import dev.natsbroker.broker.json.JsonType;
 
-/** What a create request means when the consumer exists or not. */
+/** Whether a consumer request may create a consumer, update it, or both. */
 public enum ConsumerAction implements WireName {
     /** Create or update. */
     CREATE_OR_UPDATE(""),
-    /** Create; an existing one must be the same. */
+    /** Create; an existing consumer must have the same configuration. */
     CREATE("create"),
-    /** Update; it must exist. */
+    /** Update; the consumer must exist. */
     UPDATE("update");
 
     static final JsonType<ConsumerAction> JSON = WireName.json(values(), WireName::unknownAction);

@@ -12,44 +12,44 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * How a consumer is configured. Durations are nanoseconds. Immutable.
+ * The configuration of a consumer. Durations are nanoseconds. Immutable.
  *
  * @see <a href="https://docs.nats.io/nats-concepts/jetstream/consumers">Consumers</a>
  * @param durableName the name of a durable
  * @param name the name; empty for a legacy ephemeral
  * @param description free text
- * @param deliverPolicy where it begins
+ * @param deliverPolicy where delivery starts
  * @param optStartSeq first sequence for by_start_sequence, unsigned
  * @param optStartTime first time for by_start_time
- * @param ackPolicy what an acknowledgement covers
- * @param ackWaitNanos how long it waits for an acknowledgement
- * @param maxDeliver most deliveries of a message, -1 for no limit
- * @param backoffNanos ack wait by number of delivery; the last one repeats
+ * @param ackPolicy how messages are acknowledged
+ * @param ackWaitNanos how long it waits for an acknowledgment
+ * @param maxDeliver maximum deliveries of a message, -1 for no limit
+ * @param backoffNanos ack wait by delivery count; the last one repeats
  * @param filterSubject the only filter
- * @param filterSubjects the filters, when they came as a list
- * @param replayPolicy how fast stored messages come
+ * @param filterSubjects the filters, when they were given as a list
+ * @param replayPolicy how fast stored messages are delivered
  * @param rateLimitBps bits per second, 0 for no limit
- * @param sampleFrequency percentage of acknowledgements that are reported
- * @param maxWaiting most waiting pull requests
- * @param maxAckPending most messages without acknowledgement, -1 for no limit
+ * @param sampleFrequency percentage of acknowledgments that are sampled
+ * @param maxWaiting maximum waiting pull requests
+ * @param maxAckPending maximum unacknowledged messages, -1 for no limit
  * @param flowControl whether a push subscriber paces the delivery
- * @param headersOnly whether payloads are left out
- * @param maxRequestBatch most messages of a pull request, 0 for no limit
- * @param maxRequestExpiresNanos longest life of a pull request, 0 for no limit
- * @param maxRequestMaxBytes most bytes of a pull request, 0 for no limit
+ * @param headersOnly whether payloads are omitted
+ * @param maxRequestBatch maximum messages of a pull request, 0 for no limit
+ * @param maxRequestExpiresNanos maximum expiry of a pull request, 0 for no limit
+ * @param maxRequestMaxBytes maximum bytes of a pull request, 0 for no limit
  * @param deliverSubject where a push consumer delivers; empty for pull
  * @param deliverGroup queue group of a push consumer
  * @param idleHeartbeatNanos interval of heartbeats, 0 for none
- * @param inactiveThresholdNanos how long it may be unused, 0 for ever
- * @param numReplicas number of copies, 0 for that of the stream
+ * @param inactiveThresholdNanos how long it may be inactive, 0 for no limit
+ * @param numReplicas number of replicas, 0 for that of the stream
  * @param memoryStorage whether its state is kept in memory only
- * @param direct whether a mirror or source uses it, unseen by clients
+ * @param direct whether a mirror or source uses it, hidden from clients
  * @param sourcing whether a mirror or source uses it
- * @param metadata what its users note, and {@code _nats.*}
- * @param pauseUntil until when it is paused
- * @param priorityGroups groups of pull requests; the first one counts
+ * @param metadata user metadata, and {@code _nats.*}
+ * @param pauseUntil the end of its pause
+ * @param priorityGroups groups of pull requests; only the first is used
  * @param priorityPolicy how a group is served
- * @param priorityTimeoutNanos how long a pinned client stays without a request
+ * @param priorityTimeoutNanos how long a pinned client stays pinned without a request
  */
 public record ConsumerConfig(
         String durableName,
@@ -100,7 +100,7 @@ public record ConsumerConfig(
         return new ConsumerConfigBuilder();
     }
 
-    /** A builder that begins with this. */
+    /** A builder initialized with this configuration. */
     public ConsumerConfigBuilder toBuilder() {
         return new ConsumerConfigBuilder(this);
     }
@@ -109,7 +109,10 @@ public record ConsumerConfig(
         return !durableName.isEmpty();
     }
 
-    /** The number of replicas that decides its tier. If it names none, one that is not durable has one, unless the stream depends on its acks. */
+    /**
+     * The number of replicas that determines its tier. If none is set, an ephemeral consumer has one, unless the stream's retention depends on
+     * its acks.
+     */
     public int replicasIn(StreamConfig stream) {
         if (numReplicas > 0) {
             return Math.min(numReplicas, stream.numReplicas());
@@ -117,7 +120,7 @@ public record ConsumerConfig(
         return !isDurable() && stream.retention() == RetentionPolicy.LIMITS ? 1 : stream.numReplicas();
     }
 
-    /** Whether it delivers to a subject by itself, instead of to those who ask. */
+    /** Whether it is a push consumer, which delivers to a subject instead of serving pull requests. */
     public boolean isPush() {
         return !deliverSubject.isEmpty();
     }
@@ -128,7 +131,7 @@ public record ConsumerConfig(
     }
 
     /**
-     * Reads what {@link #writeTo} has written, or a configuration inside of another document; unknown fields are skipped.
+     * Reads what {@link #writeTo} has written, or a configuration embedded in another document; unknown fields are skipped.
      *
      * @throws dev.natsbroker.broker.json.GoJsonException when it is not the JSON of a configuration
      */
@@ -137,7 +140,7 @@ public record ConsumerConfig(
                 .build();
     }
 
-    /** For tables of documents that contain one. */
+    /** The JSON mapping, for documents that embed this type. */
     public static JsonType<ConsumerConfig> jsonType() {
         return ConsumerConfigJson.TYPE;
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a {@link ConsumerConfig}. What is not said has Go's zero value: {@link ConsumerConfigRules} sets the defaults. For one thread. */
+/** Builds a {@link ConsumerConfig}. Unset fields have Go's zero value: {@link ConsumerConfigRules} sets the defaults. Not thread-safe. */
 public final class ConsumerConfigBuilder {
     private String durableName = "";
     private String name = "";

@@ -11,9 +11,9 @@ import dev.natsbroker.broker.json.JsonFields;
  * The body of a request to create or update a consumer. Immutable.
  *
  * @param stream name of the stream
- * @param config what is asked for, as it came
- * @param action what to do when it exists or not
- * @param pedantic whether to refuse what could be repaired
+ * @param config the requested configuration, as received
+ * @param action whether to create, update, or either
+ * @param pedantic whether to reject values that would otherwise be corrected
  */
 public record CreateConsumerRequest(String stream, ConsumerConfig config, ConsumerAction action, boolean pedantic) {
     private static final JsonFields<CreateConsumerRequest, Draft> FIELDS = JsonFields.<CreateConsumerRequest, Draft>of(

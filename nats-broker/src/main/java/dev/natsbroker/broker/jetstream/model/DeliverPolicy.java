@@ -3,17 +3,17 @@ package dev.natsbroker.broker.jetstream.model;
 import dev.natsbroker.broker.json.JsonType;
 import java.util.Map;
 
-/** Where a consumer begins. */
+/** Where a consumer starts in its stream. */
 public enum DeliverPolicy implements WireName {
-    /** With the first message. */
+    /** At the first message. */
     ALL("all"),
-    /** With the last message. */
+    /** At the last message. */
     LAST("last"),
-    /** With what comes after its creation. */
+    /** At the first message stored after its creation. */
     NEW("new"),
-    /** With a sequence. */
+    /** At a given sequence. */
     BY_START_SEQUENCE("by_start_sequence"),
-    /** With a time. */
+    /** At a given time. */
     BY_START_TIME("by_start_time"),
     /** With the last message of each subject. */
     LAST_PER_SUBJECT("last_per_subject");

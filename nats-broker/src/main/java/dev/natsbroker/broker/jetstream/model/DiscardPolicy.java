@@ -2,11 +2,11 @@ package dev.natsbroker.broker.jetstream.model;
 
 import dev.natsbroker.broker.json.JsonType;
 
-/** What gives way when a limit of a stream is reached. */
+/** What a stream discards when it reaches a limit. */
 public enum DiscardPolicy implements WireName {
     /** The oldest messages. */
     OLD("old"),
-    /** The message that does not fit: it is refused. */
+    /** The new message, which is rejected. */
     NEW("new");
 
     static final JsonType<DiscardPolicy> JSON = WireName.jsonInAnyCase(values());

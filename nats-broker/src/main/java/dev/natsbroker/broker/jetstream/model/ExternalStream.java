@@ -8,7 +8,7 @@ import dev.natsbroker.broker.json.JsonType;
 /**
  * How to reach a stream of another account or domain.
  *
- * @param apiPrefix stands for {@code $JS.API} in requests
+ * @param apiPrefix replaces {@code $JS.API} in requests
  * @param deliverPrefix prefix of the subjects to which it delivers
  */
 public record ExternalStream(String apiPrefix, String deliverPrefix) {
@@ -20,7 +20,7 @@ public record ExternalStream(String apiPrefix, String deliverPrefix) {
 
     public static final JsonType<ExternalStream> JSON = JsonType.object(FIELDS, Draft::new, Draft::finish);
 
-    /** What has been read so far. */
+    /** The fields parsed so far. */
     static final class Draft {
         private String apiPrefix = "";
         private String deliverPrefix = "";

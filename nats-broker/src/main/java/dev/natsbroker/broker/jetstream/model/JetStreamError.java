@@ -4,8 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The catalogue of JetStream's errors: the code that clients test, the HTTP-like status and the text, in which
- * {@code {words in braces}} stand for arguments. A test compares it with the complete list of the reference.
+ * The catalog of JetStream API errors: the code that clients test, the HTTP-like status and the description, in which {@code {words in
+ * braces}} are placeholders. A test compares it with nats-server's complete list.
  */
 public enum JetStreamError {
     // General, account, limits
@@ -282,27 +282,27 @@ public enum JetStreamError {
         this.template = template;
     }
 
-    /** What clients tell errors by. */
+    /** The code by which clients identify the error. */
     public int errCode() {
         return errCode;
     }
 
-    /** The status, as HTTP numbers them. */
+    /** The HTTP-like status. */
     public int code() {
         return code;
     }
 
-    /** The text with its arguments still to be filled in. */
+    /** The description with its placeholders. */
     public String template() {
         return template;
     }
 
-    /** The error of a text without arguments. */
+    /** The error, for a description without placeholders. */
     public ApiError toError() {
         return with();
     }
 
-    /** The error with its arguments in the order of the text; what is too much is ignored. */
+    /** The error with its placeholders replaced in order; surplus arguments are ignored. */
     public ApiError with(Object... arguments) {
         StringBuilder description = new StringBuilder();
         Matcher argument = ARGUMENT.matcher(template);
@@ -313,7 +313,7 @@ public enum JetStreamError {
         return new ApiError(code, errCode, description.toString());
     }
 
-    /** The same as something to throw. */
+    /** Like {@link #with}, wrapped in an exception. */
     public JetStreamException toException(Object... arguments) {
         return new JetStreamException(with(arguments));
     }

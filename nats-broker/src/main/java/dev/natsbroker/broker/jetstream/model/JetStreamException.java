@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.model;
 
-/** A request is refused with an error of the catalogue. Has no stack trace: it is an answer, not a fault. */
+/** Rejects a request with an API error. Has no stack trace, because it is a response, not a fault. */
 public class JetStreamException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -2,9 +2,9 @@ package dev.natsbroker.broker.jetstream.model;
 
 import java.nio.charset.StandardCharsets;
 
-/** What streams and consumers may be called. */
+/** The rules for names of streams and consumers. */
 public final class Names {
-    /** Longest name of a stream or durable, in bytes. */
+    /** The maximum length of the name of a stream or durable, in bytes. */
     public static final int LENGTH_MAX = 255;
 
     private static final String FORBIDDEN = " \t\r\n\f.*>";
@@ -17,17 +17,17 @@ public final class Names {
         return !name.isEmpty() && containsNone(name, FORBIDDEN) && !hasPathSeparator(name);
     }
 
-    /** Whether it contains a slash or a backslash, for which the reference has an error of its own. */
+    /** Whether it contains a slash or a backslash, for which nats-server has a separate error. */
     public static boolean hasPathSeparator(String name) {
         return !containsNone(name, PATH_SEPARATORS);
     }
 
-    /** Whether a stream or a durable may not have it for its length. */
+    /** Whether the name is too long for a stream or a durable. */
     public static boolean isTooLong(String name) {
         return lengthOf(name) > LENGTH_MAX;
     }
 
-    /** In bytes, as all limits count. */
+    /** The length in bytes, the unit of all limits. */
     public static int lengthOf(String text) {
         return text.getBytes(StandardCharsets.UTF_8).length;
     }

@@ -3,8 +3,8 @@ package dev.natsbroker.broker.jetstream.model;
 import java.util.random.RandomGenerator;
 
 /**
- * Makes ids in the form of NATS's NUIDs and the names of consumers that have none. As thread-safe as its generator; ids are
- * as unique as its numbers are random.
+ * Generates ids in the format of NATS's NUIDs, and names for unnamed consumers. As thread-safe as its random generator, on whose quality
+ * uniqueness depends.
  */
 public final class Nuid {
     static final String DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";

@@ -3,11 +3,11 @@ package dev.natsbroker.broker.jetstream.model;
 import dev.natsbroker.broker.json.JsonType;
 import java.util.Map;
 
-/** Whether acknowledgements wait for the disk. */
+/** Whether publish acknowledgments wait for the disk. */
 public enum PersistMode implements WireName {
-    /** They wait. */
+    /** Acknowledgments wait for the disk. */
     DEFAULT("default"),
-    /** They do not wait. */
+    /** Acknowledgments do not wait for the disk. */
     ASYNC("async");
 
     static final JsonType<PersistMode> JSON = WireName.json(values(), WireName::unknownValue, Map.of("", "default"));

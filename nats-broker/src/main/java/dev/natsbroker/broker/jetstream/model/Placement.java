@@ -8,7 +8,7 @@ import dev.natsbroker.broker.json.JsonType;
 import java.util.List;
 
 /**
- * Where in a cluster a stream or consumer may live.
+ * Restricts which servers may host a stream or consumer.
  *
  * @param cluster name of the cluster
  * @param tags tags that a server must have, or not have with a leading {@code !}
@@ -28,7 +28,7 @@ public record Placement(String cluster, List<String> tags, String preferred) {
         tags = List.copyOf(tags);
     }
 
-    /** What has been read so far. */
+    /** The fields parsed so far. */
     static final class Draft {
         private String cluster = "";
         private List<String> tags = List.of();

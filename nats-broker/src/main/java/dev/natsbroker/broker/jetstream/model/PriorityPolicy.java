@@ -6,7 +6,7 @@ import dev.natsbroker.broker.json.JsonType;
 public enum PriorityPolicy implements WireName {
     /** There are no groups. */
     NONE("none"),
-    /** Only beyond thresholds of the request. */
+    /** A request is served only once its thresholds are reached. */
     OVERFLOW("overflow"),
     /** One client at a time. */
     PINNED_CLIENT("pinned_client"),

@@ -6,7 +6,7 @@ import dev.natsbroker.broker.json.JsonType;
 public enum ReplayPolicy implements WireName {
     /** As fast as possible. */
     INSTANT("instant"),
-    /** With the gaps in which they came. */
+    /** At the intervals at which they were stored. */
     ORIGINAL("original");
 
     static final JsonType<ReplayPolicy> JSON = WireName.json(values(), WireName::unknownValue);

@@ -7,11 +7,11 @@ import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 
 /**
- * Publishes stored messages again.
+ * The configuration for republishing stored messages.
  *
- * @param source which subjects; empty for all
- * @param destination where they go
- * @param headersOnly whether payloads are left out
+ * @param source the subject filter; empty for all
+ * @param destination the subject to republish to
+ * @param headersOnly whether payloads are omitted
  */
 public record Republish(String source, String destination, boolean headersOnly) {
     static final JsonFields<Republish, Draft> FIELDS = JsonFields.<Republish, Draft>of("server.RePublish")
@@ -22,7 +22,7 @@ public record Republish(String source, String destination, boolean headersOnly) 
 
     static final JsonType<Republish> JSON = JsonType.object(FIELDS, Draft::new, Draft::finish);
 
-    /** What has been read so far. */
+    /** The fields parsed so far. */
     static final class Draft {
         private String source = "";
         private String destination = "";

@@ -3,12 +3,12 @@ package dev.natsbroker.broker.jetstream.model;
 import dev.natsbroker.broker.json.GoJsonException;
 import java.util.function.Supplier;
 
-/** Reads bodies of requests. */
+/** Parses request bodies. */
 public final class Requests {
     private Requests() {}
 
     /**
-     * What the reader returns.
+     * Returns the result of the reader.
      *
      * @throws JetStreamException with error 10025 in place of {@link GoJsonException}
      */

@@ -2,9 +2,9 @@ package dev.natsbroker.broker.jetstream.model;
 
 import dev.natsbroker.broker.json.JsonType;
 
-/** When messages leave a stream. */
+/** When messages are removed from a stream. */
 public enum RetentionPolicy implements WireName {
-    /** At the limits of the stream. */
+    /** When the stream's limits are reached. */
     LIMITS("limits"),
     /** When every interested consumer has acknowledged them. */
     INTEREST("interest"),

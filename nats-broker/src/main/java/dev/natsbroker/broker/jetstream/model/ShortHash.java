@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Eight characters that stand for a longer text: accounts in ack subjects, sources in headers, consumers of mirrors. */
+/** An eight-character hash of a longer string, used for accounts in ack subjects, sources in headers, and consumers of mirrors. */
 public final class ShortHash {
     private static final int LENGTH = 8;
 

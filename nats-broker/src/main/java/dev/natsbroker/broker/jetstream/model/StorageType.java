@@ -2,11 +2,11 @@ package dev.natsbroker.broker.jetstream.model;
 
 import dev.natsbroker.broker.json.JsonType;
 
-/** Where messages are kept. */
+/** Where messages are stored. */
 public enum StorageType implements WireName {
-    /** In files, safe from restarts. */
+    /** In files, which survive restarts. */
     FILE("file"),
-    /** In memory, gone with the server. */
+    /** In memory, lost when the server stops. */
     MEMORY("memory");
 
     static final JsonType<StorageType> JSON = WireName.json(values(), WireName::unknownValue);

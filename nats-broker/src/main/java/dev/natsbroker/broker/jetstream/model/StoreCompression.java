@@ -4,7 +4,7 @@ import dev.natsbroker.broker.json.JsonType;
 
 /** How stored data is compressed. */
 public enum StoreCompression implements WireName {
-    /** Not at all. */
+    /** Uncompressed. */
     NONE("none"),
     /** Compressed. */
     S2("s2");

@@ -11,47 +11,47 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * How a stream is configured. Durations are nanoseconds. Immutable.
+ * The configuration of a stream. Durations are nanoseconds. Immutable.
  *
  * @see <a href="https://docs.nats.io/nats-concepts/jetstream/streams">Streams</a>
  * @param name the name; also its token in API subjects
  * @param description free text
- * @param subjects what it captures; empty for mirrors and, if they like, for streams with sources
- * @param retention when messages go
- * @param maxConsumers most consumers, -1 for no limit
- * @param maxMsgs most messages, -1 for no limit
- * @param maxBytes most bytes, -1 for no limit
- * @param maxAgeNanos how long messages stay, 0 for ever
- * @param maxMsgsPerSubject most messages of one subject, -1 for no limit
- * @param maxMsgSize largest message with its headers in bytes, -1 for no limit
- * @param discard what gives way at a limit
- * @param storage where messages are kept
- * @param numReplicas number of copies
- * @param noAck whether publishers get no acknowledgement
- * @param duplicateWindowNanos how long message ids are remembered, 0 for not at all
- * @param placement where in a cluster it may live
+ * @param subjects the subjects that it captures; empty for mirrors, and optional for streams with sources
+ * @param retention when messages are removed
+ * @param maxConsumers maximum consumers, -1 for no limit
+ * @param maxMsgs maximum messages, -1 for no limit
+ * @param maxBytes maximum bytes, -1 for no limit
+ * @param maxAgeNanos maximum age of messages, 0 for no limit
+ * @param maxMsgsPerSubject maximum messages of one subject, -1 for no limit
+ * @param maxMsgSize maximum message size in bytes, including headers, -1 for no limit
+ * @param discard what is discarded at a limit
+ * @param storage where messages are stored
+ * @param numReplicas number of replicas
+ * @param noAck whether publishers get no acknowledgment
+ * @param duplicateWindowNanos how long message ids are remembered, 0 for no deduplication
+ * @param placement which servers may host it
  * @param mirror the stream of which it is a copy
- * @param sources the streams that it gathers
+ * @param sources the streams that it copies messages from
  * @param compression how stored data is compressed
  * @param firstSeq sequence of the first message, unsigned; 0 for 1
  * @param subjectTransform rewrites subjects before anything else
- * @param republish publishes stored messages again
- * @param allowDirect whether direct gets are answered
- * @param mirrorDirect whether a mirror answers direct gets of its origin
- * @param discardNewPerSubject whether discard new holds for the limit per subject, too
+ * @param republish republishes stored messages
+ * @param allowDirect whether Direct Get is enabled
+ * @param mirrorDirect whether a mirror serves Direct Get for its origin
+ * @param discardNewPerSubject whether discard new also applies to the per-subject limit
  * @param sealed whether nothing may change any more
  * @param denyDelete whether messages cannot be deleted over the API
  * @param denyPurge whether it cannot be purged over the API
  * @param allowRollup whether {@code Nats-Rollup} is allowed
  * @param consumerLimits defaults and limits for its consumers
  * @param allowMsgTtl whether {@code Nats-TTL} is allowed
- * @param subjectDeleteMarkerTtlNanos how long delete markers stay, 0 for no markers
+ * @param subjectDeleteMarkerTtlNanos how long delete markers are retained, 0 for no markers
  * @param allowMsgCounter whether it is a counter stream
  * @param allowAtomic whether atomic batches are allowed
  * @param allowMsgSchedules whether scheduled messages are allowed
- * @param persistMode whether acknowledgements wait for the disk
+ * @param persistMode whether acknowledgments wait for the disk
  * @param allowBatched whether fast batches are allowed
- * @param metadata what its users note, and {@code _nats.*}
+ * @param metadata user metadata, and {@code _nats.*}
  */
 public record StreamConfig(
         String name,
@@ -104,12 +104,12 @@ public record StreamConfig(
         return new StreamConfigBuilder();
     }
 
-    /** A builder that begins with this. */
+    /** A builder initialized with this configuration. */
     public StreamConfigBuilder toBuilder() {
         return new StreamConfigBuilder(this);
     }
 
-    /** What is in force of it: sealing does more than it says. */
+    /** The effective configuration, including the settings that sealing implies. */
     public StreamConfig inForce() {
         if (!sealed) {
             return this;
@@ -124,7 +124,7 @@ public record StreamConfig(
     }
 
     /**
-     * Reads what {@link #writeTo} has written, or a configuration inside of another document; unknown fields are skipped.
+     * Reads what {@link #writeTo} has written, or a configuration embedded in another document; unknown fields are skipped.
      *
      * @throws dev.natsbroker.broker.json.GoJsonException when it is not the JSON of a configuration
      */
@@ -133,7 +133,7 @@ public record StreamConfig(
                 .build();
     }
 
-    /** For tables of documents that contain one. */
+    /** The JSON mapping, for documents that embed this type. */
     public static JsonType<StreamConfig> jsonType() {
         return StreamConfigJson.TYPE;
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a {@link StreamConfig}. What is not said has Go's zero value: {@link StreamConfigRules} sets the defaults. For one thread. */
+/** Builds a {@link StreamConfig}. Unset fields have Go's zero value: {@link StreamConfigRules} sets the defaults. Not thread-safe. */
 public final class StreamConfigBuilder {
     private String name = "";
     private String description = "";

@@ -9,8 +9,8 @@ import dev.natsbroker.broker.json.JsonFields;
 /**
  * The body of a request to create or update a stream. Immutable.
  *
- * @param config what is asked for, as it came
- * @param pedantic whether to refuse what could be repaired
+ * @param config the requested configuration, as received
+ * @param pedantic whether to reject values that would otherwise be corrected
  */
 public record StreamConfigRequest(StreamConfig config, boolean pedantic) {
     private static final JsonFields<StreamConfigRequest, Draft> FIELDS = JsonFields.<StreamConfigRequest, Draft>of(

@@ -9,8 +9,8 @@ import dev.natsbroker.broker.json.JsonType;
 /**
  * Defaults and limits that a stream sets for its consumers.
  *
- * @param inactiveThresholdNanos longest time unused, 0 for no limit
- * @param maxAckPending most messages without acknowledgement, 0 for no limit
+ * @param inactiveThresholdNanos maximum inactive threshold, 0 for no limit
+ * @param maxAckPending maximum unacknowledged messages, 0 for no limit
  */
 public record StreamConsumerLimits(long inactiveThresholdNanos, long maxAckPending) {
     static final JsonFields<StreamConsumerLimits, Draft> FIELDS = JsonFields.<StreamConsumerLimits, Draft>of(
@@ -32,7 +32,7 @@ public record StreamConsumerLimits(long inactiveThresholdNanos, long maxAckPendi
     /** No limits. */
     public static final StreamConsumerLimits NONE = new StreamConsumerLimits(0, 0);
 
-    /** What has been read so far. */
+    /** The fields parsed so far. */
     static final class Draft {
         private long inactiveThresholdNanos;
         private long maxAckPending;

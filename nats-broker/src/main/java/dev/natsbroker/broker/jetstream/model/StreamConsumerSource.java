@@ -24,7 +24,7 @@ public record StreamConsumerSource(String name, String deliverSubject) {
 
     static final JsonType<StreamConsumerSource> JSON = JsonType.object(FIELDS, Draft::new, Draft::finish);
 
-    /** What has been read so far. */
+    /** The fields parsed so far. */
     static final class Draft {
         private String name = "";
         private String deliverSubject = "";

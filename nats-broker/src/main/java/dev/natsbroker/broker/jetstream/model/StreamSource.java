@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param name its name
  * @param optStartSeq first sequence, 0 for all, unsigned
  * @param optStartTime first time
- * @param filterSubject which subjects; empty for all
- * @param subjectTransforms several filters, each with a rewrite
- * @param external how to reach it when it is elsewhere
+ * @param filterSubject the subject filter; empty for all
+ * @param subjectTransforms several filters, each with a subject transform
+ * @param external how to reach it in another account or domain
  * @param consumer an existing consumer to use
  */
 public record StreamSource(
@@ -61,7 +61,7 @@ public record StreamSource(
 
     static final JsonType<StreamSource> JSON = JsonType.object(FIELDS, Draft::new, Draft::finish);
 
-    /** All messages of a stream of the same account. */
+    /** A source for all messages of a stream in the same account. */
     public static StreamSource of(String name) {
         return new StreamSource(name, 0, null, "", List.of(), null, null);
     }
@@ -71,8 +71,8 @@ public record StreamSource(
     }
 
     /**
-     * What tells sources of a stream apart, as it stands in the header of their messages: name with the hashes of API
-     * prefix and consumer, filters, destinations; separated by blanks, several filters by form feeds.
+     * The key that distinguishes the sources of a stream, as written in the header of their messages: the name with the hashes of API prefix
+     * and consumer, the filters, and the destinations. Parts are separated by spaces, multiple filters by form feeds.
      */
     public String indexName() {
         String index = placeName();
@@ -106,12 +106,12 @@ public record StreamSource(
         return subject.isEmpty() ? ">" : subject;
     }
 
-    /** What tells the consumers that are used apart. */
+    /** The key that distinguishes the consumers that sources use. */
     public String consumerIndexName() {
         return placeName() + ' ' + (consumer == null ? "" : consumer.name());
     }
 
-    /** What has been read so far. */
+    /** The fields parsed so far. */
     static final class Draft {
         private String name = "";
         private long optStartSeq;

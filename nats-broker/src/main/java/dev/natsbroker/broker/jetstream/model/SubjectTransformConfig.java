@@ -6,10 +6,10 @@ import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 
 /**
- * How subjects are rewritten.
+ * The configuration of a subject transform.
  *
  * @param source the filter; empty for all
- * @param destination what they become; empty for unchanged
+ * @param destination the pattern of the new subject; empty for unchanged
  */
 public record SubjectTransformConfig(String source, String destination) {
     static final JsonFields<SubjectTransformConfig, Draft> FIELDS = JsonFields.<SubjectTransformConfig, Draft>of(
@@ -20,7 +20,7 @@ public record SubjectTransformConfig(String source, String destination) {
 
     public static final JsonType<SubjectTransformConfig> JSON = JsonType.object(FIELDS, Draft::new, Draft::finish);
 
-    /** What has been read so far. */
+    /** The fields parsed so far. */
     static final class Draft {
         private String source = "";
         private String destination = "";

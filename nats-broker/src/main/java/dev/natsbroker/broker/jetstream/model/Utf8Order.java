@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
 
-/** Sorts names by their bytes, as lists of the API are. */
+/** Orders names by their UTF-8 bytes, as API lists are sorted. */
 public final class Utf8Order {
-    /** The order. */
+    /** The comparator. */
     public static final Comparator<String> INSTANCE =
             (a, b) -> Arrays.compareUnsigned(a.getBytes(StandardCharsets.UTF_8), b.getBytes(StandardCharsets.UTF_8));
 

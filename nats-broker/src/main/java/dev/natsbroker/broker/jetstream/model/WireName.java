@@ -7,19 +7,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
-/** A constant with a name of its own in JSON. */
+/** An enum constant with its own name in JSON. */
 public interface WireName {
     String wireName();
 
-    /** The JSON of constants; the first one counts as empty. Decoding compares the text as it stands, as Go does. */
+    /** The JSON mapping of constants; the first one counts as empty. Decoding compares the raw text, as Go does. */
     static <E extends WireName> JsonType<E> json(E[] values, Function<String, GoJsonException> refusal) {
         return json(values, refusal, Map.of());
     }
 
     /**
-     * The same with further spellings.
+     * A JSON mapping that accepts alternative spellings.
      *
-     * @param spellings wire names by what is also read for them
+     * @param spellings the wire name for each alternative spelling
      */
     static <E extends WireName> JsonType<E> json(
             E[] values, Function<String, GoJsonException> refusal, Map<String, String> spellings) {
@@ -41,7 +41,7 @@ public interface WireName {
                 values[0]);
     }
 
-    /** The same for constants that are read in lower and upper case. */
+    /** A JSON mapping that decodes case-insensitively. */
     static <E extends WireName> JsonType<E> jsonInAnyCase(E[] values) {
         return JsonType.custom(
                 WireName::wireName,

@@ -1,6 +1,6 @@
 /**
- * What JetStream talks about: configurations, requests and errors as immutable values with their JSON, and the rules that a
- * configuration must keep. Pure functions, no threads, no stored state.
+ * The JetStream data model: configurations, requests and errors as immutable values with their JSON, and the rules that a configuration must
+ * satisfy. Pure functions, no threads, no stored state.
  */
 @API(status = API.Status.INTERNAL)
 @NullMarked

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The level of the JetStream API: what an asset needs is kept in its metadata, what the server has is only shown.
+ * The JetStream API level: the level that an asset requires is stored in its metadata, while the server's level is only added to responses.
  *
  * @see <a href="https://github.com/nats-io/nats-architecture-and-design/blob/main/adr/ADR-44.md">ADR-44</a>
  */
@@ -25,35 +25,35 @@ public final class ApiLevel {
 
     private ApiLevel() {}
 
-    /** As it is stored: with the level that it needs. */
+    /** The configuration to store, with its required level. */
     public static StreamConfig stored(StreamConfig config) {
         return config.toBuilder()
                 .metadata(withRequired(config.metadata(), requiredBy(config)))
                 .build();
     }
 
-    /** As it is stored: with the level that it needs. */
+    /** The configuration to store, with its required level. */
     public static ConsumerConfig stored(ConsumerConfig config) {
         return config.toBuilder()
                 .metadata(withRequired(config.metadata(), requiredBy(config)))
                 .build();
     }
 
-    /** As clients see it in responses to create, update and info requests; lists and snapshots show what is stored. */
+    /** The configuration as shown in responses to create, update and info requests; lists and snapshots show what is stored. */
     public static StreamConfig shown(StreamConfig config, String serverVersion) {
         return config.toBuilder()
                 .metadata(withServer(config.metadata(), serverVersion))
                 .build();
     }
 
-    /** As clients see it in responses to create, update and info requests; lists and snapshots show what is stored. */
+    /** The configuration as shown in responses to create, update and info requests; lists and snapshots show what is stored. */
     public static ConsumerConfig shown(ConsumerConfig config, String serverVersion) {
         return config.toBuilder()
                 .metadata(withServer(config.metadata(), serverVersion))
                 .build();
     }
 
-    /** Whether a request's {@code Nats-Required-Api-Level} can be met; an empty value asks for nothing. */
+    /** Whether a request's {@code Nats-Required-Api-Level} can be met; an empty value requires nothing. */
     public static boolean isMet(String required) {
         if (required.isEmpty()) {
             return true;
@@ -90,7 +90,7 @@ public final class ApiLevel {
         return isPaused || hasPriority ? 1 : 0;
     }
 
-    /** The metadata without what the server itself writes there. */
+    /** The metadata without the keys that the server sets. */
     static Map<String, String> withoutLevels(Map<String, String> metadata) {
         Map<String, String> rest = new TreeMap<>(metadata);
         rest.remove(REQUIRED_KEY);

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a consumer's configuration must be like, with the texts and in the order of the reference. Pure functions: they
- * return the configuration as it is to be used or throw {@link JetStreamException}.
+ * Validates consumer configurations, with nats-server's error messages and order of checks. Pure functions: they return the effective
+ * configuration or throw {@link JetStreamException}.
  */
 public final class ConsumerConfigRules {
     static final long FLOW_CONTROL_HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -29,22 +29,22 @@ public final class ConsumerConfigRules {
     private ConsumerConfigRules() {}
 
     /**
-     * The configuration of a new consumer, or of an existing one after an update: checked, with its defaults and the API
-     * level that it needs. {@link WorkQueueRules} and {@link ConsumerUpdateRules} come after this.
+     * The configuration of a new consumer, or of an existing one after an update: checked, with its defaults and the API level that it needs.
+     * {@link WorkQueueRules} and {@link ConsumerUpdateRules} come after this.
      *
-     * @param isPedantic whether to refuse what could be repaired
+     * @param isPedantic whether to reject values that would otherwise be corrected
      */
     public static ConsumerConfig forCreate(
             ConsumerConfig request, StreamConfig stream, boolean isPedantic, ServerLimits limits) {
         return forCreate(request, stream, isPedantic, limits, coveredFilter(request));
     }
 
-    /** The place of the first filter that another one covers, or -1. With many filters this takes some milliseconds. */
+    /** The index of the first filter that another one covers, or -1. With many filters this takes some milliseconds. */
     public static int coveredFilter(ConsumerConfig request) {
         return SubjectSet.of(request.filters()).firstCovered();
     }
 
-    /** The same, where {@link #coveredFilter} is known. */
+    /** Validates a configuration whose {@link #coveredFilter} is already known. */
     public static ConsumerConfig forCreate(
             ConsumerConfig request, StreamConfig stream, boolean isPedantic, ServerLimits limits, int coveredFilter) {
         ConsumerConfig config = ConsumerDefaults.applied(request, stream, isPedantic, limits);
@@ -70,7 +70,7 @@ public final class ConsumerConfigRules {
         return ApiLevel.stored(config);
     }
 
-    /** Whether a create request, prepared by {@link #forCreate}, asks for the consumer that there is. */
+    /** Whether a create request, prepared by {@link #forCreate}, matches the existing consumer. */
     public static boolean isSame(ConsumerConfig requested, ConsumerConfig existing) {
         return withoutLevels(requested).equals(withoutLevels(existing));
     }

@@ -10,7 +10,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConsumerLimits;
 import java.util.concurrent.TimeUnit;
 
-/** What a consumer gets when its configuration says nothing or something below zero. */
+/** The defaults for consumer settings that are unset or negative. */
 final class ConsumerDefaults {
     private static final long MAX_WAITING = 512;
     private static final long MAX_ACK_PENDING = 1000;

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.rules;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.text.GoQuote;
 
-/** How many acknowledgements of a consumer are reported: {@code "25"} or {@code "25%"}. */
+/** Parses the percentage of a consumer's acks that are sampled: {@code "25"} or {@code "25%"}. */
 final class ConsumerSampling {
     private ConsumerSampling() {}
 

@@ -8,7 +8,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
 
-/** What a consumer filters and where it begins. */
+/** Validates a consumer's filters and start position. */
 final class ConsumerStartRules {
     private ConsumerStartRules() {}
 

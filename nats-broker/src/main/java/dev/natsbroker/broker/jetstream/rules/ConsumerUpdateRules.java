@@ -4,15 +4,15 @@ import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import java.util.function.Predicate;
 
-/** What of a consumer may be changed. An update replaces the whole configuration, except for {@code pause_until}. */
+/** Validates updates of a consumer. An update replaces the whole configuration, except for {@code pause_until}. */
 public final class ConsumerUpdateRules {
     private ConsumerUpdateRules() {}
 
     /**
-     * The configuration after the update, or a refusal.
+     * Returns the configuration after the update, or rejects the update.
      *
      * @param request prepared by {@link ConsumerConfigRules#forCreate}
-     * @param hasInterest whether anybody in the account listens to a subject
+     * @param hasInterest whether a subject has a subscriber in the account
      */
     public static ConsumerConfig forUpdate(ConsumerConfig old, ConsumerConfig request, Predicate<String> hasInterest) {
         ConsumerConfig config =

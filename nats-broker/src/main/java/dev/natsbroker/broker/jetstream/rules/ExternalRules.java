@@ -12,7 +12,7 @@ import dev.natsbroker.broker.text.GoQuote;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The prefixes under which origins of other accounts and domains are reached. */
+/** Validates the prefixes of origins in other accounts and domains. */
 final class ExternalRules {
     private static final String API_PREFIX = "$JS.API";
 
@@ -43,7 +43,7 @@ final class ExternalRules {
             throw JetStreamError.STREAM_EXTERNAL_DELIVER_PREFIX_WILDCARD.toException(prefix);
         }
         if (!set.overlaps(SubjectSet.of(List.of(prefix + ".>")))) {
-            return; // the usual case, without a look at each subject
+            return; // the usual case, which needs no check of each subject
         }
         for (String subject : subjects) {
             if (Subjects.collides(subject, prefix + '.' + subject)) {

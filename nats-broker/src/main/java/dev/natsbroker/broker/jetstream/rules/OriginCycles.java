@@ -11,7 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Follows mirrors and sources, breadth first, to see whether a message could come back to where it was. */
+/** Detects cycles among mirrors and sources with a breadth-first search. */
 final class OriginCycles {
     private final StreamLookup streams;
     private final Set<String> visited = new HashSet<>();

@@ -7,7 +7,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.PriorityPolicy;
 import java.util.regex.Pattern;
 
-/** How priority policy, groups and timeout of a consumer go together. */
+/** Validates the combination of a consumer's priority policy, groups and timeout. */
 public final class PriorityRules {
     private static final Pattern GROUP_NAME = Pattern.compile("[a-zA-Z0-9/_=-]{1,16}");
 

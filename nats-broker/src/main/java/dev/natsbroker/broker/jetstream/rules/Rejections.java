@@ -4,7 +4,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.Names;
 
-/** Short forms for what rules say most often. */
+/** Helpers for the most common rejections. */
 final class Rejections {
     static final int DESCRIPTION_LENGTH_MAX = 4096;
     static final int METADATA_LENGTH_MAX = 128 * 1024;
@@ -16,21 +16,21 @@ final class Rejections {
         return JetStreamError.STREAM_INVALID_CONFIG.toException(text);
     }
 
-    /** Refuses with error 10052 when the condition holds. */
+    /** Rejects with error 10052 when the condition holds. */
     static void refuseIf(boolean isWrong, String text) {
         if (isWrong) {
             throw invalidConfig(text);
         }
     }
 
-    /** Refuses with an error that has no arguments. */
+    /** Rejects with an error that has no arguments. */
     static void refuseIf(boolean isWrong, JetStreamError error) {
         if (isWrong) {
             throw error.toException();
         }
     }
 
-    /** Refuses what would be repaired silently for those who did not ask for pedantry. */
+    /** In pedantic mode, rejects a value that would otherwise be corrected silently. */
     static void repairs(boolean isPedantic, String text) {
         if (isPedantic) {
             throw JetStreamError.PEDANTIC.toException(text);

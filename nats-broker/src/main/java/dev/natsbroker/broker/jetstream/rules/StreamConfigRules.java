@@ -13,11 +13,11 @@ import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a stream's configuration must be like, with the texts and in the order of the reference, and the defaults that it
- * gets. Pure functions: they return the configuration as it is to be used or throw {@link JetStreamException}.
+ * Validates stream configurations, with nats-server's error messages and order of checks, and applies the defaults. Pure functions: they
+ * return the effective configuration or throw {@link JetStreamException}.
  */
 public final class StreamConfigRules {
-    /** The most replicas that a stream may have. */
+    /** The maximum number of replicas of a stream. */
     public static final int REPLICAS_MAX = 5;
 
     static final long LEAST_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -28,7 +28,7 @@ public final class StreamConfigRules {
     private StreamConfigRules() {}
 
     /**
-     * What a create request must keep before anything is looked up.
+     * Validates a create request before anything is looked up.
      *
      * @param nameInSubject the stream's token in the subject of the request
      */
@@ -43,7 +43,7 @@ public final class StreamConfigRules {
     /**
      * The configuration of a new stream: checked, with its defaults and the API level that it needs.
      *
-     * @param isPedantic whether to refuse what could be repaired
+     * @param isPedantic whether to reject values that would otherwise be corrected
      */
     public static StreamConfig forCreate(
             StreamConfig request, boolean isPedantic, StreamLookup streams, ServerLimits limits) {
@@ -53,7 +53,7 @@ public final class StreamConfigRules {
     }
 
     /**
-     * What the reference checks only after it has looked for a stream of the same name: subjects that another stream captures (10065).
+     * Rejects subjects that another stream captures (10065). nats-server checks this only after looking for a stream of the same name.
      *
      * @param others all other streams of the account
      */
@@ -63,7 +63,7 @@ public final class StreamConfigRules {
                 JetStreamError.STREAM_SUBJECT_OVERLAP);
     }
 
-    /** Whether a create request for an existing stream, prepared by {@link #forCreate}, asks for what there is. */
+    /** Whether a create request for an existing stream, prepared by {@link #forCreate}, matches its configuration. */
     public static boolean isSame(StreamConfig requested, StreamConfig existing) {
         return withoutLevels(requested).equals(withoutLevels(existing));
     }

@@ -9,7 +9,7 @@ import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import java.util.concurrent.TimeUnit;
 
-/** Which features of a stream go together, and what they switch on. */
+/** Validates combinations of stream features, and applies the settings that they imply. */
 final class StreamFeatureRules {
     private static final long LEAST_MARKER_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
 

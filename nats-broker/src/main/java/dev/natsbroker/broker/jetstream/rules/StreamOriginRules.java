@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a stream may copy: a mirror its origin, others their sources. */
+/** Validates the mirror and the sources of a stream. */
 final class StreamOriginRules {
     private StreamOriginRules() {}
 
@@ -63,7 +63,7 @@ final class StreamOriginRules {
         }
     }
 
-    /** What is seen of the origin; it need not exist. */
+    /** Applies the checks that depend on the origin, which need not exist. */
     private static StreamConfig withOrigin(
             StreamConfig config, StreamSource mirror, boolean isPedantic, StreamLookup streams) {
         if (mirror.external() != null) {
@@ -127,7 +127,7 @@ final class StreamOriginRules {
         return !source.filterSubject().isEmpty() && !source.subjectTransforms().isEmpty();
     }
 
-    /** An existing consumer says itself where it begins and what it filters. */
+    /** An existing consumer defines its own start position and filters. */
     private static void checkConsumer(StreamSource source, JetStreamError refusal) {
         StreamConsumerSource consumer = source.consumer();
         if (consumer != null) {
@@ -141,7 +141,7 @@ final class StreamOriginRules {
         }
     }
 
-    /** The check of filters without transforms, for which the reference answers with error 10049. */
+    /** Checks filters without transforms, for which nats-server responds with error 10049. */
     private static void checkFilters(StreamConfig config) {
         StreamSource mirror = config.mirror();
         if (mirror != null) {
@@ -157,7 +157,7 @@ final class StreamOriginRules {
         }
     }
 
-    /** All that a configuration copies, in the order of the checks. */
+    /** All origins of a configuration, in the order of the checks. */
     static List<StreamSource> originsOf(StreamConfig config) {
         List<StreamSource> origins = new ArrayList<>();
         StreamSource mirror = config.mirror();

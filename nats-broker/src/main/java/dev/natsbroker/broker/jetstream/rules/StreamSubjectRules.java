@@ -9,7 +9,7 @@ import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.text.GoQuote;
 import java.util.List;
 
-/** What a stream may capture. */
+/** Validates the subjects of a stream. */
 final class StreamSubjectRules {
     private static final List<String> API_SUBJECTS = List.of("$JS.>", "$JSC.>", "$NRG.>");
 
@@ -43,7 +43,7 @@ final class StreamSubjectRules {
         }
     }
 
-    /** Names the first later subject that has something in common with this one. */
+    /** Names the first later subject that overlaps this one. */
     private static JetStreamException overlap(List<String> subjects, int index) {
         String subject = subjects.get(index);
         String other = subjects.subList(index + 1, subjects.size()).stream()
@@ -53,7 +53,7 @@ final class StreamSubjectRules {
         return Rejections.invalidConfig("subject " + quoted(subject) + " overlaps with " + quoted(other));
     }
 
-    /** An acknowledgement would answer the server's own requests. */
+    /** Rejects the server's own subjects, whose requests would get a publish ack as their response. */
     private static void checkServerSubjects(String subject) {
         boolean isEvent = Subjects.covers("$JS.EVENT.>", subject);
         for (String api : API_SUBJECTS) {
@@ -70,7 +70,7 @@ final class StreamSubjectRules {
         return GoQuote.quote(subject);
     }
 
-    /** Whether any subject of one list can also be one of the other. */
+    /** Whether any subject of one list overlaps one of the other. */
     static boolean collide(List<String> some, List<String> others) {
         return some.size() > 1 && others.size() > 1
                 ? SubjectSet.of(some).overlaps(SubjectSet.of(others))

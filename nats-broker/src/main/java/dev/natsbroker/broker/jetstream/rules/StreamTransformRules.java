@@ -12,7 +12,7 @@ import dev.natsbroker.broker.subject.SubjectTransform;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
 
-/** The transform that a stream applies to what comes in, and the one for what it publishes again. */
+/** Validates a stream's inbound subject transform and its republish transform. */
 final class StreamTransformRules {
     static final String ALL = ">";
 
@@ -30,7 +30,7 @@ final class StreamTransformRules {
         return republish == null ? config : withRepublish(config, republish, isPedantic);
     }
 
-    /** Refuses a transform that cannot be applied; an empty source is all subjects, an empty destination no change. */
+    /** Rejects a transform that cannot be applied; an empty source is all subjects, an empty destination no change. */
     static void check(SubjectTransformConfig transform, JetStreamError badSource, JetStreamError badDestination) {
         String source = transform.source();
         if (!source.isEmpty() && !Subjects.isValid(source)) {
@@ -68,7 +68,7 @@ final class StreamTransformRules {
         return config.toBuilder().republish(republish).build();
     }
 
-    /** From everything to everything means: what the stream's transform has made of its only subject. */
+    /** Republishing from all subjects to all subjects refers to the stream's only subject, as its transform rewrites it. */
     private static Republish impliedByTransform(StreamConfig config, Republish republish, boolean isPedantic) {
         SubjectTransformConfig transform = config.subjectTransform();
         boolean isImplied = transform != null

@@ -6,14 +6,14 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 
-/** What of a stream may be changed. An update replaces the whole configuration: what it leaves out falls back to its default. */
+/** Validates updates of a stream. An update replaces the whole configuration: omitted settings revert to their defaults. */
 public final class StreamUpdateRules {
     private static final String CAN_NOT = "stream configuration update can not ";
 
     private StreamUpdateRules() {}
 
     /**
-     * What an update request must keep before the stream is looked up.
+     * Validates an update request before the stream is looked up.
      *
      * @param nameInSubject the stream's token in the subject of the request
      */
@@ -26,8 +26,8 @@ public final class StreamUpdateRules {
     /**
      * The configuration after the update: checked, with its defaults and the API level that it needs.
      *
-     * @param old what the stream has now
-     * @param isPedantic whether to refuse what could be repaired
+     * @param old the current configuration
+     * @param isPedantic whether to reject values that would otherwise be corrected
      */
     public static StreamConfig forUpdate(
             StreamConfig old, StreamConfig request, boolean isPedantic, StreamLookup streams, ServerLimits limits) {

@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** On a work queue each message belongs to one consumer. Consumers of mirrors and sources are exempt. */
+/** Ensures that each message of a work queue belongs to at most one consumer. Consumers of mirrors and sources are exempt. */
 public final class WorkQueueRules {
     private WorkQueueRules() {}
 
     /**
-     * Refuses a new consumer that would share messages.
+     * Rejects a new consumer that would share messages.
      *
      * @param others the configurations of all consumers of the stream
      */
@@ -38,7 +38,7 @@ public final class WorkQueueRules {
     }
 
     /**
-     * Refuses an update that would share messages. As in the reference, removing the filter is not noticed.
+     * Rejects an update that would share messages. As in nats-server, removing the filter is not detected.
      *
      * @param others the configurations of all other consumers of the stream
      */

@@ -1,4 +1,4 @@
-/** What configurations of streams and consumers must be like, alone and together, and how they may change. */
+/** Validation of stream and consumer configurations, individually and against each other, and of their updates. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.rules;

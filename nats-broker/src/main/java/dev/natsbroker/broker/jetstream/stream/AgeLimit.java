@@ -21,9 +21,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes messages that are too old: by the stream's {@code max_age} or by their own {@code Nats-TTL}, and leaves delete markers where
- * a subject has lost its last message that way (ADR-43). Deadlines are in the steady time of {@link MessageTimes}. Owned by the
- * lane, on whose timers it runs.
+ * Expires messages by the stream's {@code max_age} or by their own {@code Nats-TTL}, and writes delete markers for subjects that lose their
+ * last message that way (ADR-43). Deadlines are in the steady time of {@link MessageTimes}. Owned by the lane, on whose timers it runs.
  */
 final class AgeLimit {
     /** Replaces the expired last message of a subject by a delete marker. */
@@ -32,13 +31,13 @@ final class AgeLimit {
         void replace(long expired, IncomingMessage marker);
     }
 
-    /** Not more often, so that a steady stream of messages expires in groups. */
+    /** The minimum interval between runs, so that a steady flow of messages expires in batches. */
     private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** So many messages that go later than others are passed over before others of the lane get a turn. */
+    /** The number of later-expiring messages that are skipped before yielding to the lane's other work. */
     private static final int PASSED_MAX = 1_024;
 
-    /** What it costs to read a message and to remove it, in the units of {@link IncrementalTask#step}. */
+    /** The cost of reading and removing a message, in the units of {@link IncrementalTask#step}. */
     private static final int COST = 4;
 
     private static final int GONE_MAX = 1_024;
@@ -52,7 +51,7 @@ final class AgeLimit {
     private final MarkerWriter markers;
     private final TtlDeadlines ttls = new TtlDeadlines();
 
-    /** When messages go by age whose dates would hold up those after them. */
+    /** The age deadlines of messages whose future timestamps would block the expiry of later messages. */
     private final TtlDeadlines ahead = new TtlDeadlines();
 
     private final StoredMessage message = new StoredMessage();
@@ -79,7 +78,7 @@ final class AgeLimit {
         this.markers = markers;
     }
 
-    /** A message was stored. What mirrors and sources bring may have a TTL that does not count here. */
+    /** Registers a stored message. Mirrored and sourced messages may have a TTL that does not apply here. */
     void stored(long sequence, long dateNanos, long ttlSeconds) {
         long deadline = Long.MAX_VALUE;
         if (ttlSeconds > 0 && context.config().allowMsgTtl()) {
@@ -102,7 +101,7 @@ final class AgeLimit {
         }
     }
 
-    /** Finds the TTLs of stored messages and removes what is too old by now. */
+    /** Finds the TTLs of stored messages and removes expired messages. */
     void recover() {
         StreamConfig config = context.config();
         restartAges();
@@ -119,7 +118,7 @@ final class AgeLimit {
         ahead.clear();
     }
 
-    /** Finds the TTLs of the messages that are there; what is stored meanwhile is known. Then removes what is too old. */
+    /** Finds the TTLs of the existing messages (those stored meanwhile are registered anyway), then removes expired messages. */
     private void recoverTtls() {
         ttls.clear();
         long last = store.lastSequence();
@@ -137,7 +136,7 @@ final class AgeLimit {
         });
     }
 
-    /** Returns where to go on, 0 at the end. */
+    /** Returns where to continue, 0 at the end. */
     private long recoverTtl(long from, long last) {
         long sequence = store.nextMatching(SubjectFilter.ALL, from);
         if (sequence == 0 || sequence > last) {
@@ -164,7 +163,7 @@ final class AgeLimit {
         return MessageTtl.of(headers);
     }
 
-    /** The configuration has changed. */
+    /** Applies a changed configuration. */
     void updated(StreamConfig before) {
         StreamConfig config = context.config();
         restartAges();
@@ -175,7 +174,7 @@ final class AgeLimit {
         arm(next());
     }
 
-    /** Ends the timer. */
+    /** Cancels the timer. */
     void stop() {
         context.services().lane().timers().cancel(timer);
         timer = null;
@@ -199,7 +198,7 @@ final class AgeLimit {
         }
     }
 
-    /** Removes some of what is too old by now, see {@link IncrementalTask#step}. */
+    /** Removes some expired messages, see {@link IncrementalTask#step}. */
     private int expireSome(int work) {
         int left = work;
         try {
@@ -220,11 +219,11 @@ final class AgeLimit {
     }
 
     private long next() {
-        long byAge = nextByAge(); // first: it may find some that are ahead
+        long byAge = nextByAge(); // first: it may add messages to ahead
         return Math.min(byAge, Math.min(ahead.next(), ttls.next()));
     }
 
-    /** Points at the first message that can expire by age; returns when it does. */
+    /** Reads the first message that can expire by age; returns its deadline. */
     private long nextByAge() {
         long maxAge = context.config().maxAgeNanos();
         if (maxAge <= 0 || store.messages() == 0) {
@@ -244,7 +243,7 @@ final class AgeLimit {
             }
             ageFrom = sequence + 1;
         }
-        return 0; // there are more of that kind: it goes on at once
+        return 0; // more messages to skip: continue immediately
     }
 
     private int expireByAge(long now, int work) {
@@ -253,7 +252,7 @@ final class AgeLimit {
                 return left;
             }
             if (message.sequence() < ageFrom) {
-                return 0; // it is one of those that are ahead
+                return 0; // the message is tracked in ahead
             }
             if (ttlOf(message) == MessageTtl.NEVER) {
                 ageFrom = message.sequence() + 1;
@@ -276,7 +275,7 @@ final class AgeLimit {
         return 0;
     }
 
-    /** Removes the message that {@link #message} shows. */
+    /** Removes the message that {@link #message} points at. */
     private void expire() {
         byte[] bytes = message.buffer();
         int start = message.subjectOffset();

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/** The direct gets that a stream or a replica listens to. Owned by the lane. */
+/** The Direct Get subscriptions of a stream or a replica. Owned by the lane. */
 final class DirectSubscriptions {
     private static final String PREFIX = "$JS.API.DIRECT.GET.";
 
@@ -29,7 +29,7 @@ final class DirectSubscriptions {
         this.lastBySubject = front.apply(gets.lastBySubject());
     }
 
-    /** Answers for the streams with these names, and for no others. */
+    /** Serves exactly the streams with these names. */
     void answerFor(Set<String> names) {
         byStream.forEach((name, subscriptions) -> {
             if (!names.contains(name)) {

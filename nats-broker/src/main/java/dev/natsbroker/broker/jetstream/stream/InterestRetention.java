@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * Removes messages that no consumer needs any more, from streams with interest and work-queue retention. Owned by the lane.
  */
 final class InterestRetention {
-    /** What it costs to read a message and to ask a consumer, in the units of {@link IncrementalTask#step}. */
+    /** The cost of reading a message and querying a consumer, in the units of {@link IncrementalTask#step}. */
     private static final int COST = 4;
 
     private final StreamContext context;
@@ -55,8 +55,8 @@ final class InterestRetention {
     }
 
     /**
-     * A consumer with {@code filter} was deleted or has changed its filter: removes what, from {@code fromSequence} on, no other one
-     * needs. Long streams take several turns of the lane.
+     * Called when a consumer with {@code filter} was deleted or has changed its filter. Removes the messages from {@code fromSequence} on that
+     * no other consumer needs. Long streams take several turns of the lane.
      */
     void interestLost(SubjectFilter filter, long fromSequence) {
         if (!isOn()) {
@@ -71,7 +71,7 @@ final class InterestRetention {
 
     /**
      * Completes the removals of the previous run or leader. Without replicas a consumer may be missing although it was not deleted, because it
-     * was in memory or its file is damaged: messages that match no other consumer stay for the application that creates it again.
+     * was in memory or its file is damaged: messages that match no other consumer are retained, in case the application recreates it.
      */
     void recover() {
         if (!isOn() || store.damage() != null) {

@@ -7,8 +7,8 @@ import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import java.util.Arrays;
 
 /**
- * Finds the last message of each subject that matches, as of one sequence, in steps. Owned by the stream's lane, but for {@link #sorted}, which
- * is for whoever has it when all are found.
+ * Incrementally finds the last message of each matching subject, as of one sequence. Owned by the stream's lane, except for {@link #sorted},
+ * which any thread may call once the search is complete.
  */
 public final class LastOfSubjects implements IncrementalTask {
     private final ReadableStore store;
@@ -19,14 +19,14 @@ public final class LastOfSubjects implements IncrementalTask {
     private long[] found = new long[16];
     private int count;
 
-    /** The last messages up to {@code end}; what comes after is nobody's last one here. */
+    /** Searches up to {@code end}; later messages are ignored. */
     public LastOfSubjects(ReadableStore store, SubjectFilter filter, long end) {
         this.store = store;
         this.filter = filter;
         this.end = end;
     }
 
-    /** Nothing after this sequence counts. */
+    /** The highest sequence that is considered. */
     public long end() {
         return end;
     }
@@ -59,7 +59,7 @@ public final class LastOfSubjects implements IncrementalTask {
         found[count++] = sequence;
     }
 
-    /** The sequences that were found, rising. With many of them this takes some time, and any thread will do. */
+    /** The sequences found, in ascending order. Sorting many takes a while, and may run on any thread. */
     public long[] sorted() {
         long[] list = Arrays.copyOf(found, count);
         Arrays.sort(list);

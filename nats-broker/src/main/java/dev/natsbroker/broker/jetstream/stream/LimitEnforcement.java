@@ -16,11 +16,11 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Removes old messages after a stored message, and when limits are lowered. Many messages are removed in steps; meanwhile the stream
- * accepts new ones, and exceeds its limits for some milliseconds. Owned by the lane.
+ * Enforces a stream's limits by removing old messages after each stored message, and when limits are lowered. Many messages are removed in
+ * steps; meanwhile the stream accepts new ones, and exceeds its limits for some milliseconds. Owned by the lane.
  */
 final class LimitEnforcement {
-    /** The most messages that one new message removes synchronously. */
+    /** The maximum number of messages that one new message removes synchronously. */
     private static final int AT_ONCE = 64;
     /** While the stream exceeds its limits, each new message removes two, so that it shrinks at any publish rate. */
     private static final int TAKEN_ALONG = 2;
@@ -41,7 +41,7 @@ final class LimitEnforcement {
         this.usage = usage;
     }
 
-    /** A message was stored: its subject may have one too many, then the stream. */
+    /** Enforces the per-subject limit, then the stream's limits, after a message was stored. */
     void stored(NewMessage message) {
         long max = context.config().maxMsgsPerSubject();
         int most = enforced.isDone() ? AT_ONCE : TAKEN_ALONG * listeners.removalCost();
@@ -63,7 +63,7 @@ final class LimitEnforcement {
         context.services().work().begin(work);
     }
 
-    /** Returns what is left of {@code work}, 0 if there is more to do. */
+    /** Enforces the limit of one subject; returns the unused budget, 0 if there is more to do. */
     private int enforceSubject(long max, byte[] subject, int offset, int length, int work) {
         int left = work;
         for (long excess = store.countOf(subject, offset, length) - max; excess > 0; excess--) {
@@ -78,7 +78,7 @@ final class LimitEnforcement {
         return Math.max(1, left);
     }
 
-    /** The same for the whole stream. With discard new the totals are left as they are. */
+    /** Enforces the limits of the whole stream. With discard policy new, nothing is removed. */
     private int enforceTotals(int work) {
         StreamConfig config = context.config();
         int left = work;
@@ -100,15 +100,15 @@ final class LimitEnforcement {
                         || config.maxBytes() > 0 && store.bytes() > config.maxBytes());
     }
 
-    /** The configuration has changed. */
+    /** Applies a changed configuration. */
     void updated(StreamConfig before) {
         long max = context.config().maxMsgsPerSubject();
         begin(new Enforcement(max > 0 && (before.maxMsgsPerSubject() <= 0 || max < before.maxMsgsPerSubject())));
     }
 
     /**
-     * A crash may have left a message or a configuration without the removals that follow from it, in the order of {@link #stored}. At once:
-     * what is stored next must not push out messages that would have stayed.
+     * Completes the removals that a crash may have left undone after a message or a configuration change, in the order of {@link #stored}.
+     * Synchronous, because the next stored message must not evict messages that would have stayed.
      */
     void recover() {
         if (context.config().maxMsgsPerSubject() > 0) {
@@ -118,7 +118,7 @@ final class LimitEnforcement {
         usage.flush();
     }
 
-    /** Removes what subjects have beyond their limit. */
+    /** Removes the messages that exceed the per-subject limit. */
     private final class Subjects implements IncrementalTask {
         private final Deque<byte[]> beyond = new ArrayDeque<>();
         private int next;
@@ -150,7 +150,7 @@ final class LimitEnforcement {
             return (int) Math.min(work, left * COST);
         }
 
-        /** Looks at some subjects; returns the work. */
+        /** Examines some subjects; returns the work done. */
         private int look(int work) {
             int looks = Math.min(work, IncrementalTasks.TURN);
             long max = context.config().maxMsgsPerSubject();

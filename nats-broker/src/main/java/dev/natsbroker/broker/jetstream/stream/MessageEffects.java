@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Applies what follows from an appended message: republishing, limits, its id, roll-up, schedule, TTL and usage. Owned by the lane. */
+/** Applies the side effects of an appended message: republishing, limits, its id, roll-up, schedule, TTL and usage. Owned by the lane. */
 final class MessageEffects {
     private static final byte[] EVERYTHING = {'>'};
     private static final CompletableFuture<Long> NO_ROLL_UP = CompletableFuture.completedFuture(0L);
@@ -51,7 +51,7 @@ final class MessageEffects {
         this.usage = usage;
     }
 
-    /** The configuration has changed. */
+    /** Applies a changed configuration. */
     void configure() {
         republisher.configure();
     }
@@ -127,7 +127,7 @@ final class MessageEffects {
         }
     }
 
-    /** Whether a roll-up is in progress for which no acknowledgement waits yet. */
+    /** Whether a roll-up is in progress for which no acknowledgment waits yet. */
     boolean isRollingUp() {
         return !rollingUp.isDone();
     }

@@ -79,7 +79,7 @@ final class PublishReceiver implements LaneReceiver {
         if (!isFailureLogged && services.commits().failure() == null) { // a journal logs its own failure
             isFailureLogged = true;
             String name = context.host().account() + " > " + context.config().name();
-            services.log().error("JetStream: stream '" + name + "' takes no more messages: " + cause.getMessage());
+            services.log().error("JetStream: stream '" + name + "' accepts no more messages: " + cause.getMessage());
         }
     }
 

@@ -42,7 +42,7 @@ public final class ReadyFilter {
         return lasts != null && lasts.count() > IncrementalTasks.TURN;
     }
 
-    /** Called on any thread that may block, before {@link #during}. */
+    /** Sorts the last sequences. Called before {@link #during}, on any thread that may block. */
     public ReadyFilter sort() {
         if (lasts != null) {
             sorted = lasts.sorted();
@@ -67,12 +67,12 @@ public final class ReadyFilter {
         return covered;
     }
 
-    /** Up to where {@link #lasts} were looked for, or -1 if they were not. */
+    /** The sequence up to which {@link #lasts} were searched, or -1 if they were not. */
     public long end() {
         return lasts == null ? -1 : lasts.end();
     }
 
-    /** The last message of each subject, rising; those that have left the stream meanwhile are left out. */
+    /** The last sequence of each subject in ascending order, without messages that were removed meanwhile. */
     public long[] lasts() {
         int count = 0;
         for (long sequence : sorted) {

@@ -13,14 +13,14 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Answers direct gets from the store of a follower, which holds only what is committed. Owned by the lane. */
+/** Serves direct gets from the store of a follower, which holds only what is committed. Owned by the lane. */
 public final class ReplicaReader implements CommitState {
     private final StreamHost host;
     private final ReadableStore store;
     private final DirectSubscriptions direct;
     private final BooleanSupplier isStoreOpen;
 
-    /** A reader that gives each request to {@code holder}, which decides when the store is recent enough for it. */
+    /** Creates a reader that passes each request to {@code holder}, which decides when the store is current enough to serve it. */
     public ReplicaReader(
             StreamServices services,
             StreamHost host,
@@ -44,12 +44,12 @@ public final class ReplicaReader implements CommitState {
         direct.answerFor(Set.of(name));
     }
 
-    /** Has other servers stop sending requests; {@link #close} has to follow. */
+    /** Makes other servers stop sending requests; {@link #close} must follow. */
     public void withdraw() {
         host.withdraw();
     }
 
-    /** Takes no more requests. Batches that have begun are finished. */
+    /** Stops accepting requests. Batches in progress are completed. */
     public void close() {
         direct.answerFor(Set.of());
     }

@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes stored messages once more under another subject, once they are durable (ADR-28). Owned by the lane. */
+/** Republishes stored messages to another subject as soon as they are durable (ADR-28). Owned by the lane. */
 final class Republisher {
     private final StreamContext context;
     private final StreamCommit commit;
@@ -36,14 +36,14 @@ final class Republisher {
         return subject.isEmpty() ? ">" : subject;
     }
 
-    /** Before the message is stored: the sequence of the message before it on its subject, which {@link #stored} wants to know. */
+    /** The previous sequence on the message's subject, which {@link #stored} needs. Call before the message is stored. */
     long lastOfSubject(NewMessage message) {
         return transform == null
                 ? 0
                 : context.store().lastOf(message.subject, message.subjectOffset, message.subjectLength);
     }
 
-    /** The message is stored, and stays. */
+    /** Schedules the republishing of a message that was stored and will not be rolled back. */
     void stored(NewMessage message, long lastOfSubject) {
         SubjectTransform rule = transform;
         if (rule == null || !rule.matches(message.subject, message.subjectOffset, message.subjectLength)) {

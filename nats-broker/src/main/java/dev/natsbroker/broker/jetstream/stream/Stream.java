@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream: stores what is published to its subjects, acknowledges it and notifies its consumers. This class connects the parts, and
+ * One stream: stores what is published to its subjects, acknowledges it and notifies its consumers. This class wires the parts, and
  * starts, updates and stops them in order. Owned by its lane; all methods are called there unless they say otherwise.
  *
  * <pre>
@@ -60,7 +60,7 @@ public final class Stream {
     private final StreamOrigins origins;
     private final StreamOperations operations;
 
-    /** A stream over {@code store}, whose batches count against {@code quota}. It accepts no messages before {@link #start}. */
+    /** Creates a stream over {@code store}, whose batches count against {@code quota}. It accepts no messages before {@link #start}. */
     public Stream(
             StreamServices services,
             StreamHost host,
@@ -105,7 +105,7 @@ public final class Stream {
         ingest.publish(message);
     }
 
-    // ---- life cycle ----
+    // ---- lifecycle ----
 
     /** Starts to accept messages. Called after the recovery of the store and of the consumers. */
     public void start() {
@@ -144,7 +144,7 @@ public final class Stream {
         }
     }
 
-    /** The wall clock was set. The parts would notice that later by themselves; recorded now, it survives a crash. */
+    /** Records a step of the wall clock. The parts would detect it later by themselves, but recorded now it survives a crash. */
     public void clockSet() {
         if (context.isActive() && !store().hasFailed()) {
             times.clockSet();
@@ -184,7 +184,7 @@ public final class Stream {
         return context.config();
     }
 
-    /** What the streams of the lane share. */
+    /** The services that the streams of the lane share. */
     public StreamServices services() {
         return context.services();
     }
@@ -194,7 +194,7 @@ public final class Stream {
         return context.host();
     }
 
-    /** The messages. */
+    /** The message store. */
     public StreamStore store() {
         return context.store();
     }
@@ -232,7 +232,7 @@ public final class Stream {
         return commit.committed();
     }
 
-    /** Whether a read may return message {@code sequence}: a crash cannot undo what it shows. */
+    /** Whether a read may return message {@code sequence}: a crash cannot undo what it exposes. */
     public boolean isCommitted(long sequence) {
         return commit.isCommitted(sequence);
     }
@@ -242,7 +242,7 @@ public final class Stream {
         return commit.failure();
     }
 
-    /** The progress of the mirror, or null if the stream is no mirror. */
+    /** The progress of the mirror, or null if the stream is not a mirror. */
     public @Nullable StreamSourceInfo mirrorInfo() {
         return origins.mirrorInfo();
     }
@@ -257,7 +257,7 @@ public final class Stream {
         return subscriptions.listening();
     }
 
-    /** Whether it answers the direct gets of the stream with that name: its own, or those of its origin. */
+    /** Whether it serves Direct Get for the stream with that name: itself, or its origin. */
     public boolean answersDirectGetsOf(String name) {
         return subscriptions.answersDirectGetsOf(name);
     }
@@ -290,8 +290,8 @@ public final class Stream {
     }
 
     /**
-     * A consumer has received an ack or a {@code +TERM} and no longer {@linkplain StreamListener#needs needs} the message. With interest or
-     * work queue retention the stream removes it, unless another consumer needs it.
+     * Called when a consumer has received an ack or a {@code +TERM} and no longer {@linkplain StreamListener#needs needs} the message. With
+     * interest or work queue retention the stream removes it, unless another consumer needs it.
      *
      * @return whether the message was removed
      */
@@ -300,8 +300,8 @@ public final class Stream {
     }
 
     /**
-     * A consumer with {@code filter} was deleted or has changed its filter. With interest retention the stream removes the messages from
-     * {@code fromSequence} on that no other consumer needs.
+     * Called when a consumer with {@code filter} was deleted or has changed its filter. With interest retention the stream removes the
+     * messages from {@code fromSequence} on that no other consumer needs.
      */
     public void interestLost(SubjectFilter filter, long fromSequence) {
         retention.interestLost(filter, fromSequence);

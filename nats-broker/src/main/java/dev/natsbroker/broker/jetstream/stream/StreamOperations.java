@@ -29,8 +29,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of the JetStream API on a stream. Called on its lane. A rejection is a {@link dev.natsbroker.broker.jetstream.model.JetStreamException}
- * with the error of the catalogue. The response to a change waits with {@link #whenDurable}.
+ * The operations of the JetStream API on a stream. Called on its lane. A rejection is a
+ * {@link dev.natsbroker.broker.jetstream.model.JetStreamException} with an error from the catalog of API errors. The response to a change
+ * waits with {@link #whenDurable}.
  */
 public final class StreamOperations {
     private static final byte[] EVERYTHING = {'>'};
@@ -66,13 +67,13 @@ public final class StreamOperations {
         this.onUpdate = onUpdate;
     }
 
-    /** Completes with {@code value} once everything that was done so far is durable; at once without a journal. Fails with the store. */
+    /** Completes with {@code value} once everything that was done so far is durable; at once without a journal. Fails if the store fails. */
     public <T> CompletableFuture<T> whenDurable(T value) {
         return commit.whenDurable(value);
     }
 
     /**
-     * What the stream holds.
+     * The current state of the stream.
      *
      * @param deletedDetails whether deleted sequences are listed
      * @param subjectsFilter which subjects are listed; null or empty for none
@@ -102,7 +103,7 @@ public final class StreamOperations {
     }
 
     /**
-     * Visits the subjects that match, in steps: with many of them, the counts are not all of the same moment. Completes on the lane when all
+     * Visits the subjects that match, in steps: with many of them, the counts are not a consistent snapshot. Completes on the lane when all
      * were visited.
      */
     public CompletableFuture<Void> subjects(String filter, SubjectTotals totals) {
@@ -140,10 +141,10 @@ public final class StreamOperations {
     }
 
     /**
-     * Prepares the filter of a consumer, in steps, because there may be many filters and subjects. Completes on the lane,
-     * where the consumer should be created soon.
+     * Prepares the filter of a consumer, in steps, because there may be many filters and subjects. Completes on the lane, where the consumer
+     * should be created soon.
      *
-     * @param filter the consumer's filters; nobody else uses this object
+     * @param filter the consumer's filters; the object must not be shared
      * @param covered see {@link dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules#coveredFilter}
      */
     public CompletableFuture<ReadyFilter> prepare(ConsumerConfig config, SubjectFilter filter, int covered) {
@@ -173,12 +174,12 @@ public final class StreamOperations {
     }
 
     /**
-     * Purges. Many messages are removed in steps, while the stream keeps working; what is stored from now on stays.
+     * Purges the stream. Large purges run in steps while the stream keeps working; messages stored from now on are not affected.
      *
      * @param filter the subjects, empty for all
-     * @param sequence everything below goes, 0 for no bound
-     * @param keep how many of the last messages stay, 0 for none
-     * @return how many were removed, when that is durable
+     * @param sequence all messages below it are removed, 0 for no bound
+     * @param keep how many of the last messages to keep, 0 for none
+     * @return the number of removed messages, once the purge is durable
      */
     public CompletableFuture<Long> purge(String filter, long sequence, long keep) {
         StreamConfig config = context.config();
@@ -239,7 +240,7 @@ public final class StreamOperations {
         return JetStreamError.SEQUENCE_NOT_FOUND.toException(sequence);
     }
 
-    /** The message that is asked for. */
+    /** Returns the requested message. */
     public MessageCopy get(MessageGetRequest request) {
         if (request.isBadForMessageGet()) {
             throw JetStreamError.BAD_REQUEST.toException();
@@ -275,7 +276,7 @@ public final class StreamOperations {
         onUpdate.accept(config.inForce());
     }
 
-    /** Seals the stream: nothing changes it any more. */
+    /** Seals the stream, so that it can no longer be changed. */
     public void seal() {
         update(context.config().toBuilder().sealed(true).build());
     }

@@ -14,10 +14,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** The subscriptions of a stream: its subjects, and direct gets if it answers them. Owned by the lane. */
+/** The subscriptions of a stream: its subjects, and Direct Get if it serves that. Owned by the lane. */
 final class StreamSubscriptions {
 
-    /** What a subscription costs, in the units of {@link dev.natsbroker.broker.jetstream.store.IncrementalTask#step}. */
+    /** The cost of a subscription, in the units of {@link dev.natsbroker.broker.jetstream.store.IncrementalTask#step}. */
     private static final int COST = 4;
 
     private final StreamContext context;
@@ -55,7 +55,7 @@ final class StreamSubscriptions {
         return listening;
     }
 
-    /** In steps: there may be tens of thousands. */
+    /** Subscribes in steps, because there may be tens of thousands of subjects. */
     private void listenTo(Set<String> wanted) {
         Queue<String> changes = new ArrayDeque<>();
         subjects.keySet().stream().filter(subject -> !wanted.contains(subject)).forEach(changes::add);
@@ -86,7 +86,7 @@ final class StreamSubscriptions {
         }
     }
 
-    /** The mirror has caught up, and may answer direct gets of its origin. */
+    /** Starts serving Direct Get for the origin, now that the mirror has caught up. */
     void answerForOrigin() {
         if (!answersForOrigin) {
             answersForOrigin = true;

@@ -6,18 +6,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a stream holds at one moment. Times are nanoseconds since 1970, 0 for none.
+ * A snapshot of a stream's state. Times are nanoseconds since the epoch, 0 for none.
  *
  * @param messages the number of messages
  * @param bytes their accounted size
  * @param firstSequence the oldest message, or last + 1
  * @param firstTimeNanos its time
- * @param lastSequence the highest sequence that was given
- * @param lastTimeNanos when
+ * @param lastSequence the highest sequence assigned
+ * @param lastTimeNanos its time
  * @param subjectCount the number of subjects with messages
- * @param subjects messages by subject, sorted; null if not asked for
- * @param deletedCount how many sequences between first and last are gone
- * @param deleted which, ascending; null if not asked for
+ * @param subjects messages by subject, sorted; null if not requested
+ * @param deletedCount how many sequences between first and last are deleted
+ * @param deleted the deleted sequences, ascending; null if not requested
  * @param damage what could not be read, or null
  */
 public record StreamSummary(

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.function.LongPredicate;
 
 /**
- * When messages with a TTL of their own go: a heap of deadlines in two arrays, 16 bytes a message. Messages that have left otherwise
- * stay in it until their deadline, or until {@link #retain}. Owned by the lane.
+ * The expiry deadlines of messages with their own TTL: a heap in two arrays, 16 bytes per message. Messages that were removed otherwise stay
+ * in it until their deadline, or until {@link #retain}. Owned by the lane.
  */
 final class TtlDeadlines {
     private static final int FIRST_CAPACITY = 64;
@@ -79,7 +79,7 @@ final class TtlDeadlines {
         sequences[at] = sequence;
     }
 
-    /** Forgets the sequences that are not {@code wanted} any more. */
+    /** Drops the sequences that are no longer {@code wanted}. */
     void retain(LongPredicate wanted) {
         int kept = 0;
         for (int i = 0; i < size; i++) {

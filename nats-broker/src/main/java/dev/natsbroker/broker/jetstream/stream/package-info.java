@@ -1,4 +1,4 @@
-/** Streams: what is published is checked, stored, limited, retained, mirrored and answered here. */
+/** Streams: validation, storage and acknowledgment of published messages, limits, retention and mirroring. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.stream;

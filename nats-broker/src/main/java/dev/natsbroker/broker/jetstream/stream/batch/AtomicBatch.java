@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An atomic batch that is not committed yet. Owned by the lane. */
 final class AtomicBatch {
-    /** Why a batch was given up, as advisories say it. */
+    /** Why a batch was abandoned, as reported in advisories. */
     enum Abandoned {
         TIMEOUT("timeout"),
         LARGE("large"),
@@ -30,7 +30,7 @@ final class AtomicBatch {
     final List<StagedMessage> messages = new ArrayList<>();
     Timers.@Nullable Timer timer;
 
-    /** When its last message came, on the clock's monotonic scale. */
+    /** When its last message arrived, by the monotonic clock. */
     long activeNanos;
 
     /** The memory that was reserved for it. */

@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Atomic batches (ADR-50): messages wait, copied, until the one that commits them; then all of them are checked and stored,
- * or none. Owned by the lane, on whose timers batches are given up.
+ * Atomic batches (ADR-50): copies of the messages are staged until the commit message arrives; then all of them are checked and stored, or
+ * none. Owned by the lane, whose timers abandon idle batches.
  */
 final class AtomicBatches {
     private static final int ID_MAX = 64;
@@ -39,7 +39,7 @@ final class AtomicBatches {
         this.advisories = new BatchAdvisories(context);
     }
 
-    /** Takes a message with {@code Nats-Batch-Id}. */
+    /** Handles a message with {@code Nats-Batch-Id}. */
     void take(IncomingMessage incoming) {
         ApiError refusal = writer.space(incoming);
         if (refusal == null) {
@@ -80,7 +80,7 @@ final class AtomicBatches {
         return JetStreamError.ATOMIC_PUBLISH_TOO_LARGE_BATCH.with(quota.maxMessages());
     }
 
-    /** The batch that the message belongs to; the first message opens it. Null if it was refused. */
+    /** The batch that the message belongs to; the first message opens it. Null if it was rejected. */
     private @Nullable AtomicBatch find(IncomingMessage incoming) {
         PublishHeaders headers = incoming.headers();
         String id = headers.text(PublishHeader.BATCH_ID);
@@ -164,7 +164,7 @@ final class AtomicBatches {
         batch.timer = context.services().lane().timers().after(delayNanos, () -> checkIdle(batch));
     }
 
-    /** The timer is not moved with each message; it looks when it fires how long the batch has been idle. */
+    /** The timer is not reset for each message; when it fires, it checks how long the batch has been idle. */
     private void checkIdle(AtomicBatch batch) {
         long idle = context.services().clock().nanoTime() - batch.activeNanos;
         long left = quota.timeoutNanos() - idle;

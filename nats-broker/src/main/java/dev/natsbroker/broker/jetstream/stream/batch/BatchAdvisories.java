@@ -9,7 +9,7 @@ import dev.natsbroker.broker.message.Publisher;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Tells who listens of batches that were given up. Owned by the lane. */
+/** Publishes advisories for abandoned batches. Owned by the lane. */
 final class BatchAdvisories {
     private static final byte[] NO_HEADERS = {};
 
@@ -31,7 +31,7 @@ final class BatchAdvisories {
         }
     }
 
-    /** @param account named for the system account only */
+    /** @param account included for the system account only */
     private void publish(Publisher publisher, @Nullable String account, String batch, AtomicBatch.Abandoned reason) {
         StreamHost host = context.host();
         if (!publisher.hasInterest(subject, 0, subject.length)) {

@@ -25,9 +25,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the messages of a batch may be stored, one after the other, against the stream and against those of the batch that
- * come before them. The order is that of a replicated stream, also on a single server. Changes nothing but headers of the
- * message. Owned by the lane.
+ * Validates the messages of a batch one by one, against the stream and the preceding messages of the batch. The checks run in the order of a
+ * replicated stream, even on a standalone server. Changes nothing but the message's headers. Owned by the lane.
  */
 final class BatchChecks {
     /** What the batch has written to a subject. */
@@ -73,12 +72,12 @@ final class BatchChecks {
         }
     }
 
-    /** The sequence of the message that the last one repeats, 0 if it does not. */
+    /** The sequence of the message that the last one duplicates, 0 if it is not a duplicate. */
     long duplicateOf() {
         return duplicateOf;
     }
 
-    /** Why the next message of the batch is refused, or null. */
+    /** Why the next message of the batch is rejected, or null. */
     @Nullable
     ApiError check(IncomingMessage incoming) {
         StreamConfig config = context.config();

@@ -20,8 +20,8 @@ import dev.natsbroker.broker.json.GoJson;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the messages of a batch: first all of them are checked, then all are stored as one group of the store, which is whole or
- * missing after a crash, and answered as one. Owned by the lane.
+ * Commits a batch: validates all its messages, stores them as one atomic group of the store, and sends a single acknowledgment. Owned by the
+ * lane.
  */
 final class BatchCommit {
     private static final int API_LEVEL = 5;
@@ -45,7 +45,7 @@ final class BatchCommit {
         this.counters = new CounterTotals(context);
     }
 
-    /** The checks that come before all others, with each message of a batch. */
+    /** Checks for space, before all other checks, for each message of a batch. */
     @Nullable
     ApiError space(IncomingMessage incoming) {
         StreamConfig config = context.config();
@@ -63,18 +63,18 @@ final class BatchCommit {
                 : null;
     }
 
-    /** Whether the sender needs a later server; what cannot be read counts as that. */
+    /** Whether the sender requires a higher API level; a malformed level counts as higher. */
     static boolean needsHigherLevel(PublishHeaders headers) {
         long level = headers.number(PublishHeader.REQUIRED_API_LEVEL);
         return level < 0 || level > API_LEVEL;
     }
 
-    /** What the acknowledgement of a batch adds. */
+    /** The additional fields in the acknowledgment of a batch. */
     static String fields(String id, long count) {
         return ",\"batch\":" + GoJson.compactText(id) + ",\"count\":" + count;
     }
 
-    /** Commits {@code batch}; the answer goes to the publisher of {@code last}. */
+    /** Commits {@code batch}; the response goes to the publisher of {@code last}. */
     void commit(AtomicBatch batch, IncomingMessage last) {
         ApiError refusal = check(batch);
         if (refusal == null && store.isFull()) {
@@ -112,14 +112,17 @@ final class BatchCommit {
         return spaceForAll(bytes);
     }
 
-    /** Each message fitted by itself when it arrived. Together they let the stream grow up to its {@code max_bytes} at most. */
+    /**
+     * Checks the space for the whole batch, whose messages were checked individually on arrival. Together they grow the stream to its
+     * {@code max_bytes} at most.
+     */
     private @Nullable ApiError spaceForAll(long bytes) {
         long max = context.config().maxBytes();
         StreamHost.Refusal noSpace = usage.spaceFor(max > 0 ? Math.min(bytes, max - store.bytes()) : bytes);
         return noSpace == null ? null : noSpace.error().toError();
     }
 
-    /** Returns the last sequence, 0 if the device got full: then nothing of the batch stays, and nothing else has changed. */
+    /** Returns the last sequence, or 0 if the disk became full: the batch is then rolled back, and nothing else has changed. */
     private long store(AtomicBatch batch) {
         long before = store.lastSequence();
         store.beginGroup();
@@ -154,7 +157,7 @@ final class BatchCommit {
         return true;
     }
 
-    /** Stores a message of a batch that was checked. Returns its sequence, 0 if there is no space on the device. */
+    /** Stores a message of a batch that was checked. Returns its sequence, 0 if there is no space on the disk. */
     long store(IncomingMessage message) {
         takeOptions(message);
         count(message);

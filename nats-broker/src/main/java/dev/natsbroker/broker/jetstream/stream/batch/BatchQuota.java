@@ -4,12 +4,12 @@ import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What all open batches of the server share: how many there are, and how much memory they hold. Thread-safe. */
+/** The server-wide limits on the number and memory of open batches. Thread-safe. */
 public final class BatchQuota {
     private static final int FAST_PER_STREAM = 1_000;
     private static final int FAST_TOTAL = 50_000;
 
-    /** Staged messages may take this part of the heap. */
+    /** Staged messages may use this fraction (one nth) of the heap. */
     private static final int HEAP_PART = 8;
 
     private final AtomicInteger atomicBatches = new AtomicInteger();
@@ -18,7 +18,7 @@ public final class BatchQuota {
     private final long stagedBytesMax;
     private volatile JetStreamBatchOptions options;
 
-    /** A quota with the limits of the configuration. */
+    /** Creates a quota with the limits of the configuration. */
     public BatchQuota(JetStreamBatchOptions options) {
         this(options, Runtime.getRuntime().maxMemory() / HEAP_PART);
     }
@@ -28,7 +28,7 @@ public final class BatchQuota {
         this.stagedBytesMax = stagedBytesMax;
     }
 
-    /** Puts other limits in force; open batches go on. */
+    /** Applies new limits; open batches continue. */
     public void limit(JetStreamBatchOptions limits) {
         this.options = limits;
     }
@@ -41,7 +41,7 @@ public final class BatchQuota {
         return options.timeout().toNanos();
     }
 
-    /** Whether one more atomic batch may be open, beside {@code ofStream} ones of its stream. To be followed by {@link #closeAtomic}. */
+    /** Tries to open an atomic batch in addition to {@code ofStream} others of its stream. Must be paired with {@link #closeAtomic}. */
     boolean openAtomic(int ofStream) {
         return ofStream < options.maxInflightPerStream() && open(atomicBatches, options.maxInflightTotal());
     }
@@ -50,7 +50,7 @@ public final class BatchQuota {
         atomicBatches.decrementAndGet();
     }
 
-    /** The same for fast batches, of which there may be more unless the configuration says how many. */
+    /** Like {@link #openAtomic} for fast batches, whose limits are higher unless configured. */
     boolean openFast(int ofStream) {
         JetStreamBatchOptions now = options;
         JetStreamBatchOptions defaults = JetStreamBatchOptions.defaults();
@@ -72,7 +72,7 @@ public final class BatchQuota {
         return true;
     }
 
-    /** Whether {@code bytes} more may be staged. To be followed by {@link #release}. */
+    /** Tries to reserve {@code bytes} for staging. Must be paired with {@link #release}. */
     boolean reserve(long bytes) {
         if (stagedBytes.addAndGet(bytes) > stagedBytesMax) {
             stagedBytes.addAndGet(-bytes);

@@ -8,7 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A fast batch that is not committed yet, and its flow. Owned by the lane. */
+/** A fast batch that is not committed yet, with its flow control state. Owned by the lane. */
 final class FastBatch {
     private static final int FLOW_MAX = 500;
 
@@ -17,16 +17,16 @@ final class FastBatch {
     private final int clientFlow;
     Timers.@Nullable Timer timer;
 
-    /** When its last message came, on the clock's monotonic scale. */
+    /** When its last message arrived, by the monotonic clock. */
     long activeNanos;
 
     /** The number of its last message. */
     long last;
 
-    /** The last sequence of the stream that it has got. */
+    /** The last stream sequence assigned to it. */
     long streamSequence;
 
-    /** The number up to which the client was told. */
+    /** The highest batch sequence acknowledged to the client. */
     long acknowledged;
 
     private int flow;
@@ -43,7 +43,7 @@ final class FastBatch {
         this.flow = openBatches > 1 ? 1 : Math.min(FLOW_MAX, clientFlow);
     }
 
-    /** Reads what {@link #toText} has written. The publisher is to be told of all that is stored. */
+    /** Parses the output of {@link #toText}. Everything stored is still to be acknowledged to the publisher. */
     static FastBatch fromText(String text, int openBatches) {
         Iterator<String> fields = List.of(text.split(" ", -1)).iterator();
         FastBatch batch = new FastBatch(
@@ -59,7 +59,7 @@ final class FastBatch {
         return batch;
     }
 
-    /** One line with all that another leader needs. */
+    /** Serializes the state that a new leader needs, as one line. */
     String toText() {
         Base64.Encoder base64 = Base64.getEncoder();
         return base64.encodeToString(id.getBytes(StandardCharsets.UTF_8))
@@ -85,12 +85,12 @@ final class FastBatch {
         return Arrays.copyOf(reply, replyLength);
     }
 
-    /** How many messages there are between two acknowledgements. */
+    /** How many messages there are between two acknowledgments. */
     int flow() {
         return flow;
     }
 
-    /** Whether an acknowledgement is due; it and the flow are moved then. Several batches share what one alone may send. */
+    /** Returns whether an acknowledgment is due, and if so advances it and adjusts the flow. Concurrent batches share the window of a single one. */
     boolean advance(int openBatches) {
         if (last < acknowledged + flow) {
             return false;

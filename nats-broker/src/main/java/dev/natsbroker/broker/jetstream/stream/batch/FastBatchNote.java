@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Keeps the open fast batches of a replicated stream in the {@linkplain StreamNote note} of its store, for the next leader. The note is committed
- * with the messages that it tells of. Owned by the lane.
+ * Persists the open fast batches of a replicated stream in the {@linkplain StreamNote note} of its store, for the next leader. The note is
+ * committed with the messages that it describes. Owned by the lane.
  */
 final class FastBatchNote {
-    /** Every commit carries all batches. More of them are noted only when the stream stops, and end if the leader fails. */
+    /** Every commit carries all batches. Above this number they are recorded only when the stream stops, and end if the leader fails. */
     private static final int ALWAYS_NOTED_MAX = 32;
 
     private final StreamContext context;
@@ -29,7 +29,7 @@ final class FastBatchNote {
         this.open = open;
     }
 
-    /** The batches that the last leader has left. */
+    /** The batches that the previous leader has left open. */
     List<FastBatch> recover() {
         saved = StreamNote.of(store).batches();
         List<String> lines = saved.lines().toList();
@@ -39,7 +39,7 @@ final class FastBatchNote {
                 .toList();
     }
 
-    /** A batch has begun, gone on or ended. */
+    /** Called when a batch has started, advanced or ended. */
     void changed() {
         if (!isDue && (isKept(ALWAYS_NOTED_MAX) || !saved.isEmpty())) {
             isDue = true;
@@ -58,7 +58,7 @@ final class FastBatchNote {
         }
     }
 
-    /** The stream stops. */
+    /** Called when the stream stops. */
     void close() {
         save(Integer.MAX_VALUE);
     }

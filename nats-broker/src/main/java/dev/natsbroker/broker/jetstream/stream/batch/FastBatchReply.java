@@ -4,7 +4,7 @@ import dev.natsbroker.broker.message.Digits;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What the reply subject of a fast batch says: {@code <prefix>.<id>.<flow>.<ok|fail>.<sequence>.<operation>.$FI}. Reused; owned by the
+ * Parses the reply subject of a fast batch: {@code <prefix>.<id>.<flow>.<ok|fail>.<sequence>.<operation>.$FI}. Reused; owned by the
  * lane.
  */
 final class FastBatchReply {
@@ -45,7 +45,7 @@ final class FastBatchReply {
                 && identity();
     }
 
-    /** Moves to the token before the present one. */
+    /** Moves to the token before the current one. */
     private boolean previous() {
         tokenEnd = tokenStart - 1;
         int at = tokenEnd - 1;
@@ -96,12 +96,12 @@ final class FastBatchReply {
         return new String(bytes, idStart, idLength, StandardCharsets.UTF_8);
     }
 
-    /** How many messages the client would send between two acknowledgements. */
+    /** How many messages the client would send between two acknowledgments. */
     int flowMax() {
         return flow;
     }
 
-    /** Whether the batch goes on after lost messages. */
+    /** Whether the batch continues after lost messages. */
     boolean isGapOk() {
         return gapOk;
     }

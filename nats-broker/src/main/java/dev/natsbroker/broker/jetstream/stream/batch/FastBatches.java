@@ -15,8 +15,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fast batches: messages are stored as they come, and acknowledged in groups whose size the server chooses. The reply
- * subjects carry the protocol. Owned by the lane.
+ * Fast batches: messages are stored as they arrive, and acknowledged in groups whose size the server chooses. The reply subjects carry the
+ * protocol. Owned by the lane.
  */
 final class FastBatches {
     private static final int ID_MAX = 64;
@@ -39,7 +39,7 @@ final class FastBatches {
         this.note = new FastBatchNote(context, open.values());
     }
 
-    /** Goes on with the batches of the last leader, and tells each publisher how far it has come. */
+    /** Resumes the batches of the previous leader, and reports their progress to each publisher. */
     void recover() {
         for (FastBatch batch : note.recover()) {
             if (context.config().allowBatched() && quota.openFast(open.size())) {
@@ -50,7 +50,7 @@ final class FastBatches {
         }
     }
 
-    /** Takes a message whose reply subject ends with {@code .$FI}. */
+    /** Handles a message whose reply subject ends with {@code .$FI}. */
     void take(IncomingMessage incoming) {
         ApiError refusal = writer.space(incoming);
         if (refusal == null) {
@@ -124,7 +124,7 @@ final class FastBatches {
         }
     }
 
-    /** The client misses acknowledgements; it says how far it has come. */
+    /** Handles a ping, in which a client that is missing acknowledgments reports its progress. */
     private void ping(FastBatch batch, IncomingMessage incoming) {
         long number = reply.number();
         if (number > batch.last) {
@@ -142,7 +142,7 @@ final class FastBatches {
         flow(batch, batch.acknowledged, incoming);
     }
 
-    /** Whether the message is the next one, or may stand for it; else the batch ends with what it has. */
+    /** Whether the message is the next in its batch, or the gap is tolerated; otherwise the batch ends with the messages stored so far. */
     private boolean follows(FastBatch batch, IncomingMessage incoming) {
         long number = reply.number();
         long next = batch.last + 1;
@@ -170,7 +170,7 @@ final class FastBatches {
         }
         long sequence = writer.store(incoming);
         if (sequence == 0) {
-            end(batch); // the device is full; the message was answered
+            end(batch); // the disk is full; the publisher has received the error
             return;
         }
         batch.streamSequence = sequence;
@@ -208,7 +208,7 @@ final class FastBatches {
         commit(batch, incoming);
     }
 
-    /** A batch that fails at once is answered like an ordinary message. */
+    /** A batch whose first message fails gets the error response of an ordinary message. */
     private void refuseFirst(FastBatch batch, IncomingMessage incoming, ApiError refusal, boolean duplicate) {
         long original = checks.duplicateOf();
         if (duplicate && original > 0) {
@@ -219,7 +219,7 @@ final class FastBatches {
         }
     }
 
-    /** Ends a batch with what it has. */
+    /** Ends a batch with the messages stored so far. */
     private void commit(FastBatch batch, IncomingMessage incoming) {
         end(batch);
         acknowledge(batch.streamSequence, BatchCommit.fields(batch.id, batch.last), incoming);
@@ -271,13 +271,13 @@ final class FastBatches {
         }
     }
 
-    /** The stream stops: its next leader gets the open batches. */
+    /** Leaves the open batches to the next leader when the stream stops. */
     void close() {
         note.close();
         clear();
     }
 
-    /** Drops all open batches; what they have stored stays. */
+    /** Drops all open batches; their stored messages remain. */
     void clear() {
         List.copyOf(open.values()).forEach(this::end);
     }

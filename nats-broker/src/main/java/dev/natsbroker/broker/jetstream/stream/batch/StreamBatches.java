@@ -14,7 +14,7 @@ public final class StreamBatches {
     private final AtomicBatches atomicBatches;
     private final FastBatches fastBatches;
 
-    /** The batches of a stream, within the server's {@code quota}. */
+    /** Creates the batches of a stream, within the server's {@code quota}. */
     public StreamBatches(
             StreamContext context,
             BatchQuota quota,
@@ -31,12 +31,12 @@ public final class StreamBatches {
         this.fastBatches = new FastBatches(context, fastChecks, writer, commit, quota);
     }
 
-    /** Takes a message with {@code Nats-Batch-Id}. The message is valid during the call only. */
+    /** Handles a message with {@code Nats-Batch-Id}. The message is valid during the call only. */
     public void atomic(IncomingMessage message) {
         atomicBatches.take(message);
     }
 
-    /** Takes a message whose reply subject ends with {@code .$FI}. The message is valid during the call only. */
+    /** Handles a message whose reply subject ends with {@code .$FI}. The message is valid during the call only. */
     public void fast(IncomingMessage message) {
         fastBatches.take(message);
     }

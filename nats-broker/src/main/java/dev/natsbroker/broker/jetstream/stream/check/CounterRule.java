@@ -20,8 +20,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counters (ADR-49): a message of a counter stream says by {@code Nats-Incr} what to add, and the stream stores the new total of the
- * subject, of any size. Owned by the lane.
+ * Counters (ADR-49): a message to a counter stream carries an increment in {@code Nats-Incr}, and the stream stores the subject's new total,
+ * with arbitrary precision. Owned by the lane.
  */
 final class CounterRule {
     private static final PublishHeader[] INCOMPATIBLE = {
@@ -49,7 +49,7 @@ final class CounterRule {
         this.context = context;
     }
 
-    /** Whether {@code Nats-Incr}, if it is there, is right and allowed here. */
+    /** Checks that {@code Nats-Incr}, if present, is well-formed and allowed in this stream. */
     @Nullable
     ApiError shape(IncomingMessage incoming, StreamConfig config) {
         PublishHeaders headers = incoming.headers();
@@ -128,7 +128,7 @@ final class CounterRule {
         return headers.text(PublishHeader.COUNTER_SOURCES);
     }
 
-    /** The total in a stored payload, or null if it is none. */
+    /** The total in a stored payload, or null if it is malformed. */
     static @Nullable BigInteger total(byte[] payload, int offset, int length) {
         if (length == 0) {
             return null;

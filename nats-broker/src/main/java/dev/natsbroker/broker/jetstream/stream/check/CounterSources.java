@@ -13,13 +13,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a counter got from the counters of other streams: the last total by stream and subject, kept in
- * {@code Nats-Counter-Sources}, so that only what was added since is added here. Owned by the lane.
+ * The contributions of other streams' counters to a counter: the last total by stream and subject, stored in {@code Nats-Counter-Sources}, so
+ * that only the difference is added here. Owned by the lane.
  */
 final class CounterSources {
     private static final int ORIGIN_SUBJECT_FIELD = 4;
 
-    /** The header's value is an object of unknown names; it is read as the value of a field. */
+    /** The header's value is an object with arbitrary keys; it is read as the value of a field. */
     private static final JsonFields<CounterSources, CounterSources> WRAPPED =
             JsonFields.<CounterSources, CounterSources>of("server.CounterSources")
                     .field(
@@ -32,7 +32,7 @@ final class CounterSources {
 
     private final Map<String, Map<String, String>> totals = new TreeMap<>();
 
-    /** What the header says, empty for none; null if it cannot be read. */
+    /** Parses the header; empty if it is absent, null if it is malformed. */
     static @Nullable CounterSources parse(String header) {
         CounterSources sources = new CounterSources();
         if (header.isEmpty()) {
@@ -47,10 +47,10 @@ final class CounterSources {
     }
 
     /**
-     * Notes the total of a source.
+     * Records the total of a source.
      *
      * @param source the value of {@code Nats-Stream-Source}
-     * @return what was added since the last total of that source
+     * @return the difference from the previous total of that source
      */
     BigInteger put(String source, NewMessage message, BigInteger total) {
         String[] fields = source.split(" ", -1);

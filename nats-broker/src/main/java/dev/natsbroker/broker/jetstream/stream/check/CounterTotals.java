@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the counters that a batch changes can be changed: the totals are followed message by message. Owned by the lane. */
+/** Validates the counter increments of a batch by tracking the totals message by message. Owned by the lane. */
 public final class CounterTotals {
     /** <code>{"val":""}</code>. */
     private static final int PAYLOAD_FRAME = 10;

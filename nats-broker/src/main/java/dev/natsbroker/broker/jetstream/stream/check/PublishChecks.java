@@ -27,19 +27,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a message may be stored. The first check that fails gives the answer: record size, sealed stream, message and header
- * size, expectations, duplicate, last id and roll-up, counter, limits. Changes nothing but the message's own findings. Owned by the lane.
+ * Decides whether a message may be stored. The first check that fails determines the error: record size, sealed stream, message and header
+ * size, expectations, duplicate, last id and roll-up, counter, limits. Changes nothing but the check results in the message. Owned by the
+ * lane.
  */
 public final class PublishChecks {
-    /** What is to be done with a message. */
+    /** The decision on a message. */
     public enum Verdict {
         /** Store it. */
         STORE,
-        /** Nobody wants it: it takes a sequence only. */
+        /** No consumer is interested: it only consumes a sequence. */
         SKIP,
         /** It was stored before: see {@link IncomingMessage#duplicateOf}. */
         DUPLICATE,
-        /** Answer with {@link PublishChecks#error}. */
+        /** Reject it with {@link PublishChecks#error}. */
         REFUSE
     }
 
@@ -69,7 +70,7 @@ public final class PublishChecks {
         this.schedules = new ScheduleChecks(context);
     }
 
-    /** Why the last message was refused. */
+    /** Why the last message was rejected. */
     public ApiError error() {
         return error;
     }
@@ -83,7 +84,7 @@ public final class PublishChecks {
         return refuse(reason.toError());
     }
 
-    /** All checks for a message that stands for itself. */
+    /** Runs all checks for a message that is not part of a batch. */
     public Verdict check(IncomingMessage incoming) {
         StreamConfig config = context.config();
         NewMessage message = incoming.message();
@@ -269,7 +270,7 @@ public final class PublishChecks {
         return true;
     }
 
-    /** Why a stream that discards new messages has no place for this one, or null if it has. */
+    /** Why a stream with discard policy new is too full for this message, or null if it is not. */
     private @Nullable String full(IncomingMessage incoming, StreamConfig config, long size) {
         NewMessage message = incoming.message();
         boolean tooMany = config.maxMsgs() > 0 && store.messages() >= config.maxMsgs();

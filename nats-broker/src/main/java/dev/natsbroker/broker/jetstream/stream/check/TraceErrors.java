@@ -9,11 +9,11 @@ import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.Arrays;
 
-/** Says why a message is refused as nats-server does in a trace, where some texts are not those of the acknowledgement. */
+/** The rejection reasons in message traces, worded as by nats-server, where some differ from those in the acknowledgment. */
 public final class TraceErrors {
     private TraceErrors() {}
 
-    /** The text for the message that {@code checks} has just refused. */
+    /** The reason for the message that {@code checks} has just rejected. */
     public static String textOf(PublishChecks checks, IncomingMessage incoming, MessageIds ids, long lastSequence) {
         ApiError error = checks.error();
         if (error.is(JetStreamError.STREAM_WRONG_LAST_SEQUENCE)) {
@@ -37,7 +37,7 @@ public final class TraceErrors {
         return lacksCode ? error.description() : error.toString();
     }
 
-    /** Whether the trace names the subject in spite of the error: it does if only a limit or the TTL is in the way. */
+    /** Whether the trace includes the subject despite the error: it does if only a limit or the TTL caused it. */
     public static boolean showsSubject(ApiError error) {
         return isAny(
                 error,

@@ -1,4 +1,4 @@
-/** Whether a message may be stored, and what counters make of it. */
+/** Validation of published messages, and the rules of counters. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.stream.check;

@@ -4,14 +4,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Which messages of a stream carry dates of which setting of the wall clock. Owned by the lane.
+ * Records the steps of the wall clock, and from which message of a stream each applies. Owned by the lane.
  *
  * <pre>
- *   step    | from sequence | date less steady time | latest |        8 bytes each, also as the store keeps them, high byte first
+ *   step    | from sequence | date minus steady time | latest |        8 bytes each, big-endian, as in the store
  * </pre>
  *
- * The steady time of a message is its date less the difference, or {@code latest} if that is earlier: a date that came from a clock that is
- * ahead says too little.
+ * The steady time of a message is its date minus the difference, or {@code latest} if that is earlier: a date that came from a clock that is
+ * ahead is unreliable.
  */
 final class ClockSteps {
     static final int STEP = 3 * Long.BYTES;
@@ -21,7 +21,7 @@ final class ClockSteps {
     private long[] latests = {Long.MAX_VALUE, 0};
     private int last;
 
-    /** The steps that {@link #encode} has written, without those that begin after {@code nextSequence}: their messages are lost. */
+    /** Decodes the steps that {@link #encode} has written, without those that begin after {@code nextSequence}: their messages are lost. */
     static ClockSteps decode(byte[] bytes, long nextSequence) {
         ClockSteps steps = new ClockSteps();
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -44,7 +44,7 @@ final class ClockSteps {
         return out.array();
     }
 
-    /** Messages from a sequence on, which is not lower than that of the last step, are of another setting. */
+    /** Adds a step that applies from a sequence on, which must not be lower than that of the last step. */
     void add(long from, long difference, long latest) {
         if (from > froms[last]) {
             last++;
@@ -59,7 +59,7 @@ final class ClockSteps {
         latests[last] = latest;
     }
 
-    /** Forgets the steps that are only about messages below {@code sequence}. */
+    /** Discards the steps that apply only to messages below {@code sequence}. */
     void forgetBelow(long sequence) {
         int gone = stepOf(sequence);
         if (gone > 0) {

@@ -10,11 +10,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits until a log is durable up to a position: acknowledgements of messages, answers of the API. First in, first out. Each log has a
- * queue of its own, so that nobody waits for a log that holds nothing of theirs. Owned by the lane; nothing is allocated for a message that
- * waits.
+ * A FIFO queue of publish acks and API responses that wait for a log position to become durable. Each log has its own queue, so that no
+ * response waits for an unrelated log. Owned by the lane; nothing is allocated for a waiting message.
  *
- * <p>If the log {@linkplain #fail fails}, whoever waits for what is not durable is refused.
+ * <p>If the log {@linkplain #fail fails}, all waiters for positions that are not durable are rejected.
  */
 public final class CommitQueue {
     /** Runs a task when a position is durable, or another one when it is known that it will not be. */
@@ -34,16 +33,16 @@ public final class CommitQueue {
     /** Is notified when an entry is durable. */
     interface Waiting {
         /**
-         * The message with {@code sequence} is durable; the publisher expects its answer at {@code reply} (length 0: it expects none).
+         * The message with {@code sequence} is durable; the publisher expects its ack at {@code reply} (length 0: it expects none).
          *
          * @return whether {@link #settled} is to be called at the end of the batch
          */
         boolean durable(long sequence, byte[] reply, int offset, int length);
 
-        /** The message will not become durable; the publisher expects its answer at {@code reply} (length 0: it expects none). */
+        /** The message will not become durable; the publisher expects its response at {@code reply} (length 0: it expects none). */
         void failed(ApiError why, byte[] reply, int offset, int length);
 
-        /** The batch in which something became durable is at its end. */
+        /** Called at the end of a batch in which something became durable. */
         default void settled() {}
     }
 
@@ -57,7 +56,7 @@ public final class CommitQueue {
     private int head;
     private int count;
 
-    /** The replies of all entries, one after the other. */
+    /** The reply subjects of all entries, concatenated. */
     private byte[] replies = new byte[32 << 10];
 
     private int repliesStart;
@@ -70,7 +69,11 @@ public final class CommitQueue {
     private @Nullable ApiError failure;
     private long durableAtFailure;
 
-    /** @param onFailure receives what an answer has thrown; the answers after it are given nevertheless */
+    /**
+     * Creates an empty queue.
+     *
+     * @param onFailure receives exceptions thrown by a waiter; later waiters still run
+     */
     public CommitQueue(Consumer<Throwable> onFailure) {
         this.onFailure = onFailure;
     }
@@ -80,7 +83,7 @@ public final class CommitQueue {
         await(position, answer, NOTHING);
     }
 
-    /** The same; {@code onFailure} runs instead if the position is lost. */
+    /** Runs {@code answer} once {@code position} is durable, or {@code onFailure} if the position is lost. */
     void await(long position, Runnable answer, Consumer<ApiError> onFailure) {
         if (isDurable(position)) {
             answer.run();
@@ -89,7 +92,7 @@ public final class CommitQueue {
         }
     }
 
-    /** Whether {@code position} is durable and nothing else waits, so that an answer keeps its order if it is given now. */
+    /** Whether {@code position} is durable and nothing else waits, so that a response sent now is in order. */
     boolean isDurable(long position) {
         return count == 0 && hasReached(position);
     }
@@ -100,15 +103,15 @@ public final class CommitQueue {
     }
 
     /**
-     * A future that is completed with {@code value} once the log is durable up to {@code position}, and at once if it is, whatever else waits.
-     * Fails with a {@link JetStreamException} if the position is lost.
+     * Returns a future that completes with {@code value} once the log is durable up to {@code position}, and at once if it is, regardless of
+     * other waiters. Fails with a {@link JetStreamException} if the position is lost.
      */
     public <T> CompletableFuture<T> future(long position, T value) {
         if (hasReached(position)) {
             return CompletableFuture.completedFuture(value);
         }
         ApiError loss = lossOf(position);
-        if (loss != null && count == 0) { // the log may have left its lane, and then no batch ends here any more
+        if (loss != null && count == 0) { // the log may have left its lane, in which case no further batch ends here
             return CompletableFuture.failedFuture(new JetStreamException(loss));
         }
         CompletableFuture<T> durable = new CompletableFuture<>();
@@ -163,7 +166,7 @@ public final class CommitQueue {
         head = 0;
     }
 
-    /** The log is durable up to {@code position}: releases what waited for it. */
+    /** Releases the waiters up to {@code position}, which is now durable. */
     public void durable(long position) {
         durablePosition = position;
         release();
@@ -213,8 +216,8 @@ public final class CommitQueue {
     }
 
     /**
-     * The log has failed: what is not durable yet is lost, and so is everything that follows. Those who wait for it, now or later, are refused
-     * with {@code why} when it is their turn: at the end of a batch, not now, because a stream may be in the middle of a change.
+     * Marks the log as failed: every position that is not durable yet is lost. Current and future waiters are rejected with {@code why} at the
+     * end of a batch, not now, because a stream may be in the middle of a change.
      */
     public void fail(ApiError why) {
         if (failure == null) {
@@ -223,7 +226,7 @@ public final class CommitQueue {
         }
     }
 
-    /** Why nothing becomes durable any more, or null. */
+    /** The failure of the log, or null. */
     public @Nullable ApiError failure() {
         return failure;
     }
@@ -233,12 +236,12 @@ public final class CommitQueue {
         touched.add(stream);
     }
 
-    /** Has {@code logging} run once before the log is written next, so that what it logs is committed with all that is logged so far. */
+    /** Runs {@code logging} once before the next write of the log, so that what it logs is committed with all that is logged so far. */
     public void logLater(Runnable logging) {
         unlogged.add(logging);
     }
 
-    /** Runs what was left to {@link #logLater}. */
+    /** Runs the tasks deferred by {@link #logLater}. */
     public void logAll() {
         for (int i = 0; i < unlogged.size(); i++) {
             try {
@@ -251,8 +254,8 @@ public final class CommitQueue {
     }
 
     /**
-     * Refuses those who wait for what is lost, and calls {@link Waiting#settled} of all that asked for it. The lane calls it at the end of
-     * each batch.
+     * Rejects the waiters for lost positions, and calls {@link Waiting#settled} on all that requested it. The lane calls it at the end of each
+     * batch.
      *
      * @return whether there were any
      */

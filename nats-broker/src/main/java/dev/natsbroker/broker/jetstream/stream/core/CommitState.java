@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.stream.core;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import java.util.function.Consumer;
 
-/** Which contents of a store a direct get may return, on a leader or on a follower. Called on the lane. */
+/** Determines which contents of a store a direct get may return, on a leader or on a follower. Called on the lane. */
 public interface CommitState {
     /** Whether the stream or replica serves reads at all. */
     boolean isActive();

@@ -6,14 +6,17 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * What the streams of a lane have to do that is too long for one go. What is short is done at once; the rest goes on in steps, in turns, so
- * that all long work together takes a few milliseconds at most before the lane's thread handles everything else. Owned by the lane.
+ * Runs the long-running tasks of a lane's streams. A short task completes immediately; the others continue in steps, round-robin, so that
+ * together they take at most a few milliseconds before the lane's thread handles its other work. Owned by the lane.
  */
 public final class IncrementalTasks {
-    /** The work of one turn, in the units of {@link IncrementalTask#step}: about a millisecond, and a few of them in a server that has just started. */
+    /**
+     * The budget of one turn, in the units of {@link IncrementalTask#step}: about a millisecond, and a few milliseconds in a server that has
+     * just started.
+     */
     public static final int TURN = 2_048;
 
-    /** So much is done at once even when the turn is over: the first step decides what belongs to a work. */
+    /** The budget of a first step even when the turn is used up, because that step determines the scope of a task. */
     private static final int LEAST = 16;
 
     private final Lane lane;
@@ -21,12 +24,12 @@ public final class IncrementalTasks {
     private int left = TURN;
     private boolean isScheduled;
 
-    /** The long work of {@code lane}. */
+    /** Creates the task runner of {@code lane}. */
     public IncrementalTasks(Lane lane) {
         this.lane = lane;
     }
 
-    /** Begins {@code work}, whose first step is done when this returns. What it throws ends it and is reported as a failure of the lane. */
+    /** Starts {@code work} and runs its first step before returning. An exception ends the task and is reported as a failure of the lane. */
     public void begin(IncrementalTask work) {
         if (!step(work, Math.max(LEAST, left))) {
             waiting.add(work);
@@ -39,10 +42,10 @@ public final class IncrementalTasks {
         return !waiting.isEmpty();
     }
 
-    /** Returns whether that was all. */
+    /** Returns whether the task is done. */
     private boolean step(IncrementalTask work, int most) {
         int before = left;
-        left = 0; // for what it begins itself
+        left = 0; // no budget for tasks that this one starts
         int[] rest = {most};
         lane.runSafely(() -> rest[0] = work.step(most));
         left = Math.max(0, before - most + rest[0]);

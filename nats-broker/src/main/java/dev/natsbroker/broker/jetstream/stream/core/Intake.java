@@ -8,7 +8,7 @@ public interface Intake {
     void transform(IncomingMessage message);
 
     /**
-     * Checks a message, stores it and answers its publisher.
+     * Checks a message, stores it and responds to its publisher.
      *
      * @return its sequence, or 0 if it was rejected or is a {@linkplain IncomingMessage#duplicateOf duplicate}
      */
@@ -22,14 +22,14 @@ public interface Intake {
     long store(IncomingMessage message);
 
     /**
-     * Appends a checked message to the store and changes nothing else, so that removing it undoes the call. With interest retention, a
-     * message without interest only takes a sequence.
+     * Appends a checked message to the store and changes nothing else, so that removing it undoes the call. With interest retention, a message
+     * without interest only takes a sequence.
      *
-     * @return the sequence, or 0 if the device is full; the publisher has been answered then
+     * @return the sequence, or 0 if the disk is full; the publisher has then received the error
      */
     long append(IncomingMessage message);
 
-    /** Applies what follows from an appended message, and cannot be undone: republishing, limits, its id, roll-up, schedule and TTL. */
+    /** Applies the irreversible side effects of an appended message: republishing, limits, its id, roll-up, schedule and TTL. */
     void applyEffects(long sequence, IncomingMessage message);
 
     /**

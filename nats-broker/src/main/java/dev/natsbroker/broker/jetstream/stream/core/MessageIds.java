@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a stream knows of {@code Nats-Msg-Id}: the ids within the duplicate window, and that of the last message. An id lives as long as the
- * window, not as long as its message: the store keeps it, also over a restart. Owned by the lane.
+ * A stream's deduplication state for {@code Nats-Msg-Id}: the ids within the duplicate window, and the id of the last message. An id lives as
+ * long as the window, not as long as its message; the store persists it across restarts. Owned by the lane.
  */
 public final class MessageIds {
     private static final long LEAST_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -36,7 +36,7 @@ public final class MessageIds {
         this.windowNanos = context.config().duplicateWindowNanos();
     }
 
-    /** Whether duplicates are looked for. */
+    /** Whether deduplication is enabled. */
     public boolean isOn() {
         return windowNanos > 0;
     }
@@ -46,7 +46,7 @@ public final class MessageIds {
         return table.size();
     }
 
-    /** Changes the window, for the ids that are there as well; 0 switches off. */
+    /** Changes the window, for existing ids too; 0 disables deduplication. */
     public void window(long nanos) {
         windowNanos = nanos;
         stop();
@@ -69,7 +69,7 @@ public final class MessageIds {
         return times.storedAt(table.firstSequence(), table.firstDateNanos());
     }
 
-    /** A message was stored. */
+    /** Records the id of a stored message. */
     public void stored(PublishHeaders headers, long sequence, long dateNanos) {
         lastLength = headers.length(PublishHeader.MSG_ID);
         if (lastLength == 0) {
@@ -85,7 +85,7 @@ public final class MessageIds {
         }
     }
 
-    /** A message has got its sequence and was not stored, because nobody wants it. */
+    /** Records the id of a message that consumed a sequence but was not stored, for lack of interest. */
     public void skipped(PublishHeaders headers, long sequence, long dateNanos) {
         int length = headers.length(PublishHeader.MSG_ID);
         if (length > 0 && isOn()) {
@@ -108,7 +108,7 @@ public final class MessageIds {
         return Arrays.copyOf(last, lastLength);
     }
 
-    /** A stream to which nothing is published any more releases its ids, too. */
+    /** Releases expired ids even if nothing is published to the stream any more. */
     private void release() {
         timer = null;
         long now = times.now();
@@ -119,13 +119,13 @@ public final class MessageIds {
         }
     }
 
-    /** Ends the timer. */
+    /** Cancels the timer. */
     public void stop() {
         context.services().lane().timers().cancel(timer);
         timer = null;
     }
 
-    /** Goes on with the ids that the store has kept. */
+    /** Resumes with the ids that the store has persisted. */
     public void recover() {
         if (isOn() && !store.hasAllIds()) {
             readMessages();
@@ -148,9 +148,9 @@ public final class MessageIds {
         return headers.copy(PublishHeader.MSG_ID);
     }
 
-    /** Adds the ids of stored messages to those that the store has kept: it was written before ids were kept, or restored. */
+    /** Adds the ids of stored messages to the persisted ones, for a store that predates persisted ids or was restored. */
     private void readMessages() {
-        // Collected apart: a read may fail, and must not cost the ids that are kept.
+        // Collected separately: a read may fail, which must not lose the persisted ids.
         DedupeTable all = new DedupeTable(ThreadLocalRandom.current().nextLong());
         long from = store.firstAtOrAfter(times.date(times.now() - windowNanos));
         long[] next = {Math.max(1, from)};

@@ -7,20 +7,20 @@ import dev.natsbroker.broker.runtime.ClockWatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How old the messages of a stream are, whatever happens to the wall clock. A message carries the date that the wall clock showed; its age
- * counts in <em>steady</em> time, which is that of the wall clock until somebody sets it, and goes on as if nobody had. Owned by the lane.
+ * Tracks the age of a stream's messages independently of changes to the wall clock. A message carries a wall clock timestamp, but its age is
+ * measured in <em>steady</em> time, which equals the wall clock until that is stepped, and then continues unaffected. Owned by the lane.
  *
- * <p>The store keeps the {@linkplain ClockSteps steps} of the wall clock, so that ages are right after a restart, too. Time stands still for a
- * stream whose server comes back with a clock of the past. Where no steps are known, a date in the future counts as now.
+ * <p>The store persists the {@linkplain ClockSteps steps} of the wall clock, so that ages are also correct after a restart. If the server
+ * restarts with a clock in the past, time stands still for the stream. Where no steps are known, a future timestamp counts as now.
  */
 public final class MessageTimes {
-    /** Between two looks at both clocks; a smaller step of the wall clock does not matter. */
+    /** The interval between comparisons of the two clocks; a smaller step of the wall clock does not matter. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Clocks of two servers differ by less. */
+    /** The tolerated clock skew between two servers. */
     private static final long AHEAD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Messages from one future are distinguished no finer than this part of the stream's max age, or than an hour. */
+    /** Future timestamps are grouped with a resolution of this fraction of the stream's max age, or an hour. */
     private static final int GROUPS = 32;
 
     private static final long GROUP_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -30,11 +30,11 @@ public final class MessageTimes {
     private final BrokerClock clock;
     private final ClockWatch watch;
     private ClockSteps steps = new ClockSteps();
-    /** Steady time less the monotonic clock. */
+    /** Steady time minus the monotonic clock. */
     private long base;
-    /** The wall clock less steady time. */
+    /** The wall clock minus steady time. */
     private long difference;
-    /** What the wall clock showed at the last look; beyond all time if the next message has to look. */
+    /** The wall clock at the last comparison; the maximum value forces the next message to compare. */
     private long lookedAt = Long.MAX_VALUE;
 
     private long recoveredLast;
@@ -48,7 +48,7 @@ public final class MessageTimes {
         this.base = clock.epochNanos() - clock.nanoTime();
     }
 
-    /** Goes on with the messages that are there, from an earlier life of the server. */
+    /** Resumes with the messages stored by an earlier run of the server. */
     public void recover() {
         byte[] note = StreamNote.of(store).clock();
         recoveredLast = store.lastSequence();
@@ -69,12 +69,12 @@ public final class MessageTimes {
         return clock.nanoTime() + base;
     }
 
-    /** The date of a steady time by the present setting of the wall clock. */
+    /** Converts a steady time to a wall clock time, by the clock's current setting. */
     long date(long steadyNanos) {
         return steadyNanos + difference;
     }
 
-    /** The date that the message with {@code sequence}, the next one, carries. */
+    /** The timestamp for the next message, which has {@code sequence}. */
     public long stamp(long sequence) {
         long date = clock.epochNanos();
         if (date >= lookedAt && date - lookedAt <= LOOK_NANOS) {
@@ -89,13 +89,13 @@ public final class MessageTimes {
         return lookedAt;
     }
 
-    /** The wall clock was set: this is noted now, because a crash may come before the next message. */
+    /** Records a step of the wall clock immediately, because a crash may occur before the next message. */
     public void clockSet() {
         lookedAt = Long.MAX_VALUE;
         stamp(store.lastSequence() + 1);
     }
 
-    /** The message with {@code sequence}, the next one, comes with the date that another server gave it. */
+    /** Records that the next message, {@code sequence}, has a timestamp from another server. */
     public void copied(long sequence, long dateNanos) {
         boolean wasAhead = steps.lastLatest() != Long.MAX_VALUE;
         if (dateNanos <= lookedAt && lookedAt != Long.MAX_VALUE && !wasAhead) {
@@ -120,18 +120,18 @@ public final class MessageTimes {
         StreamNote.of(store).withClock(steps.encode()).saveIn(store);
     }
 
-    /** The steady time at which a message was stored that carries {@code dateNanos}. */
+    /** The steady time at which a message with the timestamp {@code dateNanos} was stored. */
     public long storedAt(long sequence, long dateNanos) {
         long steady = steps.steady(sequence, dateNanos);
         return sequence <= recoveredLast ? Math.min(steady, recoveredAt) : steady;
     }
 
-    /** Whether a message was found at the start with a date in the future: those after it may be older. */
+    /** Whether a message had a future timestamp at startup, so that later messages may be older. */
     public boolean wasAhead(long sequence, long dateNanos) {
         return sequence <= recoveredLast && steps.steady(sequence, dateNanos) > recoveredAt;
     }
 
-    /** {@code time + duration}, or the end of all time. */
+    /** {@code time + duration}, saturating on overflow. */
     public static long later(long time, long duration) {
         return duration > Long.MAX_VALUE - Math.max(0, time) ? Long.MAX_VALUE : time + duration;
     }

@@ -8,11 +8,10 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the acknowledgements of one stream as JSON: its name and the sequence, or an error (ADR-22). Owned by the lane. */
+/** Writes the acknowledgments of one stream as JSON: its name and the sequence, or an error (ADR-22). Owned by the lane. */
 final class PublishAcks {
     private static final byte[] END = {'}'};
-    private static final byte[] DUPLICATE_END =
-            ascii(",\"duplicate\": true}"); // the blank is part of the protocol's folklore
+    private static final byte[] DUPLICATE_END = ascii(",\"duplicate\": true}"); // the space is a quirk of the protocol
 
     static final byte[] NO_REPLY = {};
 
@@ -41,22 +40,22 @@ final class PublishAcks {
         send(sequence, DUPLICATE_END, reply, offset, length);
     }
 
-    /** With further fields after the sequence, e.g. {@code ,"val":"3"}. */
+    /** Acknowledges with further fields after the sequence, e.g. {@code ,"val":"3"}. */
     void stored(long sequence, @Nullable String furtherFields, byte[] reply, int offset, int length) {
         send(sequence, furtherFields == null ? END : ascii(furtherFields + "}"), reply, offset, length);
     }
 
-    /** {@code error} instead of a sequence. */
+    /** Responds with {@code error} instead of a sequence. */
     void refused(ApiError error, byte[] reply, int offset, int length) {
         send(NOTHING, text(error), reply, offset, length);
     }
 
-    /** The answer to a message that came while too much was waiting. */
+    /** Rejects a message that arrived while the backlog was full. */
     void tooMany(byte[] reply, int offset, int length) {
         send(TOO_MANY, text(JetStreamError.STREAM_TOO_MANY_REQUESTS.toError()), reply, offset, length);
     }
 
-    /** What the publisher would have got without a stream; clients try again after it. */
+    /** Sends the no-responders status, as if there were no stream; clients retry after it. */
     void noResponders(byte[] reply, int offset, int length) {
         send(NO_RESPONDERS, NOTHING, reply, offset, length);
     }
@@ -65,7 +64,7 @@ final class PublishAcks {
         return ascii("{\"error\":" + GoJson.compactText(error) + errorEnd);
     }
 
-    /** A message with any payload to where a publisher waits. */
+    /** Sends an arbitrary message to a publisher's reply subject. */
     void send(byte[] headers, byte[] payload, byte[] reply, int offset, int length) {
         OutboundMessage message = host.outbound();
         message.to(reply, offset, length).body(headers, payload);

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers publishers and notifies consumers once a message is durable. All answers of one stream are sent in the order of the messages.
+ * Responds to publishers and notifies consumers once a message is durable. All responses of one stream are sent in the order of the messages.
  * Owned by the lane.
  */
 public final class StreamCommit implements CommitState, CommitQueue.Waiting {
@@ -58,7 +58,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         return committed;
     }
 
-    /** {@code sequence} was given to a message; its publisher waits at the reply subject (length 0: nobody waits). */
+    /** Acknowledges the message that got {@code sequence} once it is durable (reply length 0: no ack is expected). */
     public void stored(long sequence, byte[] reply, int offset, int length) {
         int waiting = context.config().noAck() ? 0 : length;
         if (memory) {
@@ -72,7 +72,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         queue.await(store.position(), this, sequence, reply, offset, waiting);
     }
 
-    /** The same with further fields in the acknowledgement, e.g. {@code ,"val":"3"}. */
+    /** Acknowledges a message with further fields, e.g. {@code ,"val":"3"}. */
     public void stored(long sequence, String furtherFields, byte[] reply, int offset, int length) {
         if (length == 0 || context.config().noAck()) {
             stored(sequence, reply, offset, 0);
@@ -84,8 +84,8 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     }
 
     /**
-     * A message was purged, deleted or acknowledged: what is left shows that, and is not shown before it is durable. What limits remove needs
-     * no such care: the message that pushed others out is newer than they are, and is not shown either.
+     * Records that a message was purged, deleted or acknowledged. The remaining messages reveal the removal, so reads wait until it is
+     * durable. Removals by limits need no such care: the message that evicted others is newer than they are, and is not visible yet either.
      */
     public void removed() {
         removed = store.position();
@@ -101,13 +101,14 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         return memory || queue.hasReached(store.position());
     }
 
-    /** The message was stored before, as {@code original}. */
+    /** Acknowledges a duplicate of the message {@code original}. */
     public void duplicate(long original, byte[] reply, int offset, int length) {
         if (length == 0 || context.config().noAck()) {
             return;
         }
         long position = store.position();
-        // A batch that did not fit leaves sequences after the last message: nothing may come that makes them durable.
+        // A batch that did not fit leaves sequences after the last message, and no later write may come to make them
+        // durable.
         if (isSettled() || queue.isDurable(position)) {
             acks.duplicate(original, reply, offset, length);
         } else {
@@ -116,8 +117,8 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     }
 
     /**
-     * The message was rejected. The reason may be a change that is not durable yet: then the answer waits for it. "No space" is no such
-     * reason, and what waits may wait for space itself.
+     * Rejects a message. If the reason may be a change that is not durable yet, the response waits for that change. "No space" is never such a
+     * reason, and the pending changes may themselves be waiting for space.
      */
     public void refused(ApiError error, byte[] reply, int offset, int length) {
         if (length == 0 || context.config().noAck()) {
@@ -133,19 +134,19 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         }
     }
 
-    /** The same for the publisher of {@code message}. */
+    /** Sends a rejection to the publisher of {@code message}. */
     public void refused(ApiError error, IncomingMessage message) {
         refused(error, message.reply(), message.replyOffset(), message.replyLength());
     }
 
-    /** The message arrived while the lane's queue was full. */
+    /** Rejects a message that arrived while the lane's queue was full. */
     public void tooMany(byte[] reply, int offset, int length) {
         if (length > 0) {
             acks.tooMany(reply, offset, length);
         }
     }
 
-    /** The message has waited for the lane while the stream stopped. If this leader was deposed, the next one may have got it as well. */
+    /** Handles a message that was queued for the lane while the stream stopped. If this leader was deposed, the next one may have received it too. */
     public void tooLate(byte[] reply, int offset, int length) {
         if (length == 0 || context.config().noAck()) {
             return;
@@ -166,7 +167,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         }
     }
 
-    /** Sends {@code payload} to where a publisher waits, once all that was stored so far is durable. */
+    /** Sends {@code payload} to a publisher's reply subject, once all that was stored so far is durable. */
     public void send(byte[] payload, byte[] reply, int offset, int length) {
         if (length == 0) {
             return;
@@ -179,7 +180,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         }
     }
 
-    /** The message waits for the commit of its batch: an empty answer. */
+    /** Sends the empty response for a message that waits for the commit of its batch. */
     public void taken(byte[] reply, int offset, int length) {
         if (length > 0 && !context.config().noAck()) {
             acks.send(PublishAcks.NO_REPLY, PublishAcks.NO_REPLY, reply, offset, length);
@@ -204,7 +205,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         whenDurable(answer, why -> acks.refused(why, reply, 0, reply.length));
     }
 
-    /** A future that is completed with {@code value} once everything that was done so far is durable; it fails with the store. */
+    /** Returns a future that completes with {@code value} once everything that was done so far is durable; it fails if the store fails. */
     public <T> CompletableFuture<T> whenDurable(T value) {
         return memory ? CompletableFuture.completedFuture(value) : queue.future(store.position(), value);
     }
@@ -243,7 +244,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         }
     }
 
-    /** The last sequence has advanced without a publisher to answer: by a purge beyond the end, a mirror or a fast batch. */
+    /** Records that the last sequence has advanced with no publisher to acknowledge: by a purge beyond the end, a mirror or a fast batch. */
     public void advanced(long sequence) {
         stored(sequence, PublishAcks.NO_REPLY, 0, 0);
     }
@@ -268,7 +269,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         }
     }
 
-    /** The further fields in the acknowledgement of a counter. */
+    /** The further fields in the acknowledgment of a counter. */
     public static String counterFields(@Nullable String total) {
         return ",\"val\":\"" + total + '"';
     }

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 
 /**
- * What all parts of a stream share: its configuration, store, lane, account and phase. Owned by the lane; any thread may read the
+ * The state that all parts of a stream share: its configuration, store, lane, account and phase. Owned by the lane; any thread may read the
  * configuration.
  */
 public final class StreamContext {
@@ -20,7 +20,7 @@ public final class StreamContext {
     private volatile StreamConfig config;
     private Phase phase = Phase.NEW;
 
-    /** The context of a stream that has not started. */
+    /** Creates the context of a stream that has not started. */
     public StreamContext(StreamServices services, StreamHost host, StreamConfig config, StreamStore store) {
         this.services = services;
         this.host = host;
@@ -28,7 +28,7 @@ public final class StreamContext {
         this.store = store;
     }
 
-    /** What the streams of the lane share. */
+    /** The services that the streams of the lane share. */
     public StreamServices services() {
         return services;
     }
@@ -38,7 +38,7 @@ public final class StreamContext {
         return host;
     }
 
-    /** The messages. */
+    /** The message store. */
     public StreamStore store() {
         return store;
     }

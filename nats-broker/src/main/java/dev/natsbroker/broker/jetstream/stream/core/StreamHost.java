@@ -8,9 +8,7 @@ import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a stream and its consumers need of their account and server. Used on the stream's lane, except where noted.
- */
+/** The account and server, as seen by a stream and its consumers. Used on the stream's lane, except where noted. */
 public interface StreamHost {
     /** The account's name. */
     String account();
@@ -22,15 +20,15 @@ public interface StreamHost {
     /** The server's name. */
     String serverName();
 
-    /** The way from the stream's lane to the subscribers of the account. */
+    /** Publishes from the stream's lane to the subscribers of the account. */
     Publisher publisher();
 
-    /** The same to those of the system account; null if there is none. */
+    /** Publishes to the subscribers of the system account; null if there is none. */
     default @Nullable Publisher systemPublisher() {
         return null;
     }
 
-    /** The lane's message for whatever is published next; whoever fills it publishes it at once. */
+    /** The lane's reusable outbound message; a caller that fills it must publish it immediately. */
     OutboundMessage outbound();
 
     /**
@@ -40,26 +38,26 @@ public interface StreamHost {
      */
     Subscription subscribe(String subject, @Nullable String queue, LaneReceiver receiver);
 
-    /** The same for requests that the stream's next leader can answer as well: other servers stop sending them before a hand-over. */
+    /** Subscribes to requests that the stream's next leader can serve too; other servers stop sending them before a leadership transfer. */
     default Subscription serve(String subject, @Nullable String queue, LaneReceiver receiver) {
         return subscribe(subject, queue, receiver);
     }
 
-    /** What to subscribe in place of a receiver that stores its messages: it gets them at the pace of the stream's share of its log. */
+    /** Wraps a receiver that stores its messages, so that it is throttled to the stream's share of its log. */
     default LaneReceiver withinShare(LaneReceiver receiver) {
         return receiver;
     }
 
-    /** The stream will stop in a moment: it still gets the requests that are on their way, and has no {@linkplain #claimLease lease} any more. */
+    /** Announces that the stream is about to stop: it still receives in-flight requests, but no longer has a {@linkplain #claimLease lease}. */
     default void withdraw() {}
 
-    /** Ends a subscription; a message that is on its way may still arrive. */
+    /** Unsubscribes; an in-flight message may still arrive. */
     void unsubscribe(Subscription subscription);
 
     /**
-     * Has {@code onChange} called on the stream's lane soon after somebody has begun or ended to listen to a subject without wildcards.
+     * Calls {@code onChange} on the stream's lane soon after the interest in a literal subject has changed.
      *
-     * @return ends that
+     * @return an action that stops watching
      */
     Runnable watchInterest(byte[] subject, Runnable onChange);
 
@@ -68,18 +66,16 @@ public interface StreamHost {
      */
     void addUsage(boolean memory, long bytes);
 
-    /**
-     * Why the account or the server has no space for {@code bytes} more, as an error of the catalogue, or null if there is space.
-     */
+    /** Why the account or the server has no space for {@code bytes} more, as an API error, or null if there is space. */
     @Nullable
     Refusal spaceFor(boolean memory, long bytes);
 
-    /** The largest message that the server takes, in bytes. */
+    /** The server's maximum message size, in bytes. */
     default int maxPayload() {
         return 1 << 20;
     }
 
-    /** How many bytes may wait for a client: the most that one direct get of many messages sends. */
+    /** The maximum pending bytes of a client, which also limits the response to a batched direct get. */
     default long maxPending() {
         return 64L << 20;
     }
@@ -89,7 +85,7 @@ public interface StreamHost {
         return false;
     }
 
-    /** Whether it is sure that no other server has taken over the stream. If not, {@code retry} runs when that may have changed. */
+    /** Whether it is certain that no other server has taken over the stream. If not, {@code retry} runs when that may have changed. */
     default boolean claimLease(Runnable retry) {
         return true;
     }
@@ -99,7 +95,7 @@ public interface StreamHost {
         return null;
     }
 
-    /** Reasons to refuse a message for lack of space. */
+    /** Reasons to reject a message for lack of space. */
     enum Refusal {
         /** The account's limit is reached. */
         ACCOUNT(JetStreamError.ACCOUNT_RESOURCES_EXCEEDED),
@@ -114,7 +110,7 @@ public interface StreamHost {
             this.error = error;
         }
 
-        /** What the publisher is told. */
+        /** The error for the publisher. */
         public JetStreamError error() {
             return error;
         }

@@ -66,7 +66,7 @@ public final class StreamListeners {
         return false;
     }
 
-    /** The highest sequence that any consumer has delivered or passed. */
+    /** The highest sequence that any consumer has delivered or skipped. */
     public long delivered() {
         return listeners.stream().mapToLong(StreamListener::delivered).max().orElse(0);
     }

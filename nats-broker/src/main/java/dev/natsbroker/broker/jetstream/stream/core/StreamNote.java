@@ -6,26 +6,26 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The things that share the {@linkplain MetadataStore#note note} of a store. Used on the lane.
+ * The sections of the {@linkplain MetadataStore#note note} of a store. Used on the lane.
  *
  * <pre>
  *   note    | {@linkplain ClockSteps step} ... | piece ... |
- *   piece   | 2^63 - 1 | 16 bytes of the sources' text, filled up with zeros |
- *           | 2^63 - 2 | the same of the batches' text |
+ *   piece   | 2^63 - 1 | 16 bytes of the sources' text, padded with zeros |
+ *           | 2^63 - 2 | the same for the batches' text |
  * </pre>
  *
- * Older versions take a piece that they do not know for a step of messages that are lost, and ignore it.
+ * Older versions read an unknown piece as a clock step of lost messages, and ignore it.
  *
  * @param clock the steps of the wall clock
- * @param sources how far the sources have come
- * @param batches how far the open fast batches have come
+ * @param sources the positions of the sources
+ * @param batches the progress of the open fast batches
  */
 public record StreamNote(byte[] clock, String sources, String batches) {
     private static final long SOURCES = Long.MAX_VALUE;
     private static final long BATCHES = Long.MAX_VALUE - 1;
     private static final int TEXT_BYTES = ClockSteps.STEP - Long.BYTES;
 
-    /** What a store has kept. */
+    /** Reads the note of a store. */
     public static StreamNote of(MetadataStore store) {
         ByteBuffer note = ByteBuffer.wrap(store.note());
         ByteArrayOutputStream clock = new ByteArrayOutputStream();
@@ -51,17 +51,17 @@ public record StreamNote(byte[] clock, String sources, String batches) {
         return new StreamNote(steps, sources, batches);
     }
 
-    /** The same with another text of the sources. */
+    /** Returns a copy with another sources section. */
     public StreamNote withSources(String text) {
         return new StreamNote(clock, text, batches);
     }
 
-    /** The same with another text of the batches. */
+    /** Returns a copy with another batches section. */
     public StreamNote withBatches(String text) {
         return new StreamNote(clock, sources, text);
     }
 
-    /** Puts this in the place of what the store has kept. */
+    /** Replaces the store's note with this one. */
     public void saveIn(MetadataStore store) {
         ByteArrayOutputStream note = new ByteArrayOutputStream();
         note.writeBytes(clock);

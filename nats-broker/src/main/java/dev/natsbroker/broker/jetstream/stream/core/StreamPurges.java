@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The purges of a stream. A large one runs in steps, while the stream stores and delivers other messages; nothing that is stored after
- * its beginning belongs to it. Owned by the lane.
+ * The purges of a stream. A large purge runs in steps while the stream stores and delivers other messages; messages stored after it has
+ * started are not affected. Owned by the lane.
  *
- * <p>What others see meanwhile is a stream whose oldest messages have been purged already. Consumers learn of a purge at its end: until then
- * {@code num_pending} has what is gone. A stream that discards new messages when it is full counts what is not gone yet.
+ * <p>Meanwhile clients see a stream whose oldest messages are already purged. Consumers are notified when a purge ends; until then
+ * {@code num_pending} includes purged messages. A stream with discard policy new still counts the messages that are not yet removed.
  */
 public final class StreamPurges {
     private static final byte[] EVERYTHING = {'>'};
@@ -34,7 +34,7 @@ public final class StreamPurges {
         @Override
         public int step(int work) {
             if (isDone()) {
-                return work; // it was finished, or the stream is gone
+                return work; // the purge was already completed, or the stream is gone
             }
             try {
                 int left = purge.step(work);
@@ -84,7 +84,7 @@ public final class StreamPurges {
         return purge;
     }
 
-    /** The same for all messages that there are. */
+    /** Begins a purge of all current messages. */
     public void beginAll() {
         begin(EVERYTHING, store.lastSequence() + 1, 0);
     }
@@ -132,7 +132,7 @@ public final class StreamPurges {
         return below;
     }
 
-    /** Ends all purges: those of a {@code deleted} stream are cancelled, others are finished. */
+    /** Ends all purges: those of a {@code deleted} stream are canceled, others are finished. */
     public void stop(boolean deleted) {
         for (Running purge : List.copyOf(running)) {
             if (deleted) {

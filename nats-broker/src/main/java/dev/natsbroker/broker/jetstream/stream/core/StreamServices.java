@@ -7,15 +7,15 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.random.RandomGenerator;
 
 /**
- * What the streams of one log share on their lane. A lane may carry streams of several logs: each log has a {@link CommitQueue} of its own,
- * the rest is the same. Owned by the lane, except for {@link #lane} and {@link #intake}, which are thread-safe.
+ * The services that the streams of one log share on their lane. A lane may carry streams of several logs: each log has a {@link CommitQueue}
+ * of its own, the rest is the same. Owned by the lane, except for {@link #lane} and {@link #intake}, which are thread-safe.
  *
  * @param lane the thread that owns the streams
- * @param intake brings messages to it
- * @param commits answers that wait for the log
- * @param work what takes the streams long
+ * @param intake delivers messages to it
+ * @param commits responses that wait for the log
+ * @param work runs the streams' long-running tasks
  * @param clock the broker's clock
- * @param random the source of chance
+ * @param random the source of random numbers
  * @param log the operational log
  */
 public record StreamServices(
@@ -26,7 +26,7 @@ public record StreamServices(
         BrokerClock clock,
         RandomGenerator random,
         ServerLog log) {
-    /** For streams that have nothing long to do yet. */
+    /** Creates the services with a new, idle task runner. */
     public StreamServices(
             Lane lane,
             LaneIntake intake,
@@ -37,7 +37,7 @@ public record StreamServices(
         this(lane, intake, commits, new IncrementalTasks(lane), clock, random, log);
     }
 
-    /** The same for the streams of another log on this lane. */
+    /** Returns a copy for the streams of another log on this lane. */
     public StreamServices withCommits(CommitQueue others) {
         return new StreamServices(lane, intake, others, work, clock, random, log);
     }

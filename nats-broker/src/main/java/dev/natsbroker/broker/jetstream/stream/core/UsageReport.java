@@ -4,10 +4,7 @@ import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Tells the account how much a stream stores: not for each message, but when it has changed by much, and at the end of a batch. Owned
- * by the lane.
- */
+/** Reports a stream's storage usage to its account: not for each message, but after a large change and at the end of a batch. Owned by the lane. */
 public final class UsageReport {
     private static final long STEP_BYTES = 64 << 10;
 
@@ -28,14 +25,14 @@ public final class UsageReport {
         return context.host().spaceFor(memory, store.bytes() - reported + bytes);
     }
 
-    /** Something was stored. */
+    /** Called after messages were stored. */
     public void grown() {
         if (store.bytes() - reported >= STEP_BYTES) {
             flush();
         }
     }
 
-    /** Something was removed. */
+    /** Called after messages were removed. */
     public void shrunk() {
         if (reported - store.bytes() >= STEP_BYTES) {
             flush();
@@ -51,7 +48,7 @@ public final class UsageReport {
         }
     }
 
-    /** The stream is gone, or has stopped here. What is committed after that does not count it again. */
+    /** Releases the usage of a stream that was deleted or has stopped on this server. Later commits do not count it again. */
     public void release() {
         isReleased = true;
         context.host().addUsage(memory, -reported);

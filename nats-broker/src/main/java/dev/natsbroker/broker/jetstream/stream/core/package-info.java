@@ -1,4 +1,4 @@
-/** What the parts of a stream share: its context, its lane, times, ids, and the answers that wait for the log. */
+/** What the parts of a stream share: its context, its lane, times, ids, and the responses that wait for the log. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.stream.core;

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * What the reply subject of a delivered message says: {@code $JS.ACK.[<domain>.<account>.]<stream>.<consumer>.<deliveries>.<stream
+ * Parses the reply subject of a delivered message: {@code $JS.ACK.[<domain>.<account>.]<stream>.<consumer>.<deliveries>.<stream
  * sequence>.<consumer sequence>.<time>.<pending>[.<more>]}. Reused; owned by the lane.
  */
 public final class DeliveryReply {
@@ -18,7 +18,7 @@ public final class DeliveryReply {
     private byte[] bytes = {};
     private int first;
 
-    /** Reads the subject; returns whether it is one of a delivery. */
+    /** Parses the subject; returns whether it is the reply subject of a delivery. */
     public boolean parse(byte[] reply, int offset, int length) {
         bytes = reply;
         if (length < PREFIX.length || !Arrays.equals(reply, offset, offset + PREFIX.length, PREFIX, 0, PREFIX.length)) {

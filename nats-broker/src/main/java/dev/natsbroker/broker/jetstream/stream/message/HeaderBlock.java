@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A header block that is rewritten: for the few messages whose headers are not stored as they came. Reused; owned by the lane, valid
- * until the next rewrite.
+ * An editable header block, for the few messages whose headers are not stored as received. Reused; owned by the lane, valid until the next
+ * rewrite.
  */
 public final class HeaderBlock {
     private static final byte[] EMPTY = "NATS/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -15,7 +15,7 @@ public final class HeaderBlock {
     private byte[] bytes = new byte[256];
     private int length;
 
-    /** Begins with a copy of a block ({@code size} 0: with one without fields). */
+    /** Starts with a copy of a block, or with an empty block if {@code size} is 0. */
     public HeaderBlock copy(byte[] source, int offset, int size) {
         length = 0;
         return size == 0 ? append(EMPTY, 0, EMPTY.length) : append(source, offset, size);
@@ -97,12 +97,12 @@ public final class HeaderBlock {
         return length <= EMPTY.length ? 0 : length;
     }
 
-    /** The block in an array of its own. */
+    /** A copy of the block. */
     public byte[] toByteArray() {
         return Arrays.copyOf(bytes, length());
     }
 
-    /** Whether a block starts with more than the version: a status, which is not stored. */
+    /** Whether a block's first line has a status after the version; a status is not stored. */
     static boolean hasStatus(byte[] source, int offset, int size) {
         return size > VERSION.length
                 && source[offset + VERSION.length] != '\r'
@@ -110,7 +110,7 @@ public final class HeaderBlock {
                 && HeaderLines.lineEnd(source, offset, offset + size) < offset + size;
     }
 
-    /** Begins with a block without its status. */
+    /** Starts with a copy of a block, without its status. */
     HeaderBlock copyWithoutStatus(byte[] source, int offset, int size) {
         int end = offset + size;
         int line = HeaderLines.lineEnd(source, offset, end);

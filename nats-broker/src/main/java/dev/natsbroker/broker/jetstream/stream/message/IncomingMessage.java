@@ -11,7 +11,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A message on its way into a stream: what will be stored, where the publisher waits, and what the checks found out. Reused; owned by
+ * A message being ingested by a stream: the content to store, the publisher's reply subject, and the results of the checks. Reused; owned by
  * the lane.
  */
 public final class IncomingMessage {
@@ -43,7 +43,7 @@ public final class IncomingMessage {
     private long duplicateOf;
     private long lastOfSubject;
 
-    /** What a client published: points at its bytes, headers are scanned. */
+    /** Wraps a message that a client has published, without copying, and scans its headers. */
     public void take(Message published) {
         byte[] bytes = published.buffer();
         int body = published.bodyOffset();
@@ -56,7 +56,7 @@ public final class IncomingMessage {
     }
 
     /**
-     * What the server itself puts into the stream; nobody waits for it.
+     * Wraps a message that the server itself produces, which needs no ack.
      *
      * @param fromSource whether it comes from another stream, which has checked it
      */
@@ -68,7 +68,7 @@ public final class IncomingMessage {
         headers(headerBlock, 0, headerBlock.length);
     }
 
-    /** What another stream has delivered: points at its bytes; nobody waits for it. */
+    /** Wraps a message that another stream has delivered, without copying; it needs no ack. */
     public void takeCopy(Message delivered) {
         byte[] bytes = delivered.buffer();
         int body = delivered.bodyOffset();
@@ -139,12 +139,12 @@ public final class IncomingMessage {
         return importedBatchReply != null || FastBatchSubject.isAt(reply, replyOffset, replyLength);
     }
 
-    /** The reply subject of a fast batch that a service import has replaced; null if there is none. */
+    /** The reply subject of a fast batch before a service import replaced it; null if there is none. */
     public byte @Nullable [] importedBatchReply() {
         return importedBatchReply;
     }
 
-    /** The headers as something to change; to be followed by {@link #rewrite}. */
+    /** An editable copy of the headers; to be followed by {@link #rewrite}. */
     public HeaderBlock edit() {
         if (message.headers == rewritten.bytes() && message.headersLength > 0) {
             return rewritten;
@@ -152,13 +152,13 @@ public final class IncomingMessage {
         return rewritten.copy(message.headers, message.headersOffset, message.headersLength);
     }
 
-    /** Stores {@code block} instead of the headers that came. */
+    /** Stores {@code block} instead of the received headers. */
     public void rewrite(HeaderBlock block) {
         message.headers(block.bytes(), 0, block.length());
         headers.scan(block.bytes(), 0, block.length());
     }
 
-    /** The sequence of the message before it on its subject, 0 for none; known when it is stored, if it is to be republished. */
+    /** The previous sequence on its subject, 0 for none; set when the message is stored, if it is to be republished. */
     public long lastOfSubject() {
         return lastOfSubject;
     }
@@ -167,24 +167,24 @@ public final class IncomingMessage {
         lastOfSubject = sequence;
     }
 
-    /** Where the publisher waits; length 0 for nowhere. */
+    /** Sets the publisher's reply subject; length 0 for none. */
     public void reply(byte[] bytes, int offset, int length) {
         this.reply = bytes;
         this.replyOffset = offset;
         this.replyLength = length;
     }
 
-    /** What will be stored. */
+    /** The message to store. */
     public NewMessage message() {
         return message;
     }
 
-    /** What its headers say. */
+    /** The scanned headers. */
     public PublishHeaders headers() {
         return headers;
     }
 
-    /** The array with the subject on which the publisher waits. */
+    /** The array with the publisher's reply subject. */
     public byte[] reply() {
         return reply;
     }
@@ -213,7 +213,7 @@ public final class IncomingMessage {
         this.rollup = value;
     }
 
-    /** How long it stays; 0 for no limit of its own, -1 for ever. */
+    /** Its TTL in seconds; 0 for none of its own, -1 if it never expires. */
     public long ttlSeconds() {
         return ttlSeconds;
     }
@@ -222,7 +222,7 @@ public final class IncomingMessage {
         this.ttlSeconds = value;
     }
 
-    /** The new total of a counter, for the acknowledgement. */
+    /** The new total of a counter, for the acknowledgment. */
     public @Nullable String counterTotal() {
         return counterTotal;
     }
@@ -231,7 +231,7 @@ public final class IncomingMessage {
         this.counterTotal = value;
     }
 
-    /** The sequence of the message that this one repeats. */
+    /** The sequence of the message that this one duplicates. */
     public long duplicateOf() {
         return duplicateOf;
     }

@@ -8,7 +8,7 @@ public final class MessageTtl {
     public static final long NEVER = -1;
     /** Has no TTL. */
     public static final long NONE = 0;
-    /** Cannot be understood. */
+    /** The value is malformed. */
     public static final long INVALID = Long.MIN_VALUE;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -16,13 +16,13 @@ public final class MessageTtl {
 
     private MessageTtl() {}
 
-    /** The TTL in seconds that the headers ask for, {@link #NONE}, {@link #NEVER} or {@link #INVALID}. */
+    /** The TTL in seconds that the headers specify, {@link #NONE}, {@link #NEVER} or {@link #INVALID}. */
     public static long of(PublishHeaders headers) {
         int length = headers.length(PublishHeader.TTL);
         return length == 0 ? NONE : parse(headers.bytes(), headers.start(PublishHeader.TTL), length);
     }
 
-    /** The same for a value. */
+    /** Like {@link #of}, for a raw header value. */
     public static long parse(byte[] value, int offset, int length) {
         if (isNumber(value, offset, length)) {
             return number(value, offset, length);
@@ -47,7 +47,7 @@ public final class MessageTtl {
         return length > 0;
     }
 
-    /** A lone 0 is a duration for Go, and thus too short; other zeros are numbers, and mean none. */
+    /** Go parses a plain 0 as a duration, which is too short; other zeros are numbers, and mean no TTL. */
     private static long number(byte[] value, int offset, int length) {
         if (length > NUMBER_LENGTH_MAX) {
             return INVALID;
@@ -72,7 +72,7 @@ public final class MessageTtl {
         return true;
     }
 
-    /** When a message that was stored at {@code timeNanos} goes; the largest number for too far away. */
+    /** The expiry time of a message stored at {@code timeNanos}, saturating on overflow. */
     public static long deadline(long timeNanos, long seconds) {
         return seconds >= (Long.MAX_VALUE - timeNanos) / SECOND_NANOS
                 ? Long.MAX_VALUE

@@ -3,27 +3,27 @@ package dev.natsbroker.broker.jetstream.stream.message;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The headers of a message that a stream looks at. Names are compared with their case. */
+/** The message headers that a stream interprets. Names are case-sensitive. */
 public enum PublishHeader {
-    /** The key of deduplication. */
+    /** The deduplication key. */
     MSG_ID("Nats-Msg-Id"),
-    /** The stream that the publisher means. */
+    /** The stream that the publisher expects. */
     EXPECTED_STREAM("Nats-Expected-Stream"),
-    /** The last sequence of the stream that the publisher knows. */
+    /** The last sequence of the stream that the publisher expects. */
     EXPECTED_LAST_SEQUENCE("Nats-Expected-Last-Sequence"),
-    /** The last sequence of the subject that the publisher knows. */
+    /** The last sequence of the subject that the publisher expects. */
     EXPECTED_LAST_SUBJECT_SEQUENCE("Nats-Expected-Last-Subject-Sequence"),
-    /** The subject that the one before is about, if it is another. */
+    /** The subject that the expected last subject sequence refers to, if not the message's own. */
     EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT("Nats-Expected-Last-Subject-Sequence-Subject"),
-    /** The id of the last message that the publisher knows. */
+    /** The id of the last message that the publisher expects. */
     EXPECTED_LAST_MSG_ID("Nats-Expected-Last-Msg-Id"),
     /** Whether the message replaces older ones. */
     ROLLUP("Nats-Rollup"),
-    /** How long the message stays. */
+    /** The message's time to live. */
     TTL("Nats-TTL"),
-    /** What a counter is changed by. */
+    /** The increment of a counter. */
     INCREMENT("Nats-Incr"),
-    /** What a counter got from each source. */
+    /** The contribution of each source to a counter. */
     COUNTER_SOURCES("Nats-Counter-Sources"),
     /** Where a sourced message comes from. */
     STREAM_SOURCE("Nats-Stream-Source"),
@@ -35,13 +35,13 @@ public enum PublishHeader {
     BATCH_COMMIT("Nats-Batch-Commit"),
     /** When a scheduled message fires. */
     SCHEDULE("Nats-Schedule"),
-    /** Where a scheduled message goes. */
+    /** The subject that a scheduled message is published to. */
     SCHEDULE_TARGET("Nats-Schedule-Target"),
-    /** Where a scheduled message takes its body. */
+    /** The subject from which a scheduled message takes its payload. */
     SCHEDULE_SOURCE("Nats-Schedule-Source"),
-    /** The TTL of what a schedule publishes. */
+    /** The TTL of the messages that a schedule publishes. */
     SCHEDULE_TTL("Nats-Schedule-TTL"),
-    /** The roll-up of what a schedule publishes. */
+    /** The roll-up of the messages that a schedule publishes. */
     SCHEDULE_ROLLUP("Nats-Schedule-Rollup"),
     /** The time zone of a schedule. */
     SCHEDULE_TIME_ZONE("Nats-Schedule-Time-Zone"),
@@ -49,13 +49,13 @@ public enum PublishHeader {
     SCHEDULE_NEXT("Nats-Schedule-Next"),
     /** The subject of the schedule that published it. */
     SCHEDULER("Nats-Scheduler"),
-    /** Why a delete marker stands here. */
+    /** The reason for a delete marker. */
     MARKER_REASON("Nats-Marker-Reason"),
-    /** What a key-value client did. */
+    /** The operation of a key-value client. */
     KV_OPERATION("KV-Operation"),
-    /** Which level of the API the sender needs. */
+    /** The API level that the sender requires. */
     REQUIRED_API_LEVEL("Nats-Required-Api-Level"),
-    /** Who sent it, if it came from another account. */
+    /** The sender, if the message came from another account. */
     REQUEST_INFO("Nats-Request-Info");
 
     private static final int LENGTH_MAX = 48;
@@ -96,7 +96,7 @@ public enum PublishHeader {
         return null;
     }
 
-    /** Backwards: the names differ at their ends. */
+    /** Compares backward, because the names differ at their ends. */
     private static boolean isSame(byte[] name, byte[] source, int offset) {
         for (int i = name.length - 1; i >= 0; i--) {
             if (name[i] != source[offset + i]) {

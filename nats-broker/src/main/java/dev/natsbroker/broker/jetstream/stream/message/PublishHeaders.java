@@ -6,9 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Where the headers that a stream knows stand in a header block. Found in one pass over the bytes, without a copy; the first
- * occurrence of a name counts; a value is the rest of its line without leading blanks. Reused; owned by the lane, valid as long as
- * the bytes are.
+ * The offsets of the known headers in a header block. Found in one pass without copying; the first occurrence of a name counts; a value is the
+ * rest of its line without leading spaces. Reused; owned by the lane, valid as long as the bytes are.
  */
 public final class PublishHeaders {
     private static final int COUNT = PublishHeader.values().length;
@@ -18,7 +17,7 @@ public final class PublishHeaders {
     private byte[] bytes = new byte[0];
     private long present;
 
-    /** Forgets everything: the message has no headers. */
+    /** Resets to a message without headers. */
     public void clear() {
         present = 0;
     }
@@ -60,17 +59,17 @@ public final class PublishHeaders {
         lengths[index] = stop - value;
     }
 
-    /** Whether none of the known headers is there. */
+    /** Whether none of the known headers is present. */
     public boolean isEmpty() {
         return present == 0;
     }
 
-    /** Whether the header is there, perhaps with an empty value. */
+    /** Whether the header is present, possibly with an empty value. */
     public boolean has(PublishHeader header) {
         return (present >>> header.ordinal() & 1) != 0;
     }
 
-    /** Whether the header is there with a value. */
+    /** Whether the header is present with a non-empty value. */
     public boolean hasValue(PublishHeader header) {
         return has(header) && lengths[header.ordinal()] > 0;
     }
@@ -80,22 +79,22 @@ public final class PublishHeaders {
         return bytes;
     }
 
-    /** Where the value starts; only for a header that is there. */
+    /** Where the value starts; only for a header that is present. */
     public int start(PublishHeader header) {
         return starts[header.ordinal()];
     }
 
-    /** The length of the value, 0 if the header is not there. */
+    /** The length of the value, 0 if the header is absent. */
     public int length(PublishHeader header) {
         return has(header) ? lengths[header.ordinal()] : 0;
     }
 
-    /** The value as text, empty if the header is not there. */
+    /** The value as a string, empty if the header is absent. */
     public String text(PublishHeader header) {
         return has(header) ? new String(bytes, start(header), length(header), StandardCharsets.UTF_8) : "";
     }
 
-    /** The value in an array of its own, empty if the header is not there. */
+    /** A copy of the value, empty if the header is absent. */
     public byte[] copy(PublishHeader header) {
         return has(header) ? Arrays.copyOfRange(bytes, start(header), start(header) + length(header)) : new byte[0];
     }
@@ -106,7 +105,7 @@ public final class PublishHeaders {
                 && Arrays.equals(bytes, start(header), start(header) + expected.length, expected, 0, expected.length);
     }
 
-    /** Whether the value is {@code lowerCase}, in any case. */
+    /** Whether the value is {@code lowerCase}, ignoring case. */
     public boolean isIgnoringCase(PublishHeader header, String lowerCase) {
         int length = length(header);
         if (length != lowerCase.length()) {
@@ -121,7 +120,7 @@ public final class PublishHeaders {
         return true;
     }
 
-    /** The value as a number; -1 if it is none. */
+    /** The value as a number; -1 if it is not one. */
     public long number(PublishHeader header) {
         int length = length(header);
         return length == 0 ? -1 : Digits.parse(bytes, start(header), length);

@@ -3,14 +3,14 @@ package dev.natsbroker.broker.jetstream.stream.message;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import java.util.Arrays;
 
-/** A message of an atomic batch that waits for the commit: a copy. Owned by the lane. */
+/** A copy of a message of an atomic batch that waits for the commit. Owned by the lane. */
 public final class StagedMessage {
     private static final int OVERHEAD = 96;
 
     final byte[] subject;
     byte[] payload;
     byte[] headers;
-    /** Where and when it was stored, once it is. */
+    /** Its sequence and timestamp, once it is stored. */
     private long sequence;
 
     private long timeNanos;
@@ -33,12 +33,12 @@ public final class StagedMessage {
         return Arrays.copyOfRange(from.payload, from.payloadOffset, from.payloadOffset + from.payloadLength);
     }
 
-    /** The memory that it takes. */
+    /** Its memory usage. */
     public long bytes() {
         return (long) OVERHEAD + subject.length + headers.length + payload.length;
     }
 
-    /** Shows it as a message on its way. */
+    /** Points {@code incoming} at this message. */
     public void show(IncomingMessage incoming) {
         incoming.take(subject, headers, payload, false);
     }
@@ -48,7 +48,7 @@ public final class StagedMessage {
         headers = headersOf(incoming);
     }
 
-    /** Keeps what was stored: a counter's payload is another one than what came. */
+    /** Retains the message as stored, since a counter's payload differs from the published one. */
     public void keepStored(IncomingMessage stored) {
         headers = headersOf(stored);
         payload = stored.message().payload == payload ? payload : payloadOf(stored);
@@ -57,7 +57,7 @@ public final class StagedMessage {
         lastOfSubject = stored.lastOfSubject();
     }
 
-    /** Shows it as the message that was stored. */
+    /** Points {@code incoming} at the message as stored. */
     public void showStored(IncomingMessage incoming) {
         show(incoming);
         incoming.message().sequence = sequence;

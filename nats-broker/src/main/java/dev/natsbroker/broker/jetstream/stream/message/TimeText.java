@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 
 /**
- * Writes times as RFC 3339 in UTC with as many digits of a second as they need, without allocating: the date of the last day is kept.
- * Owned by one thread.
+ * Formats timestamps as RFC 3339 in UTC, with as many fractional digits as needed, without allocating; the most recent date is cached. Owned
+ * by one thread.
  */
 public final class TimeText {
     private static final long SECOND_NANOS = 1_000_000_000L;
@@ -16,7 +16,7 @@ public final class TimeText {
     private long day = Long.MIN_VALUE;
     private int length;
 
-    /** Formats nanoseconds since 1970; the text is in {@link #bytes} up to {@link #length}. */
+    /** Formats nanoseconds since the epoch; the text is in {@link #bytes} up to {@link #length}. */
     public TimeText format(long epochNanos) {
         long seconds = Math.floorDiv(epochNanos, SECOND_NANOS);
         int nanos = (int) Math.floorMod(epochNanos, SECOND_NANOS);

@@ -1,4 +1,4 @@
-/** Messages on their way into a stream and out of it: headers, time to live, copies. */
+/** Inbound and outbound messages of a stream: headers, TTL, copies. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.stream.message;

@@ -23,11 +23,11 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a stream the copy of another one: same sequences, same times; what the origin does not have is a gap here. Owned by the lane. */
+/** Mirrors another stream, preserving its sequences and timestamps; messages that the origin lacks become gaps. Owned by the lane. */
 final class MirrorLink extends OriginLink {
     private static final int API_LEVEL = 4;
 
-    /** With less than this to come, the mirror answers direct gets for its origin. */
+    /** With fewer pending messages than this, the mirror serves Direct Get for its origin. */
     private static final int CAUGHT_UP = 10;
 
     private final Intake ingest;
@@ -53,14 +53,14 @@ final class MirrorLink extends OriginLink {
         return "JS_MIRROR_" + nameHash(context);
     }
 
-    /** The same for all consumers of one stream. */
+    /** A hash that is the same for all consumers of one stream. */
     static String nameHash(StreamContext context) {
         String domain = context.host().domain();
         return ShortHash.of(
                 context.config().name() + ' ' + context.host().account() + (domain == null ? "" : ' ' + domain));
     }
 
-    /** Who is behind a consumer, for people that look at it. */
+    /** Consumer metadata that identifies its owner to operators. */
     static Map<String, String> metadata(StreamContext context, String kind) {
         Map<String, String> metadata = new HashMap<>();
         metadata.put("_nats." + kind + ".stream", context.config().name());
@@ -136,7 +136,10 @@ final class MirrorLink extends OriginLink {
         return true;
     }
 
-    /** Why account or server cannot take the copy; null if they can. A mirror that is at its {@code max_bytes} frees space by itself. */
+    /**
+     * Why the account or the server has no space for the copy; null if there is space. A mirror that is at its {@code max_bytes} frees space
+     * by itself.
+     */
     private StreamHost.@Nullable Refusal spaceFor(NewMessage message) {
         long size = context.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
         StreamHost.Refusal refusal = usage.spaceFor(size);
@@ -145,7 +148,7 @@ final class MirrorLink extends OriginLink {
         return displaces && refusal != StreamHost.Refusal.NO_TIER ? null : refusal;
     }
 
-    /** What the origin has checked is not checked again. */
+    /** Removes the headers that the origin has already checked. */
     static void stripHeaders(IncomingMessage incoming) {
         PublishHeaders headers = incoming.headers();
         boolean any = headers.has(PublishHeader.BATCH_ID)

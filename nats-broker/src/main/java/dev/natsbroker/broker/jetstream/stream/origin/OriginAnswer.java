@@ -11,7 +11,7 @@ import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 import org.jspecify.annotations.Nullable;
 
-/** What the origin of a mirror or source answers to the request for a consumer, as far as it matters here. Read once. */
+/** The relevant fields of an origin's response to a mirror's or source's consumer request. Read once. */
 final class OriginAnswer {
     private static final JsonFields<Failure, Failure> FAILURE = JsonFields.<Failure, Failure>of("server.ApiError")
             .field("code", INT, each -> each.code, (each, value) -> each.code = value)
@@ -63,7 +63,7 @@ final class OriginAnswer {
 
     private OriginAnswer() {}
 
-    /** The answer in that text, or null if it is none. */
+    /** Parses a response; null if it is malformed. */
     static @Nullable OriginAnswer parse(byte[] json) {
         try {
             return GoJsonReader.read(json, GoJsonReader.Unknown.IGNORE, FIELDS, new OriginAnswer());
@@ -97,7 +97,7 @@ final class OriginAnswer {
         return config.ackPolicy.equals("flow_control");
     }
 
-    /** The sequence of the origin in front of the first message that will come. */
+    /** The origin's sequence just before the first message to be delivered. */
     long deliveredSequence() {
         return delivered.sequence;
     }

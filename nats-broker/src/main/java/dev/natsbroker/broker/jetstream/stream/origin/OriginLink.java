@@ -20,12 +20,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of a stream to the origin of its messages: asks for a push consumer over the API, takes what it
- * delivers, answers its flow control, and begins again when something is missing or nothing comes. Owned by the lane.
+ * The connection of a stream to the origin of its messages: requests a push consumer through the API, receives its
+ * deliveries, replies to its flow control, and reconnects after a gap or silence. Owned by the lane.
  *
  * <pre>
- *   waiting (timer) → asking (reply subject, time-out) → connected (deliveries, health timer)
- *      ↑_______________________|________________________________|   by errors, gaps, silence
+ *   waiting (timer) → requesting (reply inbox, timeout) → connected (deliveries, health timer)
+ *      ↑_______________________|________________________________|   on errors, gaps, silence
  * </pre>
  */
 abstract class OriginLink {
@@ -43,7 +43,7 @@ abstract class OriginLink {
     final OriginTransforms transforms;
     final Nuid names;
 
-    /** The last sequence of the origin that is settled here. */
+    /** The last origin sequence that has been processed here. */
     long originSequence;
 
     /** The number of the consumer's last delivery. */
@@ -76,25 +76,25 @@ abstract class OriginLink {
         context.services().work().begin(transforms);
     }
 
-    /** What to ask the origin for now. */
+    /** Builds the next request to the origin. */
     abstract OriginRequest request();
 
-    /** The origin has a consumer now; returns false if the stream is not able to follow. */
+    /** Called when the origin has created the consumer; returns false if the stream cannot follow it. */
     abstract boolean connected(OriginAnswer answer, String identity);
 
     /**
-     * Takes a message.
+     * Handles a delivered message.
      *
-     * @return false if it has to come again, in a new connection
+     * @return false if it must be redelivered on a new connection
      */
     abstract boolean take(Message message, DeliveryReply delivery);
 
-    /** The origin is not the one that was known. Returns whether to ask again at once. */
+    /** Handles an origin whose identity has changed. Returns whether to retry immediately. */
     boolean forgetOrigin() {
         return false;
     }
 
-    /** Connects soon: not too often, later with each failure, and not all links at the same time. */
+    /** Schedules a connection attempt, rate-limited, with backoff and jitter. */
     final void connectSoon() {
         if (stopped || setup != null || asking != null) {
             return;
@@ -125,7 +125,7 @@ abstract class OriginLink {
         answers = context.host().subscribe(replySubject, null, answer -> answered(request, answer));
         int receivers = publish(request.write(context.host().outbound(), replySubject));
         long timeout = request.isDurable() ? DURABLE_ANSWER_NANOS : ANSWER_NANOS;
-        // Without anybody who could answer, there is nothing to wait for: the API may not be there yet.
+        // With no responders there is nothing to wait for: the API may not be available yet.
         answerTimeout = timers().after(receivers == 0 ? 0 : timeout, () -> timedOut(request, receivers > 0));
     }
 
@@ -141,7 +141,7 @@ abstract class OriginLink {
         }
     }
 
-    /** The consumer delivers although it did not answer: it is worth another try now. */
+    /** Retries now, because the consumer delivers although its response never arrived. */
     private void probed() {
         if (setup != null && fails > 0) {
             fails = 0;
@@ -159,7 +159,7 @@ abstract class OriginLink {
         int end = message.bodyOffset() + message.bodyLength();
         OriginAnswer answer = OriginAnswer.parse(Arrays.copyOfRange(message.buffer(), body, end));
         if (answer == null) {
-            return; // as if it had not come: the time-out follows
+            return; // ignored: the timeout will follow
         }
         status.scan(message);
         endRequest();
@@ -187,7 +187,7 @@ abstract class OriginLink {
 
     abstract ApiError requiresFlowControl();
 
-    /** Shows the reason in the stream's info, and tries again after a pause. */
+    /** Reports the reason in the stream's info, and retries after a delay. */
     final void failed(ApiError reason) {
         error = reason;
         fails++;
@@ -224,7 +224,7 @@ abstract class OriginLink {
 
     private void received(byte[] own, Message message) {
         if (own != consumer || !context.isActive() || context.store().hasFailed()) {
-            return; // of an earlier connection, or nothing can be stored
+            return; // from an earlier connection, or nothing can be stored
         }
         heardNanos = now();
         if (status.isControl(message)) {
@@ -243,7 +243,7 @@ abstract class OriginLink {
         }
     }
 
-    /** So many messages are still to come. */
+    /** Receives the number of messages still pending at the origin. */
     void caughtUpTo(long pending) {}
 
     private void control(Message message) {
@@ -253,7 +253,8 @@ abstract class OriginLink {
             byte[] block = ("NATS/1.0\r\nNats-Last-Consumer: " + deliverySequence + "\r\nNats-Last-Stream: "
                             + originSequence + "\r\n\r\n")
                     .getBytes(StandardCharsets.US_ASCII);
-            // It may stand for acknowledgements, so that the origin forgets what is not safe here yet.
+            // The reply may act as an ack, after which the origin removes messages, so they must be durable here
+            // first.
             commit.whenDurable(() -> send(to, block));
         } else if (status.lastDelivery() > 0 && status.lastDelivery() != deliverySequence) {
             retry();
@@ -266,7 +267,7 @@ abstract class OriginLink {
         publish(context.host().outbound().to(subject).body(block, NO_CONSUMER));
     }
 
-    /** Any client may play the origin and name a subject in a header, and a stored configuration may be older than its checks. */
+    /** Any client may impersonate the origin and name a subject in a header, and a stored configuration may predate its validation. */
     private int publish(OutboundMessage message) {
         Message view = message.view();
         return Subjects.hasWhitespace(view.subjectBuffer(), view.subjectOffset(), view.subjectLength())
@@ -274,7 +275,7 @@ abstract class OriginLink {
                 : context.host().publisher().publish(message);
     }
 
-    /** Ends the connection and makes another one, from the sequence after {@link #originSequence}. */
+    /** Reconnects, starting at the sequence after {@link #originSequence}. */
     final void retry() {
         disconnect();
         connectSoon();
@@ -304,7 +305,7 @@ abstract class OriginLink {
         return null;
     }
 
-    /** Ends the link for good; {@code withConsumer} says whether the origin's consumer goes as well, if it was ours. */
+    /** Stops the link permanently; {@code withConsumer} also deletes the origin's consumer, if this link created it. */
     final void stop(boolean withConsumer) {
         stopped = true;
         disconnect();
@@ -314,7 +315,7 @@ abstract class OriginLink {
         }
     }
 
-    /** How the consumer is called if it is ours. */
+    /** The name of the consumer, if this link creates it. */
     abstract String consumerName();
 
     final StreamSourceInfo info(long sequence) {

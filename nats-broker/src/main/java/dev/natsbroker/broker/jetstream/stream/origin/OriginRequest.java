@@ -18,13 +18,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The request by which a mirror or source gets its messages: for a push consumer of its own, or for a configured one to start again.
- * Immutable.
+ * The request with which a mirror or source creates its own push consumer, or resets a configured one. Immutable.
  *
  * @param source the origin
- * @param config what the consumer is asked to be; unused for a configured one
- * @param level the API level that the other side needs, 0 for any
- * @param identity the origin as it was known last; empty for unknown
+ * @param config the requested consumer configuration; unused for a configured consumer
+ * @param level the API level that the origin must have, 0 for any
+ * @param identity the last known identity of the origin; empty if unknown
  */
 record OriginRequest(StreamSource source, ConsumerConfig config, int level, String identity) {
     static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -34,7 +33,7 @@ record OriginRequest(StreamSource source, ConsumerConfig config, int level, Stri
     private static final String API = "$JS.API";
     private static final byte[] NOTHING = {};
 
-    /** What consumers of mirrors and sources have in common; the start is to be added. */
+    /** The consumer settings common to mirrors and sources; the caller adds the start position. */
     static ConsumerConfigBuilder consumer(
             StreamSource source, String name, String deliverSubject, Map<String, String> metadata) {
         List<String> filters = source.subjectTransforms().stream()
@@ -58,7 +57,7 @@ record OriginRequest(StreamSource source, ConsumerConfig config, int level, Stri
                 .filterSubjects(single ? List.of() : filters);
     }
 
-    /** Where the origin delivers. */
+    /** The deliver subject of the consumer. */
     static String deliverSubject(StreamSource source, String kind, Nuid names) {
         ExternalStream external = source.external();
         String name = '.' + kind + '.' + names.nextConsumerName();
@@ -71,7 +70,7 @@ record OriginRequest(StreamSource source, ConsumerConfig config, int level, Stri
         return subject.replace("..", ".");
     }
 
-    /** A request of the API as the origin is reached. */
+    /** The subject on which an API request reaches the origin. */
     static String subject(StreamSource source, String request) {
         ExternalStream external = source.external();
         return external == null ? API + request : withoutEmptyTokens(external.apiPrefix() + request);
@@ -82,7 +81,7 @@ record OriginRequest(StreamSource source, ConsumerConfig config, int level, Stri
         return source.consumer() != null;
     }
 
-    /** The same for a server that knows less. */
+    /** The equivalent request for an older server. */
     OriginRequest downgraded(Nuid names) {
         if (level > 4) {
             return new OriginRequest(source, config, level - 1, "");
@@ -94,7 +93,7 @@ record OriginRequest(StreamSource source, ConsumerConfig config, int level, Stri
         return new OriginRequest(source, plain, 0, "");
     }
 
-    /** Whether there is a way to ask for less. */
+    /** Whether the request can be downgraded for an older server. */
     boolean canBeDowngraded() {
         return config.sourcing() && (level > 4 || !isDurable());
     }

@@ -6,7 +6,7 @@ import dev.natsbroker.broker.message.Message;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** What the headers of heartbeats, flow control and answers of an origin say. Reused; owned by the lane. */
+/** Parses the headers of an origin's heartbeats, flow control requests and responses. Reused; owned by the lane. */
 final class OriginStatus {
     private static final byte[] CONTROL = ascii("NATS/1.0 100 ");
     private static final byte[] LAST_DELIVERY = ascii("Nats-Last-Consumer:");
@@ -36,18 +36,18 @@ final class OriginStatus {
         end = start + message.headersLength();
     }
 
-    /** The number of the last delivery, -1 if it is not said. */
+    /** The number of the last delivery, -1 if it is absent. */
     long lastDelivery() {
         byte[] value = value(LAST_DELIVERY);
         return Digits.parse(value, 0, value.length);
     }
 
-    /** Where the origin waits for an answer because it believes that this side has stalled; empty if it does not. */
+    /** The subject on which the origin awaits a flow control reply because it considers this side stalled; empty otherwise. */
     byte[] stalledReply() {
         return value(STALLED);
     }
 
-    /** Which stream the origin is; empty if it does not say. */
+    /** The identity of the origin stream; empty if it is absent. */
     String identity() {
         return new String(value(IDENTITY), StandardCharsets.US_ASCII);
     }

@@ -16,12 +16,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How subjects of an origin become subjects here: the first rule that matches counts. Few are tried one by one, many stand in an index, which is
- * made in steps. Owned by the lane.
+ * The subject transforms of an origin; the first matching rule applies. A few rules are tried one by one; many are put into an index, which is
+ * built in steps. Owned by the lane.
  */
 final class OriginTransforms implements IncrementalTask {
     private static final int FEW = 8;
-    /** What it costs to put a rule into the index. */
+    /** The cost of indexing one rule. */
     private static final int COST = 8;
 
     private static final class Rule {
@@ -69,7 +69,7 @@ final class OriginTransforms implements IncrementalTask {
         }
     }
 
-    /** Makes ready for {@link #apply}, which does what is left of it. */
+    /** Builds part of the index; {@link #apply} completes the rest. */
     @Override
     public int step(int work) {
         int left = work;

@@ -13,13 +13,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of {@code Nats-Stream-Source}: from which source a message is, and which of its messages. Written as
- * {@code <stream> <sequence> <filter> <destination> <subject> [<identity>]}.
+ * The value of {@code Nats-Stream-Source}: the source of a message, and its sequence there. Written as {@code <stream> <sequence> <filter>
+ * <destination> <subject> [<identity>]}.
  *
- * @param stream the stream, with the hashes of what else names it
+ * @param stream the stream, with the hashes of its other identifying settings
  * @param sequence the sequence there
  * @param index {@code <stream> <filter> <destination>}: one source of a configuration; empty in headers of old servers
- * @param identity which stream of that name it was; empty if unknown
+ * @param identity distinguishes streams of the same name; empty if unknown
  */
 record SourceHeader(String stream, long sequence, String index, String identity) {
     private static final String EVERYTHING = ">";
@@ -28,7 +28,7 @@ record SourceHeader(String stream, long sequence, String index, String identity)
     private static final int IDENTITY = 5;
     private static final String ACK_PREFIX = "$JS.ACK.";
 
-    /** The value as a header has it, or null if it cannot be read. */
+    /** Parses a header value; null if it is malformed. */
     static @Nullable SourceHeader parse(String value) {
         if (value.startsWith(ACK_PREFIX)) {
             return ofReply(value);
@@ -59,7 +59,7 @@ record SourceHeader(String stream, long sequence, String index, String identity)
         return Digits.parse(text.getBytes(StandardCharsets.UTF_8), 0, text.length());
     }
 
-    /** What the headers of a source's messages begin with. */
+    /** The prefix of the header values of a source's messages. */
     static String streamOf(StreamSource source) {
         ExternalStream external = source.external();
         StreamConsumerSource consumer = source.consumer();
@@ -68,7 +68,7 @@ record SourceHeader(String stream, long sequence, String index, String identity)
                 + (consumer == null ? "" : ":C=" + ShortHash.of(consumer.name()));
     }
 
-    /** {@code <filter> <destination>}, both with {@code >} for everything. */
+    /** {@code <filter> <destination>}, both with {@code >} foreverything. */
     static String rangeOf(StreamSource source) {
         List<SubjectTransformConfig> transforms = source.subjectTransforms();
         if (transforms.isEmpty()) {

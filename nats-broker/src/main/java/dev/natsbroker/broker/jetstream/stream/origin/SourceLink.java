@@ -22,8 +22,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gathers the messages of another stream: they get sequences and times of this one, and a header that says where they are from, by
- * which the link goes on after a restart. Owned by the lane.
+ * Sources the messages of another stream. They get this stream's sequences and timestamps, and a header with their origin, from which the link
+ * resumes after a restart. Owned by the lane.
  */
 final class SourceLink extends OriginLink {
     private static final int API_LEVEL = 5;
@@ -38,10 +38,10 @@ final class SourceLink extends OriginLink {
     private String identity = "";
     private boolean recreated;
 
-    /** Whether the sequence tells how far the link has come even if it is 0. */
+    /** Whether the sequence is a known position even if it is 0. */
     private boolean knowsPlace;
 
-    /** @param isNamedTwice whether the configuration has more sources of the same stream */
+    /** @param isNamedTwice whether the configuration has several sources of the same stream */
     SourceLink(
             StreamContext context,
             Intake ingest,
@@ -58,12 +58,12 @@ final class SourceLink extends OriginLink {
         this.isNamedTwice = isNamedTwice;
     }
 
-    /** Which source of the configuration it is. */
+    /** Identifies the source within the configuration. */
     String index() {
         return index;
     }
 
-    /** Begins at the place that was kept, if there is one. */
+    /** Starts at the persisted position, if there is one. */
     void restore(@Nullable SourceHeader kept) {
         if (kept != null) {
             resume(kept);
@@ -71,24 +71,24 @@ final class SourceLink extends OriginLink {
         knowsPlace = kept != null || context.store().lastSequence() == 0;
     }
 
-    /** How far it has come, if that is known. */
+    /** The current position, if it is known. */
     Optional<String> place() {
         return knowsPlace || originSequence > 0 ? Optional.of(headerOf(">", originSequence)) : Optional.empty();
     }
 
-    /** The link has come to what {@code stored} says, before the restart. */
+    /** Resumes at the position in {@code stored}, which was reached before the restart. */
     void resume(SourceHeader stored) {
         if (knowsPlace
                 && (stored.sequence() <= originSequence
                         || !identity.isEmpty() && !identity.equals(stored.identity()))) {
-            return; // later messages have left the stream already
+            return; // later messages were already removed from the stream
         }
         originSequence = stored.sequence();
         identity = stored.identity();
         recreated = false;
     }
 
-    /** Whether a header of an old server, without filter, can be of this source. */
+    /** Whether a header of an old server, without filter, can belong to this source. */
     boolean isOf(SourceHeader stored) {
         return stored.index().isEmpty()
                 ? header.strip().equals(stored.stream()) || source.name().equals(stored.stream())
@@ -119,7 +119,7 @@ final class SourceLink extends OriginLink {
             config.deliverPolicy(DeliverPolicy.BY_START_SEQUENCE).optStartSeq(source.optStartSeq());
             return;
         }
-        // Without a message that says how far it had come, time tells what must have been here already.
+        // Without a message that records the position, timestamps determine what must already have been sourced.
         ReadableStore store = context.store();
         Instant last =
                 knowsPlace || store.lastTimeNanos() == 0 ? null : Instant.ofEpochSecond(0, store.lastTimeNanos());
@@ -172,7 +172,7 @@ final class SourceLink extends OriginLink {
             return number <= deliverySequence;
         }
         if (!store(message, sequence)) {
-            originSequence = sequence - 1; // that one has to come again
+            originSequence = sequence - 1; // this message has to be redelivered
             return false;
         }
         deliverySequence = number;

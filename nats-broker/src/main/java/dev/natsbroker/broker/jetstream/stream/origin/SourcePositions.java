@@ -13,11 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Keeps how far the sources of a work queue or an interest stream have come: its messages, whose headers tell that in other streams, leave when
- * they are acknowledged. A place is logged after the messages that it stands for, as a line in the form of such a header. Owned by the lane.
+ * Persists the source positions of a work queue or interest stream. Other streams recover them from message headers, but here messages are
+ * removed when they are acknowledged. A position is logged after the messages that it covers, as a line in the format of such a header. Owned
+ * by the lane.
  */
 final class SourcePositions {
-    /** All places are logged together, so that more than these are not logged with each batch of messages. */
+    /** All positions are logged together, so with more sources than this they are not logged with each batch of messages. */
     private static final int FEW = 32;
 
     private static final long DELAY_OF_MANY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -39,7 +40,7 @@ final class SourcePositions {
         return context.config().retention() != RetentionPolicy.LIMITS;
     }
 
-    /** Gives new links the places that were kept for them. */
+    /** Restores the persisted positions of new links. */
     void restore(List<SourceLink> added) {
         if (!areKept()) {
             return;
@@ -54,7 +55,7 @@ final class SourcePositions {
         added.forEach(link -> link.restore(kept.get(link.index())));
     }
 
-    /** A link has come further. */
+    /** Called when a link has advanced. */
     void moved() {
         if (isDue || !areKept()) {
             return;
@@ -73,7 +74,7 @@ final class SourcePositions {
         }
     }
 
-    /** Logs the places, if they have changed. */
+    /** Logs the positions, if they have changed. */
     void save() {
         isDue = false;
         String places = areKept()

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds how far the sources of a stream had come: reads backwards from its end until each source has shown a message. Looks only at
- * subjects that the sources write to, in several turns of the lane. Owned by the lane; used once.
+ * Recovers the positions of a stream's sources by reading backward from its end until a message of each source is found. Reads only subjects
+ * that the sources write to, in several turns of the lane. Owned by the lane; used once.
  */
 final class SourceScan {
     private static final int TURN = 1_024;
@@ -88,7 +88,7 @@ final class SourceScan {
         for (SourceLink link : wanted) {
             subjects.addAll(subjectsOf(link.source));
         }
-        // What rewrites subjects makes them unpredictable.
+        // A subject transform makes the subjects unpredictable.
         filter = context.config().subjectTransform() != null ? SubjectFilter.ALL : SubjectFilter.of(subjects);
     }
 

@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Where a stream gets messages from besides its subjects: the stream that it mirrors, or its sources. Owned by the lane. */
+/** The origins of a stream: the stream that it mirrors, or its sources. Owned by the lane. */
 public final class StreamOrigins {
     private final StreamContext context;
     private final Intake ingest;
@@ -28,7 +28,7 @@ public final class StreamOrigins {
     private final SourcePositions places;
     private @Nullable MirrorLink mirror;
 
-    /** The origins of a stream; {@code onMirrorCaughtUp} runs when a mirror is close enough to its origin to answer its direct gets. */
+    /** Creates the origins of a stream; {@code onMirrorCaughtUp} runs when a mirror is close enough to its origin to serve its direct gets. */
     public StreamOrigins(
             StreamContext context, Intake ingest, StreamCommit commit, UsageReport usage, Runnable onMirrorCaughtUp) {
         this.context = context;
@@ -81,7 +81,7 @@ public final class StreamOrigins {
         }
     }
 
-    /** The configuration has changed: connects to new origins, leaves those that are gone. */
+    /** Applies a changed configuration: connects to new origins, and disconnects from removed ones. */
     public void updated(StreamConfig before) {
         StreamConfig config = context.config();
         MirrorLink link = mirror;
@@ -103,7 +103,7 @@ public final class StreamOrigins {
         Set<String> kept = new HashSet<>();
         for (StreamSource source : configured) {
             SourceLink link = sources.get(SourceHeader.indexOf(source));
-            // A change of the start alone does not matter any more; one of the way to the origin does.
+            // A changed start position no longer matters; a changed path to the origin does.
             if (link != null
                     && Objects.equals(link.source.external(), source.external())
                     && Objects.equals(link.source.consumer(), source.consumer())) {
@@ -120,7 +120,7 @@ public final class StreamOrigins {
         addSources(configured);
     }
 
-    /** Leaves all origins; if the stream is {@code deleted}, also removes what it has there. */
+    /** Disconnects from all origins; if the stream is {@code deleted}, also deletes its consumers there. */
     public void stop(boolean deleted) {
         places.saveIfDue();
         scans.forEach(SourceScan::cancel);
@@ -134,14 +134,14 @@ public final class StreamOrigins {
         sources.clear();
     }
 
-    /** How far the mirror has come, or null if the stream is none. */
+    /** The progress of the mirror, or null if the stream is not a mirror. */
     @Nullable
     public StreamSourceInfo mirrorInfo() {
         MirrorLink link = mirror;
         return link == null ? null : link.info(0);
     }
 
-    /** How far the sources have come. */
+    /** The progress of the sources. */
     public List<StreamSourceInfo> sourceInfos() {
         return sources.values().stream()
                 .map(link -> link.info(link.originSequence))

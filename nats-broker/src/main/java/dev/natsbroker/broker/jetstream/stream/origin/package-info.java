@@ -1,4 +1,4 @@
-/** Mirrors and sources: streams that take their messages from others. */
+/** Mirrors and sources: streams that copy their messages from other streams. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.stream.origin;

@@ -3,9 +3,7 @@ package dev.natsbroker.broker.jetstream.stream.read;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 
-/**
- * How much of a batch was sent, in this step and in all: a step is short enough for others not to notice it. Owned by the lane.
- */
+/** Tracks how much of a batch was sent, in this step and in total. A step is short enough not to delay other clients. Owned by the lane. */
 final class BatchStep {
     private static final int MESSAGES_MAX = 256;
     private static final long BYTES_MAX = 256 << 10;
@@ -28,14 +26,14 @@ final class BatchStep {
                 request.maxBytes() > 0 ? request.maxBytes() : context.host().maxPending();
     }
 
-    /** Begins a step; returns whether anybody still listens. */
+    /** Begins a step; returns whether the requester still has interest. */
     boolean begin() {
         looks = 0;
         bytesBefore = bytes;
         return context.host().publisher().hasInterest(reply, 0, reply.length);
     }
 
-    /** Counts a look at a message, whether it is sent or not; returns whether the step has had its time. */
+    /** Counts an examined message, sent or not; returns whether the step's budget is used up. */
     boolean isOver() {
         return looks++ == MESSAGES_MAX || bytes - bytesBefore >= BYTES_MAX;
     }
@@ -49,7 +47,7 @@ final class BatchStep {
         return messages;
     }
 
-    /** Whether the batch has as much as it may. */
+    /** Whether the batch has reached its limits. */
     boolean isFull() {
         return messages >= messagesMax || bytes >= bytesMax;
     }

@@ -18,15 +18,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers {@code $JS.API.DIRECT.GET.<stream>} and {@code $JS.API.DIRECT.GET.<stream>.<subject>} (ADR-31). An answer that shows a change
- * which is not durable yet, be it a message or the lack of one, is sent once it is. Owned by the lane; nothing is allocated for the last
- * message of a subject.
+ * Serves {@code $JS.API.DIRECT.GET.<stream>} and {@code $JS.API.DIRECT.GET.<stream>.<subject>} (ADR-31). A response that exposes a change,
+ * whether a message or its absence, is delayed until that change is durable. Owned by the lane; nothing is allocated for the last message of a
+ * subject.
  */
 public final class DirectGet {
-    /** All servers that can answer a direct get are one queue group. */
+    /** All servers that can serve a direct get form one queue group. */
     public static final String QUEUE = SystemQueue.NAME;
 
-    /** This replica cannot answer, and another one may: the client has to ask again. */
+    /** Sent when this replica cannot respond but another one may, so that the client retries. */
     static final byte[] NO_RESPONDERS = DirectReply.statusOf("503");
 
     private static final byte[] NOT_FOUND = DirectReply.statusOf("404 Message Not Found");
@@ -57,12 +57,12 @@ public final class DirectGet {
         this.batches = new DirectGetBatch(context, commits, replies);
     }
 
-    /** Takes requests whose body says which message is requested. */
+    /** Receives requests whose payload selects the message. */
     public LaneReceiver requests() {
         return this::request;
     }
 
-    /** Takes requests whose subject ends with the subject of the message. */
+    /** Receives requests whose subject ends with the subject of the message. */
     public LaneReceiver lastBySubject() {
         return this::lastBySubject;
     }
@@ -97,7 +97,7 @@ public final class DirectGet {
         }
     }
 
-    /** Returns whether to answer. A request that has waited while the stream stopped here is left to the other replicas. */
+    /** Returns whether to respond. A request that was queued while the stream stopped here is left to the other replicas. */
     private boolean admit(Message message) {
         if (message.hasReply() && !commits.isActive() && context.host().isReplicated()) {
             new HeldGet(context.host(), requests(), message).passOn();
@@ -108,7 +108,7 @@ public final class DirectGet {
     private void batch(MessageGetRequest request, Message message) {
         byte[] reply = replyOf(message);
         long last = store.lastSequence();
-        if (commits.isCommitted() || store.isFull()) { // then nobody knows when the rest will be durable
+        if (commits.isCommitted() || store.isFull()) { // on a full disk it is unknown when the rest will be durable
             batches.answer(request, Math.min(last, commits.committed()), reply);
         } else {
             commits.whenDurable(() -> batches.answer(request, last, reply), why -> notDurable(reply));
@@ -141,7 +141,7 @@ public final class DirectGet {
         }
     }
 
-    /** A message that turns out to be damaged has left the stream: the one before it is the last then. */
+    /** A message that turns out to be damaged is removed, and its predecessor becomes the last. */
     private boolean readLastOf(byte[] subject, int offset, int length) {
         long tried = 0;
         long sequence = lastOf(subject, offset, length);
@@ -175,8 +175,8 @@ public final class DirectGet {
     }
 
     /**
-     * Reads the single message that is asked for; returns whether there is one. If it turns out to be damaged it has left the stream, and
-     * another one may be meant.
+     * Reads the single requested message; returns whether there is one. If it turns out to be damaged it is removed, and the request may then
+     * select another.
      */
     public static boolean read(ReadableStore store, MessageGetRequest request, StoredMessage into) {
         long tried = 0;
@@ -191,7 +191,7 @@ public final class DirectGet {
         return false;
     }
 
-    /** The sequence of the single message that is asked for, or 0. */
+    /** The sequence of the single requested message, or 0. */
     private static long find(ReadableStore store, MessageGetRequest request) {
         long sequence = startOf(store, request);
         if (!request.nextBySubject().isEmpty()) {
@@ -203,7 +203,7 @@ public final class DirectGet {
         return store.lastMatching(SubjectFilter.of(request.lastBySubject()), store.lastSequence());
     }
 
-    /** The sequence at which a request starts, 0 if it does not say. */
+    /** The sequence at which a request starts, 0 if it has none. */
     static long startOf(ReadableStore store, MessageGetRequest request) {
         var time = request.startTime();
         return time == null ? request.sequence() : store.firstAtOrAfter(nanos(time));
@@ -213,7 +213,7 @@ public final class DirectGet {
         return java.util.concurrent.TimeUnit.SECONDS.toNanos(time.getEpochSecond()) + time.getNano();
     }
 
-    /** @param found whether {@link #stored} shows the message */
+    /** @param found whether {@link #stored} points at the message */
     private void send(boolean found, boolean withoutHeaders, Message message) {
         if (!found) {
             notFound(message);
@@ -244,7 +244,7 @@ public final class DirectGet {
         }
     }
 
-    /** A copy that stays when the message is removed. */
+    /** A copy that remains valid after the message is removed. */
     static StoredMessage copyOf(StoredMessage view) {
         int start = view.subjectOffset();
         byte[] bytes = Arrays.copyOfRange(view.buffer(), start, view.payloadOffset() + view.payloadLength());
@@ -260,7 +260,7 @@ public final class DirectGet {
         return copy;
     }
 
-    /** What was to be shown did not become durable here. Another replica may have it: then the client has to ask again. */
+    /** Handles a result that did not become durable here. If another replica may have it, the client has to retry. */
     private void notDurable(byte[] reply) {
         replies.status(context.host().isReplicated() ? NO_RESPONDERS : NOT_FOUND, reply, 0, reply.length);
     }

@@ -7,18 +7,18 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Direct gets of many messages. Their answers are sent in steps, in turn with those to others and with everything else that
- * the lane does, and not faster than the receivers take them. Owned by the lane.
+ * Serves batched direct gets. Responses are sent in steps, interleaved with each other and with the lane's other work, and no faster than the
+ * receivers read them. Owned by the lane.
  */
 final class DirectGetBatch {
     static final byte[] TOO_MANY_REQUESTS = DirectReply.statusOf("429 Too Many Requests");
 
-    /** So many answers may be under way. */
+    /** The maximum number of responses in progress. */
     private static final int ANSWERS_MAX = 1024;
 
-    /** One answer on its way. */
+    /** A response in progress. */
     interface Answer {
-        /** Sends some messages; returns whether that was all. */
+        /** Sends some messages; returns whether the response is complete. */
         boolean step();
     }
 
@@ -36,7 +36,7 @@ final class DirectGetBatch {
         this.replies = replies;
     }
 
-    /** Answers; messages after {@code end} are not shown: they may not be durable. */
+    /** Starts the response. Messages after {@code end} are omitted, because they may not be durable. */
     void answer(MessageGetRequest request, long end, byte[] reply) {
         if (answers.size() == ANSWERS_MAX) {
             replies.status(TOO_MANY_REQUESTS, reply, 0, reply.length);
@@ -58,7 +58,7 @@ final class DirectGetBatch {
     private void step() {
         isGoingOn = false;
         if (!commits.isActive()) {
-            if (context.host().isReplicated()) { // another replica can answer
+            if (context.host().isReplicated()) { // another replica can respond
                 answers.forEach(pending -> refuse(pending.reply));
             }
             answers.clear();
@@ -73,7 +73,7 @@ final class DirectGetBatch {
         }
     }
 
-    /** Returns whether the answer has ended. */
+    /** Returns whether the response is complete. */
     private boolean step(Pending pending) {
         try {
             return pending.answer.step();

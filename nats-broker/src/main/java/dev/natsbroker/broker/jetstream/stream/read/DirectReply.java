@@ -8,10 +8,7 @@ import dev.natsbroker.broker.message.Digits;
 import dev.natsbroker.broker.message.OutboundMessage;
 import java.nio.charset.StandardCharsets;
 
-/**
- * Writes stored messages in answer to direct gets: the stored headers, those of the stream, the payload. Nothing is allocated. Owned
- * by the lane.
- */
+/** Writes responses to direct gets: the stored headers, the stream's headers and the payload. Nothing is allocated. Owned by the lane. */
 final class DirectReply {
     private static final byte[] VERSION = ascii("NATS/1.0\r\n");
     private static final byte[] SEQUENCE = ascii("\r\nNats-Sequence: ");
@@ -33,12 +30,12 @@ final class DirectReply {
         this.stream = ascii("Nats-Stream: " + context.config().name() + "\r\nNats-Subject: ");
     }
 
-    /** One message. */
+    /** Sends a single message. */
     void message(StoredMessage stored, byte[] reply, int offset, int length) {
         write(stored, -1, 0, reply, offset, length);
     }
 
-    /** A message of a batch: {@code pending} more come, {@code last} came before. */
+    /** Sends a message of a batch; {@code pending} more follow, and {@code last} is the previous sequence. */
     void message(StoredMessage stored, long pending, long last, byte[] reply) {
         write(stored, pending, last, reply, 0, reply.length);
     }
@@ -78,7 +75,7 @@ final class DirectReply {
         host.publisher().publish(outbound.close());
     }
 
-    /** A payload alone. */
+    /** Sends only the payload. */
     void payload(StoredMessage stored, byte[] reply, int offset, int length) {
         OutboundMessage outbound = host.outbound();
         outbound.to(reply, offset, length)
@@ -87,12 +84,12 @@ final class DirectReply {
         host.publisher().publish(outbound.close());
     }
 
-    /** The end of a batch. */
+    /** Sends the end-of-batch marker. */
     void endOfBatch(long pending, long last, byte[] reply) {
         end(numbers(pending, last) + text(END), reply);
     }
 
-    /** The end of the last messages of many subjects. */
+    /** Sends the end-of-batch marker of a {@code multi_last} request. */
     void endOfBatch(long pending, long last, long upTo, byte[] reply) {
         end(numbers(pending, last) + text(UP_TO) + upTo + text(END), reply);
     }
@@ -107,7 +104,7 @@ final class DirectReply {
         host.publisher().publish(outbound);
     }
 
-    /** A status without a message, e.g. {@code 404 Message Not Found}. */
+    /** Sends a status without a message, e.g. {@code 404 Message Not Found}. */
     void status(byte[] status, byte[] reply, int offset, int length) {
         OutboundMessage outbound = host.outbound();
         outbound.to(reply, offset, length).body(status, NOTHING);

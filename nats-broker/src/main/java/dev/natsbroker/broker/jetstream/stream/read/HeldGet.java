@@ -7,10 +7,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A copy of a direct get that is answered later, or by another server. Owned by the lane. */
+/** A copy of a direct get request that is served later, or by another server. Owned by the lane. */
 public final class HeldGet {
 
-    /** About what the objects take that keep track of one request. */
+    /** The approximate memory of the objects that track one request. */
     private static final int OVERHEAD_BYTES = 192;
 
     private static final byte[] QUEUE = DirectGet.QUEUE.getBytes(StandardCharsets.US_ASCII);
@@ -25,7 +25,7 @@ public final class HeldGet {
     private final int replyLength;
     private final int headersLength;
 
-    /** Copies {@code request}, which {@code receiver} can answer. */
+    /** Copies {@code request}, which {@code receiver} can serve. */
     public HeldGet(StreamHost host, LaneReceiver receiver, Message request) {
         this.host = host;
         this.receiver = receiver;
@@ -39,12 +39,12 @@ public final class HeldGet {
                 .array();
     }
 
-    /** About how much memory holding it takes. */
+    /** The approximate memory that the held request uses. */
     public int memoryBytes() {
         return OVERHEAD_BYTES + bytes.length;
     }
 
-    /** Answers from the store as it is now. If the store throws, the client is asked to retry: a part of a batch may have been sent. */
+    /** Responds from the store's current state. If the store throws, the client is asked to retry: part of a batch may have been sent. */
     public void answer() {
         int body = subjectLength + replyLength;
         Message request = new Message();
@@ -58,7 +58,7 @@ public final class HeldGet {
         }
     }
 
-    /** Gives the request to another member of the queue group, which its holder has left; without one it has no responders. */
+    /** Forwards the request to another member of the queue group, which its holder has left; if there is none, the client gets no responders. */
     public void passOn() {
         byte[] subject = Arrays.copyOf(bytes, subjectLength);
         if (!host.publisher().hasInterest(subject, QUEUE) || publishTo(subject) == 0) {
@@ -77,7 +77,7 @@ public final class HeldGet {
                         .close());
     }
 
-    /** Answers that too many requests are held. */
+    /** Rejects the request because too many are held. */
     public void refuse() {
         status(DirectGetBatch.TOO_MANY_REQUESTS);
     }

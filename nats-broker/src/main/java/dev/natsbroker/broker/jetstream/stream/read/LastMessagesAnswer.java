@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.Deque;
 
 /**
- * The last messages of many subjects, perhaps as of an earlier time: first they are found, then sent, both in steps. What is stored after the
- * request does not belong to the answer. Owned by the lane.
+ * The response to a {@code multi_last} request: the last messages of many subjects, optionally as of an earlier time. They are first found,
+ * then sent, both in steps. Messages stored after the request are not included. Owned by the lane.
  */
 final class LastMessagesAnswer implements DirectGetBatch.Answer {
     private static final byte[] NO_RESULTS = DirectReply.statusOf("404 No Results");
@@ -25,20 +25,20 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
     private final BatchStep batch;
     private final SubjectFilter filter;
     private final StoredMessage stored = new StoredMessage();
-    /** The last sequence that counts; 0 if the request's time is before all messages. */
+    /** The highest sequence considered; 0 if the request's time is before all messages. */
     private final long upTo;
 
     private final long[] sequences = new long[RESULTS_MAX];
     private int count;
     private boolean isTooMany;
-    /** Subjects whose last message is after the bound: they are looked at again. */
+    /** Subjects whose last message is after the bound, and which need a second search. */
     private final Deque<byte[]> later = new ArrayDeque<>();
 
-    /** What was sent or not, rising, before a message turned out to be damaged; its subject has another last message since. */
+    /** The ascending sequences that were tried before a message turned out to be damaged, which gave its subject another last message. */
     private long[] tried = {};
 
     private final long bound;
-    /** Where looking for subjects goes on. */
+    /** Where the scan of subjects continues. */
     private int subject;
 
     private boolean isFound;

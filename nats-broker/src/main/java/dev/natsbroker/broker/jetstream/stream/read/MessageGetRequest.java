@@ -7,9 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Which messages somebody asks for, in {@code STREAM.MSG.GET} and {@code DIRECT.GET} (ADR-31). Filled by the reader, then not changed.
- */
+/** The body of a {@code STREAM.MSG.GET} or {@code DIRECT.GET} request (ADR-31). Filled by the parser, then not changed. */
 public final class MessageGetRequest {
     private static final JsonFields<MessageGetRequest, MessageGetRequest> FIELDS =
             JsonFields.<MessageGetRequest, MessageGetRequest>of("server.JSApiMsgGetRequest")
@@ -63,15 +61,15 @@ public final class MessageGetRequest {
     private MessageGetRequest() {}
 
     /**
-     * Reads a request.
+     * Parses a request.
      *
-     * @throws dev.natsbroker.broker.json.GoJsonException with the text for the client
+     * @throws dev.natsbroker.broker.json.GoJsonException with the message for the client
      */
     public static MessageGetRequest read(byte[] json, GoJsonReader.Unknown unknown) {
         return GoJsonReader.read(json, unknown, FIELDS, new MessageGetRequest());
     }
 
-    /** Whether it names nothing to get. */
+    /** Whether it selects nothing. */
     boolean isEmpty() {
         return sequence == 0
                 && lastBySubject.isEmpty()
@@ -80,7 +78,7 @@ public final class MessageGetRequest {
                 && startTime == null;
     }
 
-    /** Whether it has selectors that exclude each other, for a single message as well as for a direct get. */
+    /** Whether it has mutually exclusive selectors, for a single message as well as for a direct get. */
     private boolean isContradictory() {
         boolean last = !lastBySubject.isEmpty();
         return sequence != 0 && last
@@ -89,13 +87,13 @@ public final class MessageGetRequest {
                 || last && !nextBySubject.isEmpty();
     }
 
-    /** Whether {@code STREAM.MSG.GET} refuses it with 10003. */
+    /** Whether {@code STREAM.MSG.GET} rejects it with 10003. */
     public boolean isBadForMessageGet() {
         boolean nothing = sequence == 0 && lastBySubject.isEmpty() && nextBySubject.isEmpty() && startTime == null;
         return batch > 0 || maxBytes > 0 || nothing || isContradictory();
     }
 
-    /** Whether a direct get refuses it. */
+    /** Whether a direct get rejects it. */
     boolean isBadForDirectGet() {
         boolean multi = !multiLast.isEmpty();
         return isContradictory()
@@ -104,7 +102,7 @@ public final class MessageGetRequest {
                 || upToSequence != 0 && upToTime != null;
     }
 
-    /** Whether it says more than a direct get whose subject names the message may say. */
+    /** Whether it has fields that are not allowed in a direct get whose subject selects the message. */
     boolean isBadForLastBySubject() {
         return !isEmpty() || batch != 0 || upToSequence != 0 || upToTime != null;
     }
@@ -114,22 +112,22 @@ public final class MessageGetRequest {
         return sequence;
     }
 
-    /** The subject whose last message is wanted, or empty. */
+    /** The subject whose last message is requested, or empty. */
     String lastBySubject() {
         return lastBySubject;
     }
 
-    /** The subject whose next message is wanted, or empty. */
+    /** The subject whose next message is requested, or empty. */
     String nextBySubject() {
         return nextBySubject;
     }
 
-    /** How many messages at most, 0 for one without the ceremony of a batch. */
+    /** The maximum number of messages, 0 for a single message that is not sent as a batch. */
     long batch() {
         return batch;
     }
 
-    /** How many bytes at most, 0 for the server's choice. */
+    /** The maximum number of bytes, 0 for the server's default. */
     long maxBytes() {
         return maxBytes;
     }
@@ -140,23 +138,23 @@ public final class MessageGetRequest {
         return startTime;
     }
 
-    /** The subjects whose last messages are wanted. */
+    /** The subjects whose last messages are requested. */
     List<String> multiLast() {
         return multiLast;
     }
 
-    /** The last sequence that counts, 0 for all. */
+    /** The highest sequence to consider, 0 for no bound. */
     long upToSequence() {
         return upToSequence;
     }
 
-    /** The last time that counts. */
+    /** The latest timestamp to consider. */
     @Nullable
     Instant upToTime() {
         return upToTime;
     }
 
-    /** Whether payloads are wanted without headers. */
+    /** Whether payloads are requested without headers. */
     public boolean isWithoutHeaders() {
         return noHeaders;
     }

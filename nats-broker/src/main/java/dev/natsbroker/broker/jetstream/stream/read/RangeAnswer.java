@@ -5,7 +5,7 @@ import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 
-/** The next messages from a sequence or a time on. Owned by the lane. */
+/** The response to a batch request for the messages from a sequence or a time on. Owned by the lane. */
 final class RangeAnswer implements DirectGetBatch.Answer {
     private static final byte[] NOT_FOUND = DirectReply.statusOf("404 Message Not Found");
 
@@ -64,7 +64,8 @@ final class RangeAnswer implements DirectGetBatch.Answer {
 
     private void send(long sequence) {
         if (request.isWithoutHeaders()) {
-            replies.payload(stored, reply, 0, reply.length); // the reference forgets to count, so must we
+            // nats-server does not count this message, and we must match it.
+            replies.payload(stored, reply, 0, reply.length);
         } else {
             pending = Math.max(0, pending - 1);
             replies.message(stored, pending, last, reply);

@@ -10,14 +10,14 @@ import java.util.StringTokenizer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A time pattern of six fields: second, minute, hour, day of the month, month, day of the week. Each is a list of numbers, names
- * ({@code jan}, {@code mon}), ranges and steps such as {@code 1-5}, {@code *}{@code /15} or {@code 10/5}. If both kinds of day are
- * given, either of them is enough. Immutable.
+ * A cron expression of six fields: second, minute, hour, day of the month, month, day of the week. Each is a list of numbers, names
+ * ({@code jan}, {@code mon}), ranges and steps such as {@code 1-5}, {@code *}{@code /15} or {@code 10/5}. If both day fields are restricted, a
+ * match of either is enough. Immutable.
  */
 final class CronExpression {
     private static final int FIELDS = 6;
 
-    /** A pattern that does not come true within so many years never does, e.g. the 30th of February. */
+    /** A pattern without a match within this many years never matches, e.g. February 30. */
     private static final int YEARS_MAX = 5;
 
     private static final List<String> NONE = List.of();
@@ -41,7 +41,7 @@ final class CronExpression {
         dayOfWeek = Field.parse(fields.get(5), 0, 6, DAYS);
     }
 
-    /** The expression that the text spells, or null if it is none. */
+    /** Parses an expression; null if it is malformed. */
     static @Nullable CronExpression parse(String text) {
         StringTokenizer tokens = new StringTokenizer(text, " \t\n\u000B\f\r");
         if (tokens.countTokens() != FIELDS) {
@@ -56,7 +56,7 @@ final class CronExpression {
         }
     }
 
-    /** The first whole second after {@code after} that the expression stands for in {@code zone}, or null if there is none. */
+    /** The first whole second after {@code after} that matches in {@code zone}, or null if there is none. */
     @Nullable
     Instant next(Instant after, ZoneId zone) {
         ZonedDateTime at = after.atZone(zone).truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);

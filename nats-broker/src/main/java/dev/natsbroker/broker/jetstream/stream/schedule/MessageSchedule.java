@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * When a scheduled message fires: the value of {@code Nats-Schedule} (ADR-51). Immutable.
  *
- * @param at the only time, or null
+ * @param at the time of a one-shot schedule, or null
  * @param everyNanos the interval, or 0
  * @param cron the pattern, or null
- * @param zone the zone in which the pattern holds
+ * @param zone the time zone of the pattern
  */
 record MessageSchedule(
         @Nullable Instant at, long everyNanos, @Nullable CronExpression cron, ZoneId zone) {
-    /** What {@link #next} says of a time that never comes. */
+    /** The result of {@link #next} if the schedule never fires. */
     static final long NEVER = Long.MAX_VALUE;
 
     private static final String AT = "@at ";
@@ -28,9 +28,9 @@ record MessageSchedule(
     private static final long SECOND_NANOS = 1_000_000_000L;
 
     /**
-     * The schedule that {@code pattern} spells, or null if it is none.
+     * Parses a schedule; null if {@code pattern} is malformed.
      *
-     * @param zone of {@code Nats-Schedule-Time-Zone}, or null if that is not there; only patterns of six fields may have one
+     * @param zone from {@code Nats-Schedule-Time-Zone}, or null if that is absent; only six-field patterns may have one
      */
     static @Nullable MessageSchedule parse(String pattern, @Nullable ZoneId zone) {
         if (pattern.startsWith(AT)) {
@@ -71,7 +71,7 @@ record MessageSchedule(
         };
     }
 
-    /** The zone with that name of the IANA's list, or null if there is none. */
+    /** The IANA time zone with that name, or null if there is none. */
     static @Nullable ZoneId zone(String name) {
         try {
             return switch (name) {
@@ -91,8 +91,8 @@ record MessageSchedule(
     }
 
     /**
-     * When it fires after {@code fromNanos}. What would be in the past already is left out, so that a schedule fires once, however
-     * often its time has come while the server was down. Times are nanoseconds since 1970; {@link #NEVER} if that time never comes.
+     * The next firing time after {@code fromNanos}. Times in the past are skipped, so that a schedule fires only once however many were missed
+     * while the server was down. Times are nanoseconds since the epoch; {@link #NEVER} if there is none.
      */
     long next(long fromNanos, long nowNanos) {
         Instant once = at;
@@ -104,8 +104,8 @@ record MessageSchedule(
     }
 
     /**
-     * When it fires that was to fire at {@code dueNanos}, now that the wall clock was set forward by {@code movedNanos}: an interval is a
-     * duration, everything else a date. It never waits longer than a schedule that begins now.
+     * Adjusts the firing time {@code dueNanos} after the wall clock was stepped forward by {@code movedNanos}: an interval is relative,
+     * everything else absolute. The result is never later than that of a schedule that starts now.
      */
     long afterClockSet(long dueNanos, long movedNanos, long nowNanos) {
         if (at != null) {

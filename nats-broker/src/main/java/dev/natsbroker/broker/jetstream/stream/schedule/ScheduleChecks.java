@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the {@code Nats-Schedule*} headers of a message are right and allowed (ADR-51). Owned by the lane. */
+/** Validates the {@code Nats-Schedule*} headers of a message (ADR-51). Owned by the lane. */
 public final class ScheduleChecks {
     static final byte[] PURGE = "purge".getBytes(StandardCharsets.US_ASCII);
 
@@ -33,13 +33,13 @@ public final class ScheduleChecks {
         this.context = context;
     }
 
-    /** A subject as a key of {@code staged}: one character a byte. */
+    /** A subject as a key of {@code staged}: one character per byte. */
     public static String key(byte[] subject, int offset, int length) {
         return new String(subject, offset, length, StandardCharsets.ISO_8859_1);
     }
 
     /**
-     * Why the message is refused, or null. A schedule gets {@code Nats-Rollup: sub}.
+     * Why the message is rejected, or null. A schedule gets {@code Nats-Rollup: sub}.
      *
      * @param staged subjects that its batch has written to, and whether their last message is a schedule
      */
@@ -78,7 +78,7 @@ public final class ScheduleChecks {
         return error;
     }
 
-    /** The schedule that the headers spell, or null if it is none. */
+    /** Parses the schedule in the headers; null if there is no valid one. */
     static @Nullable MessageSchedule parse(PublishHeaders headers) {
         ZoneId zone = null;
         if (headers.has(PublishHeader.SCHEDULE_TIME_ZONE)) {
@@ -166,7 +166,7 @@ public final class ScheduleChecks {
                 : JetStreamError.MESSAGE_SCHEDULES_ROLLUP_INVALID;
     }
 
-    /** Clients use {@code Nats-Schedule-Next} and {@code Nats-Scheduler} together, to end a schedule. */
+    /** Clients use {@code Nats-Schedule-Next} and {@code Nats-Scheduler} together, to cancel a schedule. */
     private @Nullable JetStreamError scheduler(
             IncomingMessage incoming, StreamConfig config, Map<String, Boolean> staged) {
         PublishHeaders headers = incoming.headers();

@@ -15,8 +15,8 @@ final class ScheduleTable {
      *
      * @param subject its subject as {@link ScheduleChecks#key} writes it
      * @param sequence of the message that is the schedule
-     * @param dueNanos when it fires, in nanoseconds since 1970
-     * @param setBy the sequence of the message that says so: the schedule, or what it published last
+     * @param dueNanos when it fires, in nanoseconds since the epoch
+     * @param setBy the sequence of the message that determined this time: the schedule, or the last message it published
      */
     record Entry(String subject, long sequence, long dueNanos, long setBy) {}
 
@@ -24,7 +24,7 @@ final class ScheduleTable {
     private final TreeSet<Entry> byTime =
             new TreeSet<>(Comparator.comparingLong(Entry::dueNanos).thenComparingLong(Entry::sequence));
 
-    /** Adds a schedule, in the place of the one before it on that subject. */
+    /** Adds a schedule, replacing any previous one on that subject. */
     void put(String subject, long sequence, long dueNanos) {
         Entry before = bySubject.get(subject);
         if (before == null || before.sequence <= sequence) {
@@ -32,7 +32,7 @@ final class ScheduleTable {
         }
     }
 
-    /** Message {@code setBy} says that the schedule fires at {@code dueNanos} next. */
+    /** Sets the next firing time to {@code dueNanos}, as recorded in message {@code setBy}. */
     void next(String subject, long dueNanos, long setBy) {
         Entry before = bySubject.get(subject);
         if (before != null && before.setBy < setBy) {
@@ -40,7 +40,7 @@ final class ScheduleTable {
         }
     }
 
-    /** Moves a schedule: it could not fire, or the wall clock was set. */
+    /** Reschedules an entry that could not fire, or after a step of the wall clock. */
     void postpone(Entry entry, long dueNanos) {
         if (entry.equals(bySubject.get(entry.subject))) {
             replace(new Entry(entry.subject, entry.sequence, dueNanos, entry.setBy));
@@ -77,12 +77,12 @@ final class ScheduleTable {
         return byTime.isEmpty() ? null : byTime.first();
     }
 
-    /** All, the first to fire first. */
+    /** All schedules, in firing order. */
     Iterable<Entry> byTime() {
         return byTime;
     }
 
-    /** All, as they are now. */
+    /** A snapshot of all schedules. */
     List<Entry> all() {
         return List.copyOf(byTime);
     }

@@ -24,15 +24,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scheduled messages (ADR-51): a stored message with {@code Nats-Schedule} publishes to its target when its time comes.
- * Nothing but the messages is kept: what is due when follows from the schedules and from what they have published. Owned by the
- * lane, on whose timers it runs.
+ * Scheduled messages (ADR-51): a stored message with {@code Nats-Schedule} publishes to its target when it is due. Only the messages are
+ * persisted: firing times are derived from the schedules and the messages that they have published. Owned by the lane, on whose timers it
+ * runs.
  */
 public final class ScheduledMessages {
     private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** So many messages are read, or published, before others of the lane get a turn. */
+    /** The number of messages read or published before yielding to the lane's other work. */
     private static final int TURN = 1_024;
 
     private final StreamContext context;
@@ -49,7 +49,7 @@ public final class ScheduledMessages {
     private boolean scanning;
     private boolean closed;
 
-    /** The schedules of a stream; {@code publisher} checks and stores the messages that they produce. */
+    /** Creates the scheduler of a stream; {@code publisher} checks and stores the messages that they produce. */
     public ScheduledMessages(StreamContext context, StreamPurges purges, Consumer<IncomingMessage> publisher) {
         this.context = context;
         this.store = context.store();
@@ -83,7 +83,7 @@ public final class ScheduledMessages {
         return ScheduleChecks.key(target.subject, target.subjectOffset, target.subjectLength);
     }
 
-    /** Notes what a message says of schedules, be it new or found by the recovery. */
+    /** Applies a message's schedule headers, whether it is new or found by the recovery. */
     private void take(long sequence, long timeNanos, String subject, PublishHeaders from) {
         MessageSchedule schedule = from.hasValue(PublishHeader.SCHEDULE) ? ScheduleChecks.parse(from) : null;
         long due = schedule == null ? MessageSchedule.NEVER : schedule.next(timeNanos, now());
@@ -104,7 +104,7 @@ public final class ScheduledMessages {
             long due = TimeUnit.SECONDS.toNanos(next.getEpochSecond()) + next.getNano();
             table.next(ScheduleChecks.key(scheduler, 0, scheduler.length), due, sequence);
         } catch (GoJsonException e) {
-            // "purge", or what another server wrote: the schedule's own pattern says when it fires.
+            // "purge", or what another server wrote: the schedule's own pattern determines when it fires.
         }
     }
 
@@ -150,7 +150,7 @@ public final class ScheduledMessages {
         }
     }
 
-    /** Reads the stored messages in several turns of the lane; what is stored meanwhile knows better. */
+    /** Reads the stored messages in several turns of the lane; messages stored meanwhile take precedence. */
     private void scan(long from) {
         long sequence = closed ? 0 : store.nextMatching(SubjectFilter.ALL, from);
         for (int i = 0; sequence > 0 && i < TURN; i++) {
@@ -165,7 +165,7 @@ public final class ScheduledMessages {
             context.services().lane().executeNext(() -> scan(next));
         } else {
             if (store.lastTimeNanos() > now()) {
-                clockSet(0); // the clock stands earlier than in the life before
+                clockSet(0); // the clock is earlier than in the previous run
             }
             arm();
         }
@@ -182,10 +182,13 @@ public final class ScheduledMessages {
         if (!headers.hasValue(PublishHeader.SCHEDULE) || !isReplaced()) {
             take(message.sequence(), message.timeNanos(), ScheduleChecks.key(message.buffer(), start, length), headers);
         }
-        end(message.sequence(), headers); // a crash may have come between
+        end(message.sequence(), headers); // a crash may have prevented the removal
     }
 
-    /** Whether a client has stored the last message on the subject of the schedule just read, which must not fire before the scan is there. */
+    /**
+     * Whether a client has stored the last message on the subject of the schedule just read, which must not fire before the scan reaches that
+     * message.
+     */
     private boolean isReplaced() {
         long last = store.lastOf(message.buffer(), message.subjectOffset(), message.subjectLength());
         if (last == message.sequence()) {
@@ -200,7 +203,7 @@ public final class ScheduledMessages {
         return !of.hasValue(PublishHeader.SCHEDULER);
     }
 
-    /** Stops the timer for good. */
+    /** Stops the timer permanently. */
     public void close() {
         closed = true;
         stop();
@@ -211,7 +214,7 @@ public final class ScheduledMessages {
         timer = null;
     }
 
-    /** The time now, in nanoseconds since 1970; what is due when follows a wall clock that was set. */
+    /** The current time in nanoseconds since the epoch. Adjusts the firing times if the wall clock was stepped. */
     private long now() {
         long moved = watch.movedNanos();
         if (moved != 0) {
@@ -259,7 +262,7 @@ public final class ScheduledMessages {
         arm();
     }
 
-    /** Those whose time has come, in the order of their sequences. */
+    /** The schedules that are due, in sequence order. */
     private List<ScheduleTable.Entry> due() {
         long now = now();
         List<ScheduleTable.Entry> due = new ArrayList<>();
@@ -275,7 +278,7 @@ public final class ScheduledMessages {
 
     private void fire(ScheduleTable.Entry entry) {
         if (publish.publish(entry)) {
-            // It has moved on if its message was stored; else there was no space for it.
+            // The schedule has advanced if its message was stored; otherwise there was no space, so retry later.
             table.postpone(entry, now() + RETRY_NANOS);
         } else {
             table.remove(entry.subject());

@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the message that a schedule publishes when its time has come, and puts it into the stream. Owned by the lane. */
+/** Builds the message of a schedule that is due, and stores it in the stream. Owned by the lane. */
 final class ScheduledPublish {
     private static final DateTimeFormatter LOCAL_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX");
     private static final byte[] NOTHING = {};
@@ -37,7 +37,7 @@ final class ScheduledPublish {
         this.publisher = publisher;
     }
 
-    /** Publishes; returns false if the message is no schedule any more. The stream's checks may still refuse what is published. */
+    /** Publishes; returns false if the stored message is no longer a schedule. The stream's checks may still reject the published message. */
     boolean publish(ScheduleTable.Entry entry) {
         ReadableStore store = context.store();
         if (!store.read(entry.sequence(), schedule) || schedule.headersLength() == 0) {
@@ -48,7 +48,7 @@ final class ScheduledPublish {
         byte[] target = headers.copy(PublishHeader.SCHEDULE_TARGET);
         long now = context.services().clock().epochNanos();
         long next = parsed == null ? MessageSchedule.NEVER : parsed.next(entry.dueNanos(), now);
-        // A schedule from an archive was never checked.
+        // A schedule restored from a backup was never validated.
         boolean hasTarget = target.length > 0 && !Subjects.hasWhitespace(target, 0, target.length);
         if (parsed == null || next == MessageSchedule.NEVER || !hasTarget) {
             return false;
