@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.config;
 
 /**
- * What the connections of one account may use; -1 stands for no limit.
+ * Connection limits of one account; -1 means unlimited.
  *
  * @param maxConnections client connections of the account
  * @param maxSubscriptions subscriptions of one connection
@@ -10,7 +10,7 @@ package dev.natsbroker.broker.config;
  */
 public record AccountLimits(int maxConnections, int maxSubscriptions, int maxPayload, int maxLeafNodes) {
 
-    /** The value that stands for no limit. */
+    /** The value that means unlimited. */
     public static final int UNLIMITED = -1;
 
     /** No limits. */

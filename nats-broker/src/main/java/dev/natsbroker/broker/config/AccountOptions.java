@@ -4,17 +4,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An account: a subject space of its own with its users.
+ * An account: an isolated subject space with its own users.
  *
  * @param name name of the account
  * @param users its users
- * @param limits what its connections may use
+ * @param limits its connection limits
  * @param mappings subject mappings for messages published in it
  * @param defaultPermissions permissions of its users that have none of their own; null for none
- * @param jetStream its limits for JetStream; null for an account without JetStream
- * @param exports what it offers to other accounts
- * @param imports what it uses of other accounts
- * @param tracing where messages with a sampled {@code traceparent} are reported; null for nowhere
+ * @param jetStream its JetStream limits; null if JetStream is disabled for the account
+ * @param exports the streams and services that it exports to other accounts
+ * @param imports the streams and services that it imports from other accounts
+ * @param tracing the trace destination for messages with a sampled {@code traceparent}; null for none
  */
 public record AccountOptions(
         String name,
@@ -38,7 +38,7 @@ public record AccountOptions(
         imports = List.copyOf(imports);
     }
 
-    /** An account that traces only the messages that name a destination. */
+    /** Creates an account that traces only messages that specify a trace destination. */
     public AccountOptions(
             String name,
             List<UserOptions> users,
@@ -51,7 +51,7 @@ public record AccountOptions(
         this(name, users, limits, mappings, defaultPermissions, jetStream, exports, imports, null);
     }
 
-    /** An account that shares nothing with others. */
+    /** Creates an account without exports and imports. */
     public AccountOptions(
             String name,
             List<UserOptions> users,
@@ -62,53 +62,53 @@ public record AccountOptions(
         this(name, users, limits, mappings, defaultPermissions, jetStream, List.of(), List.of());
     }
 
-    /** An account with users and nothing else. */
+    /** Creates an account that has only users. */
     public static AccountOptions of(String name, UserOptions... users) {
         return new AccountOptions(name, List.of(users), AccountLimits.NONE, List.of(), null, null);
     }
 
-    /** The same account with other users. */
+    /** Returns a copy with the given users. */
     public AccountOptions withUsers(List<UserOptions> newUsers) {
         return new AccountOptions(
                 name, newUsers, limits, mappings, defaultPermissions, jetStream, exports, imports, tracing);
     }
 
-    /** The same account with other limits. */
+    /** Returns a copy with the given limits. */
     public AccountOptions withLimits(AccountLimits newLimits) {
         return new AccountOptions(
                 name, users, newLimits, mappings, defaultPermissions, jetStream, exports, imports, tracing);
     }
 
-    /** The same account with other mappings. */
+    /** Returns a copy with the given mappings. */
     public AccountOptions withMappings(List<MappingOptions> newMappings) {
         return new AccountOptions(
                 name, users, limits, newMappings, defaultPermissions, jetStream, exports, imports, tracing);
     }
 
-    /** The same account with other default permissions. */
+    /** Returns a copy with the given default permissions. */
     public AccountOptions withDefaultPermissions(@Nullable PermissionOptions newPermissions) {
         return new AccountOptions(name, users, limits, mappings, newPermissions, jetStream, exports, imports, tracing);
     }
 
-    /** The same account with other limits for JetStream; null for none. */
+    /** Returns a copy with the given JetStream limits; null disables JetStream for the account. */
     public AccountOptions withJetStream(@Nullable JetStreamAccountOptions newJetStream) {
         return new AccountOptions(
                 name, users, limits, mappings, defaultPermissions, newJetStream, exports, imports, tracing);
     }
 
-    /** The same account with other exports. */
+    /** Returns a copy with the given exports. */
     public AccountOptions withExports(ExportOptions... newExports) {
         return new AccountOptions(
                 name, users, limits, mappings, defaultPermissions, jetStream, List.of(newExports), imports, tracing);
     }
 
-    /** The same account with other imports. */
+    /** Returns a copy with the given imports. */
     public AccountOptions withImports(ImportOptions... newImports) {
         return new AccountOptions(
                 name, users, limits, mappings, defaultPermissions, jetStream, exports, List.of(newImports), tracing);
     }
 
-    /** The same account with another destination for traces; null for none. */
+    /** Returns a copy with the given trace destination; null for none. */
     public AccountOptions withTracing(@Nullable TraceOptions newTracing) {
         return new AccountOptions(
                 name, users, limits, mappings, defaultPermissions, jetStream, exports, imports, newTracing);

@@ -5,19 +5,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may connect, outside of accounts.
+ * Authentication and authorization settings outside of {@code accounts}.
  *
  * @param user the single user; null for none
  * @param password password of the single user, plain or bcrypt
  * @param token the single token, plain or bcrypt; null for none
- * @param timeout time to authenticate; null for the default, see {@link BrokerOptions#authTimeout()}
+ * @param timeout authentication timeout; null for the default, see {@link BrokerOptions#authTimeout()}
  * @param users the users of the default account
  * @param defaultPermissions permissions of users that have none of their own
- * @param noAuthUser user that a client without credentials becomes; null for none
- * @param operator accounts and users that come with signed tokens, instead of those that are configured
- * @param callout a service that decides who may connect; null for none
- * @param proxyRequired whether a trusted proxy has to vouch for who uses the single user or token
- * @param required whether connections have to log in even if nobody is named who could, so that all are rejected
+ * @param noAuthUser user that clients without credentials authenticate as; null for none
+ * @param operator operator mode, in which accounts and users are defined by signed JWTs instead of the configuration
+ * @param callout the auth callout service; null for none
+ * @param proxyRequired whether the single user or token must connect through a trusted proxy
+ * @param required whether authentication is required even if no credentials are configured, in which case all connections are rejected
  */
 public record AuthorizationOptions(
         @Nullable String user,
@@ -32,12 +32,12 @@ public record AuthorizationOptions(
         boolean proxyRequired,
         boolean required) {
 
-    /** Checks the ranges and copies the collections. */
+    /** Validates the ranges and copies the collections. */
     public AuthorizationOptions {
         users = List.copyOf(users);
     }
 
-    /** Open to everybody unless somebody is named. */
+    /** Creates options that require authentication only if credentials are configured. */
     public AuthorizationOptions(
             @Nullable String user,
             @Nullable String password,
@@ -63,7 +63,7 @@ public record AuthorizationOptions(
                 false);
     }
 
-    /** Without operator mode and without a service that decides. */
+    /** Creates options without operator mode and without auth callout. */
     public AuthorizationOptions(
             @Nullable String user,
             @Nullable String password,
@@ -75,17 +75,17 @@ public record AuthorizationOptions(
         this(user, password, token, timeout, users, defaultPermissions, noAuthUser, OperatorOptions.NONE, null, false);
     }
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static AuthorizationOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.user = user;
@@ -102,14 +102,14 @@ public record AuthorizationOptions(
         return builder;
     }
 
-    /** Leaves the secrets out. */
+    /** Omits the secrets. */
     @Override
     public String toString() {
         return "AuthorizationOptions[user=" + user + ", timeout=" + timeout + ", users=" + users + ", noAuthUser="
                 + noAuthUser + "]";
     }
 
-    /** Builds {@link AuthorizationOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link AuthorizationOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private @Nullable String user;
         private @Nullable String password;
@@ -180,7 +180,7 @@ public record AuthorizationOptions(
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public AuthorizationOptions build() {
             return new AuthorizationOptions(
                     user,

@@ -11,28 +11,27 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All options of a broker. Immutable; the same object stands behind the configuration file, the command line, Spring
- * properties and options that are built in code.
+ * All options of a broker. Immutable; the configuration file, the command line, Spring properties and the builder all produce this type.
  *
- * @param identity who this server says it is
- * @param listen where clients connect
- * @param limits what the server, a connection or a message may use
- * @param timing intervals and deadlines
- * @param log what is logged, and where
+ * @param identity name, tags and metadata of this server
+ * @param listen the client listener
+ * @param limits limits of the server, a connection and a message
+ * @param timing intervals and timeouts
+ * @param log log levels and destination
  * @param monitor HTTP monitoring
- * @param process files around the server process
- * @param authorization who may connect, outside of accounts
- * @param accounts accounts by name, in the order of their definition; {@value #GLOBAL_ACCOUNT} is not among them
+ * @param process files of the server process, such as the PID file
+ * @param authorization authentication and authorization outside of accounts
+ * @param accounts accounts by name, in definition order, excluding {@value #GLOBAL_ACCOUNT}
  * @param mappings subject mappings of the account {@value #GLOBAL_ACCOUNT}
- * @param systemAccount name of the account for system events; null for the default {@value #DEFAULT_SYSTEM_ACCOUNT}
- * @param noSystemAccount whether there is no system account
+ * @param systemAccount name of the system account; null for the default {@value #DEFAULT_SYSTEM_ACCOUNT}
+ * @param noSystemAccount whether the system account is disabled
  * @param tls TLS of the client listener; null for none
- * @param allowNonTls whether clients may stay in plain text although there is TLS
- * @param jetStream JetStream of the server
- * @param engine how the engine uses the machine
- * @param webSocket the port for WebSocket clients
+ * @param allowNonTls whether plaintext clients are accepted although TLS is configured
+ * @param jetStream JetStream settings
+ * @param engine thread and network transport settings
+ * @param webSocket the WebSocket listener
  * @param cluster the cluster that the server belongs to
- * @param leafNodes servers that extend this one, and servers that it extends
+ * @param leafNodes the leaf node listener and remotes
  * @param gateway the super-cluster that the server's cluster belongs to
  */
 public record BrokerOptions(
@@ -57,10 +56,10 @@ public record BrokerOptions(
         LeafNodeOptions leafNodes,
         GatewayOptions gateway) {
 
-    /** The account of users that have none of their own. */
+    /** The account of users that are not assigned to an account. */
     public static final String GLOBAL_ACCOUNT = "$G";
 
-    /** The account for system events unless another one is named. */
+    /** The default name of the system account. */
     public static final String DEFAULT_SYSTEM_ACCOUNT = "$SYS";
 
     private static final Duration DEFAULT_AUTH_TIMEOUT = Duration.ofSeconds(2);
@@ -71,7 +70,7 @@ public record BrokerOptions(
         mappings = List.copyOf(mappings);
     }
 
-    /** Without WebSocket and other servers. */
+    /** Creates options without WebSocket, cluster, leaf nodes and gateways. */
     public BrokerOptions(
             IdentityOptions identity,
             ListenOptions listen,
@@ -112,12 +111,12 @@ public record BrokerOptions(
                 GatewayOptions.defaults());
     }
 
-    /** Whether the server is connected to others: as part of a cluster or a super-cluster, or by leaf nodes. */
+    /** Whether the server connects to other servers by routes, gateways or leaf node connections. */
     public boolean hasOtherServers() {
         return cluster.enabled() || gateway.enabled() || leafNodes.enabled();
     }
 
-    /** Whether the server shares its streams with others: it has JetStream, a name, a system account, and a cluster, gateways or a hub that it extends. */
+    /** Whether JetStream is clustered: the server has JetStream, a name, a system account, and a cluster, gateways or a hub that it extends. */
     public boolean hasJetStreamCluster() {
         return jetStream.enabled()
                 && (cluster.enabled() || gateway.enabled() || extendsJetStream())
@@ -125,7 +124,7 @@ public record BrokerOptions(
                 && effectiveSystemAccount() != null;
     }
 
-    /** Whether the server, as a leaf node, asks its hub to have one JetStream with it. The hub agrees if the domain is the same. */
+    /** Whether the server, as a leaf node, requests to extend its hub's JetStream. The hub accepts if both have the same domain. */
     public boolean extendsJetStream() {
         boolean isMeant = switch (jetStream.extensionHint()) {
             case WILL_EXTEND -> true;
@@ -145,25 +144,22 @@ public record BrokerOptions(
                 .noneMatch(denied -> denied.equals(">") || denied.startsWith("$NRG."));
     }
 
-    /** A broker on {@code 0.0.0.0:4222} without authorization. */
+    /** Returns the default options: a broker on {@code 0.0.0.0:4222} without authorization. */
     public static BrokerOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static BrokerOptionsBuilder builder() {
         return new BrokerOptionsBuilder();
     }
 
-    /** A builder that starts with these options. */
+    /** Returns a builder initialized with these options. */
     public BrokerOptionsBuilder toBuilder() {
         return new BrokerOptionsBuilder(this);
     }
 
-    /**
-     * The time that a client has to authenticate: the configured one, else two seconds, else with TLS the timeout of the
-     * handshake and one second more.
-     */
+    /** The authentication timeout of clients: the configured value, or by default two seconds, or with TLS the handshake timeout plus one second. */
     public Duration authTimeout() {
         Duration configured = authorization.timeout();
         if (configured != null) {
@@ -172,12 +168,12 @@ public record BrokerOptions(
         return tls == null ? DEFAULT_AUTH_TIMEOUT : tls.timeout().plusSeconds(1);
     }
 
-    /** The address that the monitoring binds to: its own or that of the client listener. */
+    /** The bind address for monitoring: the configured one, or else that of the client listener. */
     public String monitorHost() {
         return Objects.requireNonNullElse(monitor.host(), listen.host());
     }
 
-    /** The users of the default account and of all others. */
+    /** The users of all accounts, including the default account. */
     public Stream<UserOptions> allUsers() {
         return Stream.concat(
                 authorization.users().stream(),
@@ -185,15 +181,15 @@ public record BrokerOptions(
     }
 
     /**
-     * Checks the options against each other, as a server does when it starts.
+     * Validates the options against each other, as a server does at startup.
      *
-     * @throws ConfigException with the first contradiction
+     * @throws ConfigException for the first conflict
      */
     public void validate() {
         new OptionsCheck(this).requireValid();
     }
 
-    /** What should be changed although the server can run with it, as texts for the log. */
+    /** Log messages about settings that are valid but should be changed. */
     public List<String> warnings() {
         return new OptionsCheck(this).warnings();
     }
@@ -206,18 +202,17 @@ public record BrokerOptions(
         return noSystemAccount ? null : DEFAULT_SYSTEM_ACCOUNT;
     }
 
-    /** Whether the system account is defined, and no other. */
+    /** Whether the system account is the only account defined. */
     public boolean hasOnlySystemAccount() {
         return accounts.size() == 1 && accounts.containsKey(effectiveSystemAccount());
     }
 
     /**
-     * What an account may use of JetStream; null if it has none.
+     * The JetStream limits of an account; null if JetStream is disabled for it.
      *
-     * <p>As in nats-server: while there is no account but {@value #GLOBAL_ACCOUNT} and that for system events,
-     * {@value #GLOBAL_ACCOUNT} has JetStream without limits. As soon as accounts are configured, those have it whose block
-     * says so, and no other. The account for system events never has it. Without JetStream in the server no account has
-     * it, whatever its block says; clients get "no responders" then.
+     * <p>As in nats-server, {@value #GLOBAL_ACCOUNT} has JetStream without limits as long as no accounts exist besides it and the system
+     * account. Once accounts are defined, JetStream must be enabled in each account that needs it. The system account never has JetStream. If
+     * JetStream is disabled on the server, no account has it, regardless of its configuration, and clients get "no responders".
      */
     public @Nullable JetStreamAccountOptions jetStreamOf(String account) {
         if (!jetStream.enabled() || account.equals(effectiveSystemAccount())) {

@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds {@link BrokerOptions} in code. The common settings have a method each; the others are reached through their area:
+ * Builds {@link BrokerOptions} in code. Common settings have their own methods; the rest are set through nested builders:
  *
  * <pre>{@code
  * BrokerOptions options = BrokerOptions.builder()
@@ -74,7 +74,7 @@ public final class BrokerOptionsBuilder {
         return this;
     }
 
-    /** Port for clients; 0 or -1 for any free one. */
+    /** Client port; 0 or -1 for a random free port. */
     public BrokerOptionsBuilder port(int port) {
         listen.port(port);
         return this;
@@ -104,7 +104,7 @@ public final class BrokerOptionsBuilder {
         return this;
     }
 
-    /** The user that a client without credentials becomes. */
+    /** The user that clients without credentials authenticate as. */
     public BrokerOptionsBuilder noAuthUser(String user) {
         authorization.noAuthUser(user);
         return this;
@@ -134,13 +134,13 @@ public final class BrokerOptionsBuilder {
         return this;
     }
 
-    /** Name of the account for system events. */
+    /** Name of the system account. */
     public BrokerOptionsBuilder systemAccount(@Nullable String name) {
         systemAccount = name;
         return this;
     }
 
-    /** Whether there is no system account. */
+    /** Whether the system account is disabled. */
     public BrokerOptionsBuilder noSystemAccount(boolean none) {
         noSystemAccount = none;
         return this;
@@ -152,110 +152,110 @@ public final class BrokerOptionsBuilder {
         return this;
     }
 
-    /** Whether clients may stay in plain text although there is TLS. */
+    /** Whether plaintext clients are accepted although TLS is configured. */
     public BrokerOptionsBuilder allowNonTls(boolean allow) {
         allowNonTls = allow;
         return this;
     }
 
-    /** Port of the HTTP monitoring; -1 for any free one. */
+    /** HTTP monitoring port; -1 for a random free port. */
     public BrokerOptionsBuilder httpPort(int port) {
         monitor.httpPort(port);
         return this;
     }
 
-    /** Interval of the server's PINGs and how many may stay unanswered. */
+    /** Interval between the server's PINGs, and the maximum number of outstanding PINGs. */
     public BrokerOptionsBuilder ping(Duration interval, int max) {
         timing.pingInterval(interval).pingMax(max);
         return this;
     }
 
-    /** Changes the identity. */
+    /** Customizes the server's identity. */
     public BrokerOptionsBuilder identity(UnaryOperator<IdentityOptions.Builder> change) {
         identity = change.apply(identity);
         return this;
     }
 
-    /** Changes the listener. */
+    /** Customizes the client listener. */
     public BrokerOptionsBuilder listen(UnaryOperator<ListenOptions.Builder> change) {
         listen = change.apply(listen);
         return this;
     }
 
-    /** Changes the limits. */
+    /** Customizes the limits. */
     public BrokerOptionsBuilder limits(UnaryOperator<LimitOptions.Builder> change) {
         limits = change.apply(limits);
         return this;
     }
 
-    /** Changes intervals and deadlines. */
+    /** Customizes intervals and timeouts. */
     public BrokerOptionsBuilder timing(UnaryOperator<TimingOptions.Builder> change) {
         timing = change.apply(timing);
         return this;
     }
 
-    /** Changes the logging. */
+    /** Customizes logging. */
     public BrokerOptionsBuilder log(UnaryOperator<LogOptions.Builder> change) {
         log = change.apply(log);
         return this;
     }
 
-    /** Changes the monitoring. */
+    /** Customizes monitoring. */
     public BrokerOptionsBuilder monitor(UnaryOperator<MonitorOptions.Builder> change) {
         monitor = change.apply(monitor);
         return this;
     }
 
-    /** Changes the files around the process. */
+    /** Customizes the files of the server process, such as the PID file. */
     public BrokerOptionsBuilder process(UnaryOperator<ProcessOptions.Builder> change) {
         process = change.apply(process);
         return this;
     }
 
-    /** Changes who may connect. */
+    /** Customizes authentication and authorization. */
     public BrokerOptionsBuilder authorization(UnaryOperator<AuthorizationOptions.Builder> change) {
         authorization = change.apply(authorization);
         return this;
     }
 
-    /** Changes JetStream; {@code jetStream(js -> js.enabled(true))} switches it on. */
+    /** Customizes JetStream; {@code jetStream(js -> js.enabled(true))} enables it. */
     public BrokerOptionsBuilder jetStream(UnaryOperator<JetStreamOptions.Builder> change) {
         jetStream = change.apply(jetStream);
         return this;
     }
 
-    /** Changes the engine settings. */
+    /** Customizes the engine settings. */
     public BrokerOptionsBuilder engine(UnaryOperator<EngineOptions.Builder> change) {
         engine = change.apply(engine);
         return this;
     }
 
-    /** Changes the port for WebSocket clients; {@code webSocket(ws -> ws.port(8080).noTls(true))} opens one. */
+    /** Customizes the WebSocket listener; {@code webSocket(ws -> ws.port(8080).noTls(true))} enables it. */
     public BrokerOptionsBuilder webSocket(UnaryOperator<WebSocketOptions.Builder> change) {
         webSocket = change.apply(webSocket);
         return this;
     }
 
-    /** Changes the cluster; {@code cluster(c -> c.port(6222).routes(…))} joins one. */
+    /** Customizes the cluster; {@code cluster(c -> c.port(6222).routes(…))} joins one. */
     public BrokerOptionsBuilder cluster(UnaryOperator<ClusterOptions.Builder> change) {
         cluster = change.apply(cluster);
         return this;
     }
 
-    /** Changes the leaf nodes; {@code leafNodes(l -> l.port(7422))} accepts some, {@code remotes} connects this server as one. */
+    /** Customizes leaf nodes; {@code leafNodes(l -> l.port(7422))} accepts leaf nodes, and {@code remotes} connects this server to a hub. */
     public BrokerOptionsBuilder leafNodes(UnaryOperator<LeafNodeOptions.Builder> change) {
         leafNodes = change.apply(leafNodes);
         return this;
     }
 
-    /** Changes the super-cluster; {@code gateway(g -> g.name("east").port(7222).remotes(…))} joins one. */
+    /** Customizes gateways; {@code gateway(g -> g.name("east").port(7222).remotes(…))} joins a super-cluster. */
     public BrokerOptionsBuilder gateway(UnaryOperator<GatewayOptions.Builder> change) {
         gateway = change.apply(gateway);
         return this;
     }
 
     /**
-     * The options. Each value is in its range then; {@link BrokerOptions#validate()} checks them against each other.
+     * Builds the options and checks the range of each value; {@link BrokerOptions#validate()} checks the values against each other.
      *
      * @throws IllegalArgumentException for a value out of its range
      */

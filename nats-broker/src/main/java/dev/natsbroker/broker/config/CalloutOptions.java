@@ -4,13 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service that decides who may connect, in place of the server (ADR-26).
+ * Auth callout: delegates the authentication and authorization of clients to a service (ADR-26).
  *
- * @param issuer the public key of the account that signs its answers
- * @param account the account in which the service listens
- * @param users those who log in as configured, by name or NKey: at least the service itself
- * @param xkey the service's public curve key, for which requests are encrypted; null for plain ones
- * @param allowedAccounts the accounts about whose configured users the service decides; empty for all
+ * @param issuer the public key of the account that signs the service's responses
+ * @param account the account in which the service subscribes
+ * @param users the users that bypass the callout, by name or NKey: at least the service's own user
+ * @param xkey the service's public curve key, used to encrypt requests; null for unencrypted requests
+ * @param allowedAccounts the accounts whose configured users are delegated to the service; empty for all
  */
 public record CalloutOptions(
         String issuer,

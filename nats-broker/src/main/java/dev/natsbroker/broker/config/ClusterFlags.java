@@ -12,7 +12,7 @@ import dev.natsbroker.broker.config.flags.Flags;
 import dev.natsbroker.broker.config.value.Keys;
 import java.util.Arrays;
 
-/** The flags about the cluster: they win over the {@code cluster} block. */
+/** The cluster flags of the command line, which override the {@code cluster} block. */
 final class ClusterFlags {
     private static final String RANDOM_PORT = ":-1";
 

@@ -5,27 +5,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster that this server belongs to: the port for the other servers, and those to connect to.
+ * The cluster that this server belongs to: the route listener and the routes to solicit.
  *
- * @param name the name of the cluster; null to take over that of the others
+ * @param name the name of the cluster; null to adopt the name that the other servers use
  * @param host address to bind to
- * @param port TCP port; 0 for no cluster, -1 for any free one
- * @param advertise {@code host[:port]} at which the others reach this server; null for the address that is listened on
- * @param noAdvertise whether clients are not told of the other servers
- * @param routes servers to connect to; these tell of all others
- * @param login how the others have to sign in, and this server with them; null for none
- * @param timeout the time for a server to sign in; null for the default
- * @param tls TLS of the port, and of connections to others; null for none
- * @param importSubjects subjects whose messages are wanted from the other servers
- * @param exportSubjects subjects whose messages the other servers may have
- * @param poolSize over how many connections to each server accounts are spread; -1 for a single connection as before nats-server 2.10
- * @param accounts accounts with a connection of their own, the same ones on all servers
- * @param connectRetries how often a server is tried again that others have told of; 0 for the default
- * @param connectBackoff whether the pauses between attempts get longer
- * @param pingInterval time between two PINGs; null for the default
- * @param pingMax how many PINGs may stay unanswered; 0 for the default
- * @param writeDeadline how long another server may take nothing; null for that of clients
- * @param writeTimeout what happens then
+ * @param port TCP port; 0 for no cluster, -1 for a random free port
+ * @param advertise {@code host[:port]} advertised to other servers; null for the listen address
+ * @param noAdvertise whether to hide the other servers' URLs from clients
+ * @param routes seed servers to connect to; the remaining servers are discovered through them
+ * @param login the credentials of inbound and outbound routes; null for none
+ * @param timeout the authentication timeout of routes; null for the default
+ * @param tls TLS of inbound and outbound routes; null for none
+ * @param importSubjects subjects that are imported from the other servers
+ * @param exportSubjects subjects that are exported to the other servers
+ * @param poolSize the number of pooled routes to each server, across which accounts are spread; -1 for a single route as before nats-server
+ *     2.10
+ * @param accounts accounts with a dedicated route; must be the same on all servers
+ * @param connectRetries the number of connection retries for a discovered server; 0 for the default
+ * @param connectBackoff whether the delay between connection attempts increases
+ * @param pingInterval interval between PINGs; null for the default
+ * @param pingMax maximum number of outstanding PINGs; 0 for the default
+ * @param writeDeadline how long a write to a route may stall; null for the deadline of clients
+ * @param writeTimeout the policy when the write deadline is exceeded
  */
 public record ClusterOptions(
         @Nullable String name,
@@ -48,10 +49,10 @@ public record ClusterOptions(
         @Nullable Duration writeDeadline,
         WriteTimeoutPolicy writeTimeout) {
 
-    /** The number of connections to each server unless configured otherwise. */
+    /** The default number of pooled routes to each server. */
     public static final int DEFAULT_POOL_SIZE = 3;
 
-    /** Checks the ranges and copies the collections. */
+    /** Validates the ranges and copies the collections. */
     public ClusterOptions {
         ListenOptions.requireOptionalPort("cluster port", port);
         if (name != null && name.indexOf(' ') >= 0) {
@@ -61,12 +62,12 @@ public record ClusterOptions(
         accounts = List.copyOf(accounts);
     }
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static ClusterOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
@@ -76,7 +77,7 @@ public record ClusterOptions(
         return port != 0;
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.name = name;
@@ -101,7 +102,7 @@ public record ClusterOptions(
         return builder;
     }
 
-    /** Builds {@link ClusterOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link ClusterOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private @Nullable String name;
         private String host = ListenOptions.DEFAULT_HOST;
@@ -220,7 +221,7 @@ public record ClusterOptions(
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public ClusterOptions build() {
             return new ClusterOptions(
                     name,

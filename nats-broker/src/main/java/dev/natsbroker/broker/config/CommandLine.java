@@ -9,9 +9,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command line of the server: what to do, and the options that it sets over those of a file.
+ * The parsed command line of the server: the action, and the options that override the configuration file.
  *
- * <p>Flags, texts and exit statuses are those of nats-server. Immutable.
+ * <p>Flags, messages and exit statuses match nats-server. Immutable.
  */
 public final class CommandLine {
     private final Action action;
@@ -24,11 +24,11 @@ public final class CommandLine {
         this.flags = flags;
     }
 
-    /** What the command line asks for. */
+    /** The action that the command line requests. */
     public enum Action {
         /** Start the server. */
         RUN,
-        /** Only read the configuration file and say whether it is valid. */
+        /** Validate the configuration file and exit. */
         TEST_CONFIG,
         /** Send a signal to a running server. */
         SIGNAL,
@@ -36,7 +36,7 @@ public final class CommandLine {
         VERSION,
         /** Print the flags. */
         HELP,
-        /** Print how TLS is configured. */
+        /** Print the TLS help. */
         HELP_TLS,
         /** Print the message on standard error and the flags on standard output; the exit status is 0. */
         USAGE,
@@ -44,7 +44,7 @@ public final class CommandLine {
         FAIL
     }
 
-    /** Reads the arguments; what is wrong with them becomes the action. */
+    /** Parses the arguments; invalid arguments are reported through the action. */
     public static CommandLine parse(String... args) {
         Flags flags;
         try {
@@ -102,7 +102,7 @@ public final class CommandLine {
         return String.valueOf(flags.text(FlagDefinition.SIGNAL)).split("=", -1);
     }
 
-    /** What to do. */
+    /** The requested action. */
     public Action action() {
         return action;
     }
@@ -130,18 +130,17 @@ public final class CommandLine {
         return new SignalRequest(parts[0], parts.length > 1 ? parts[1] : "");
     }
 
-    /** Arguments of the form {@code --some.property=value}, which are no flags but meant for others. */
+    /** Arguments of the form {@code --some.property=value}, which are not flags and are passed through. */
     public List<String> passedOn() {
         return flags.passedOn();
     }
 
     /**
-     * The options: the configuration file, if one is given, over the base, and the flags over both. The same call serves a
-     * reload.
+     * Loads the options: flags override the configuration file, if one is given, which overrides {@code base}. Also used for reloads.
      *
      * @param loader reads the configuration file
      * @param base values for what neither file nor flags set
-     * @throws ConfigException if the file or a flag is wrong
+     * @throws ConfigException if the file or a flag is invalid
      */
     public LoadedConfig load(ConfigLoader loader, BrokerOptions base) {
         String file = configFile();
@@ -152,12 +151,12 @@ public final class CommandLine {
         return loaded.withOptions(new FlagOverrides(flags, loader.files()).over(loaded.options()));
     }
 
-    /** The help on the flags. */
+    /** The help text for the flags. */
     public static String usage() {
         return HelpText.USAGE;
     }
 
-    /** The help on TLS. */
+    /** The help text for TLS. */
     public static String tlsHelp() {
         return HelpText.tls();
     }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads nats.conf files into options.
  *
- * <p>All errors of a file are reported together. What is checked here is each value by itself, as with nats-server's
- * {@code -t}; {@link BrokerOptions#validate()} checks the options against each other. One thread at a time.
+ * <p>All errors of a file are reported together. Values are validated individually, as with nats-server's {@code -t};
+ * {@link BrokerOptions#validate()} checks the options against each other. Not thread-safe.
  */
 public final class ConfigLoader {
     private final ConfigFiles files;
@@ -20,9 +20,11 @@ public final class ConfigLoader {
     private final MappingCheck mappingCheck;
 
     /**
-     * @param files where configuration files come from
+     * Creates a loader.
+     *
+     * @param files the source of configuration files
      * @param environment value of an environment variable, null if it is not set
-     * @param mappingCheck compiles subject mappings to find wrong ones
+     * @param mappingCheck compiles subject mappings to detect invalid ones
      */
     public ConfigLoader(ConfigFiles files, Function<String, @Nullable String> environment, MappingCheck mappingCheck) {
         this.files = files;
@@ -36,7 +38,7 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads a file over options from elsewhere.
+     * Loads a file on top of base options.
      *
      * @param path path of the file
      * @param base values for what the file does not set
@@ -52,7 +54,7 @@ public final class ConfigLoader {
     }
 
     /**
-     * Reads a text in the language of the files.
+     * Loads a string in the configuration file format.
      *
      * @throws ConfigException if the text has errors
      */
@@ -60,7 +62,7 @@ public final class ConfigLoader {
         return read(parser.parseText(text), base);
     }
 
-    /** Where the configuration files come from. */
+    /** The source of configuration files. */
     ConfigFiles files() {
         return files;
     }

@@ -14,6 +14,6 @@ public enum ConnectionType {
     MQTT,
     /** MQTT client over WebSocket. */
     MQTT_WS,
-    /** Client inside the server's process. */
+    /** In-process client. */
     IN_PROCESS
 }

@@ -6,7 +6,7 @@ import dev.natsbroker.broker.config.value.NkeyText;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Checks the options by which JetStream is reached over leaf node connections. */
+/** Validates the options for accessing JetStream over leaf node connections. */
 final class DomainCheck {
     private final BrokerOptions options;
 

@@ -1,32 +1,32 @@
 package dev.natsbroker.broker.config;
 
 /**
- * How the engine uses the machine; these have no nats.conf key.
+ * Thread and network transport settings of the engine; they have no nats.conf key.
  *
- * @param eventLoops threads that serve connections; 0 to choose by the machine
+ * @param eventLoops the number of threads that serve connections; 0 for a default based on the machine
  * @param transport network transport
  */
 public record EngineOptions(int eventLoops, Transport transport) {
 
-    /** Checks the ranges and copies the collections. */
+    /** Validates the ranges and copies the collections. */
     public EngineOptions {
         if (eventLoops < 0) {
-            throw new IllegalArgumentException(
-                    "event loops " + eventLoops + " is out of range: use 1 or more, or 0 to choose by the machine");
+            throw new IllegalArgumentException("event loops " + eventLoops
+                    + " is out of range: use 1 or more, or 0 for a default based on the machine");
         }
     }
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static EngineOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.eventLoops = eventLoops;
@@ -36,17 +36,17 @@ public record EngineOptions(int eventLoops, Transport transport) {
 
     /** The network transports of the engine. */
     public enum Transport {
-        /** The best one that loads. */
+        /** The best available transport. */
         AUTO,
         /** Linux epoll. */
         EPOLL,
         /** Linux io_uring. Not supported: a broker rejects options that select it. */
         IO_URING,
-        /** The portable one of the JDK. */
+        /** The JDK's portable NIO transport. */
         NIO
     }
 
-    /** Builds {@link EngineOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link EngineOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private int eventLoops;
         private Transport transport = Transport.AUTO;
@@ -63,7 +63,7 @@ public record EngineOptions(int eventLoops, Transport transport) {
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public EngineOptions build() {
             return new EngineOptions(eventLoops, transport);
         }

@@ -8,18 +8,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the one export that decides about an import: who may have it, and on which terms.
+ * Finds the export that governs an import: which accounts may import it, and with which settings.
  *
- * <p>nats-server takes the export with exactly the import's subject, and otherwise any that covers it. The narrowest one is the same in the first
- * case, and in the second keeps a wide export from opening what a narrow one restricts.
+ * <p>nats-server uses the export with exactly the import's subject, and otherwise any export that covers it. Choosing the narrowest export
+ * gives the same result in the first case, and in the second prevents a broad export from bypassing the restrictions of a narrow one.
  */
 public final class ExportLookup {
     private ExportLookup() {}
 
     /**
-     * The narrowest export that covers all that the import takes, or null if there is none. Exports that repeat its subject add their accounts.
+     * The narrowest export that covers the whole import, or null if there is none. Exports with the same subject merge their accounts.
      *
-     * @param imported an import whose two subjects fit each other
+     * @param imported an import whose two subjects are compatible
      */
     public static @Nullable ExportOptions find(List<ExportOptions> exports, ImportOptions imported) {
         byte[] subject =
@@ -42,7 +42,7 @@ public final class ExportLookup {
         return found;
     }
 
-    /** As with nats-server, a restriction by either of them holds. */
+    /** As in nats-server, the restrictions of both exports apply. */
     private static ExportOptions joined(ExportOptions first, ExportOptions second) {
         return new ExportOptions(
                 first.kind(),

@@ -5,16 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an account offers to others: the messages of a subject as a stream, or an answer to requests as a service.
+ * An export of an account: a stream of messages, or a service that responds to requests.
  *
  * @param kind a stream or a service
- * @param subject the subject in the account that exports, perhaps with wildcards
+ * @param subject the subject in the exporting account; may contain wildcards
  * @param accounts the accounts that may import it; empty for all
- * @param accountTokenPosition the token of the subject, from 1, that must be the name of the account that imports; 0 if there is none
- * @param response how many responses a request gets
- * @param responseThreshold how long a response may take, or the pause between two of them
- * @param latency where measurements of the service are published; null for none
- * @param allowTrace whether traces of messages go on in the account
+ * @param accountTokenPosition the 1-based position of the subject token that must equal the importing account's name; 0 for none
+ * @param response the response type of a service
+ * @param responseThreshold the maximum time until a response, or between two responses
+ * @param latency latency tracking of the service; null for none
+ * @param allowTrace whether message traces continue into the account
  */
 public record ExportOptions(
         SharedKind kind,
@@ -25,7 +25,7 @@ public record ExportOptions(
         Duration responseThreshold,
         @Nullable LatencyOptions latency,
         boolean allowTrace) {
-    /** How long a response may take if nothing is said about it. */
+    /** The default response threshold. */
     public static final Duration DEFAULT_THRESHOLD = Duration.ofMinutes(2);
 
     /** Copies the list. */
@@ -33,12 +33,12 @@ public record ExportOptions(
         accounts = List.copyOf(accounts);
     }
 
-    /** A stream that the named accounts may import, or all if there are none. */
+    /** Creates a stream export for the given accounts, or a public one if none are given. */
     public static ExportOptions stream(String subject, String... accounts) {
         return of(SharedKind.STREAM, subject, accounts);
     }
 
-    /** A service that the named accounts may import, or all if there are none. Each request gets one response. */
+    /** Creates a service export for the given accounts, or a public one if none are given. Each request gets one response. */
     public static ExportOptions service(String subject, String... accounts) {
         return of(SharedKind.SERVICE, subject, accounts);
     }
@@ -48,13 +48,13 @@ public record ExportOptions(
                 kind, subject, List.of(accounts), 0, ServiceResponse.SINGLETON, DEFAULT_THRESHOLD, null, false);
     }
 
-    /** The same for these accounts alone, or for all if there are none. */
+    /** Returns a copy restricted to the given accounts, or a public one if the list is empty. */
     public ExportOptions withAccounts(List<String> newAccounts) {
         return new ExportOptions(
                 kind, subject, newAccounts, accountTokenPosition, response, responseThreshold, latency, allowTrace);
     }
 
-    /** The same service with another kind of response. */
+    /** Returns a copy of this service export with the given response type. */
     public ExportOptions withResponse(ServiceResponse newResponse) {
         return new ExportOptions(
                 kind, subject, accounts, accountTokenPosition, newResponse, responseThreshold, latency, allowTrace);

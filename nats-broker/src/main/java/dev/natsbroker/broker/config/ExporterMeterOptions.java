@@ -3,11 +3,11 @@ package dev.natsbroker.broker.config;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Meters with the names and labels of prometheus-nats-exporter, for dashboards and alerts that were made for it. Has no nats.conf key.
+ * Meters with the names and labels of prometheus-nats-exporter, for dashboards and alerts written for it. Has no nats.conf key.
  *
- * @param enabled whether there are such meters
- * @param prefix what their names begin with, as the exporter's {@code -prefix}; null for {@code gnatsd}, and {@code jetstream} for those of
- *     {@code /jsz}
+ * @param enabled whether these meters are registered
+ * @param prefix the prefix of their names, like the exporter's {@code -prefix}; null for {@code gnatsd}, and {@code jetstream} for the meters
+ *     of {@code /jsz}
  */
 public record ExporterMeterOptions(
         boolean enabled, @Nullable String prefix) {
@@ -16,11 +16,11 @@ public record ExporterMeterOptions(
         if (prefix != null && !prefix.matches("[a-zA-Z][a-zA-Z0-9_]*")) {
             throw new IllegalArgumentException(
                     "the prefix \"" + prefix
-                            + "\" of the exporter's metrics cannot begin a name in Prometheus: use a letter, then letters, digits and _");
+                            + "\" of the exporter's metrics is not a valid start of a Prometheus name: use a letter, then letters, digits and _");
         }
     }
 
-    /** The values that hold when nothing is configured: no such meters. */
+    /** Returns the default options: these meters are disabled. */
     public static ExporterMeterOptions defaults() {
         return new ExporterMeterOptions(false, null);
     }

@@ -44,7 +44,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the flags of the command line over options from elsewhere, at the start and at each reload. */
+/** Overrides options with the command-line flags, at startup and on each reload. */
 final class FlagOverrides {
     private final Flags flags;
     private final ConfigFiles files;
@@ -137,7 +137,7 @@ final class FlagOverrides {
         }
     }
 
-    /** TLS as the flags say; what flags cannot say, such as timeouts, stays as it was. */
+    /** Applies the TLS flags; settings that have no flag, such as timeouts, are unchanged. */
     private TlsOptions tls(@Nullable TlsOptions before) {
         String certFile = flags.nonEmpty(TLS_CERT);
         String keyFile = flags.nonEmpty(TLS_KEY);

@@ -5,19 +5,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections between this server's cluster and others, with which it forms a super-cluster.
+ * The gateways that connect this server's cluster to other clusters to form a super-cluster.
  *
  * @param name the name of this server's cluster; null for none
  * @param host address to bind to
- * @param port TCP port; 0 for no super-cluster, -1 for any free one
- * @param advertise {@code host[:port]} at which other clusters reach this server; null for the address that is listened on
- * @param login how the servers of other clusters have to sign in, and this server with them; null for none
- * @param timeout the time for a server to sign in; null for the default
- * @param tls TLS of the port, and of connections to others; null for none
- * @param rejectsUnknown whether only the clusters below may connect
- * @param connectBackoff whether the pauses between attempts get longer
- * @param remotes the other clusters; one that knows all others is enough
- * @param writeDeadline how long another server may take nothing although bytes wait for it; null for that of clients
+ * @param port TCP port; 0 for no super-cluster, -1 for a random free port
+ * @param advertise {@code host[:port]} advertised to other clusters; null for the listen address
+ * @param login the credentials of inbound and outbound gateway connections; null for none
+ * @param timeout the authentication timeout of gateway connections; null for the default
+ * @param tls TLS of inbound and outbound gateway connections; null for none
+ * @param rejectsUnknown whether only the clusters in {@code remotes} may connect
+ * @param connectBackoff whether the delay between connection attempts increases
+ * @param remotes the remote clusters; one that knows all the others is sufficient
+ * @param writeDeadline how long a write to a gateway may stall while data is pending; null for the deadline of clients
  */
 public record GatewayOptions(
         @Nullable String name,
@@ -33,10 +33,10 @@ public record GatewayOptions(
         @Nullable Duration writeDeadline) {
 
     /**
-     * Another cluster.
+     * A remote cluster.
      *
      * @param name its name
-     * @param urls some of its servers
+     * @param urls URLs of some of its servers
      */
     public record Remote(String name, List<ServerUrl> urls) {
         /** Copies the list. */
@@ -45,13 +45,13 @@ public record GatewayOptions(
         }
     }
 
-    /** Checks the ranges and copies the list. */
+    /** Validates the ranges and copies the list. */
     public GatewayOptions {
         ListenOptions.requireOptionalPort("gateway port", port);
         remotes = List.copyOf(remotes);
     }
 
-    /** The components of version 0.2.0; the others have their defaults. */
+    /** Creates options from the components of version 0.2.0, with defaults for the rest. */
     public GatewayOptions(
             @Nullable String name,
             String host,
@@ -66,12 +66,12 @@ public record GatewayOptions(
         this(name, host, port, advertise, login, timeout, tls, rejectsUnknown, connectBackoff, remotes, null);
     }
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static GatewayOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
@@ -81,7 +81,7 @@ public record GatewayOptions(
         return port != 0;
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.name = name;
@@ -98,7 +98,7 @@ public record GatewayOptions(
         return builder;
     }
 
-    /** Builds {@link GatewayOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link GatewayOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private @Nullable String name;
         private String host = ListenOptions.DEFAULT_HOST;
@@ -169,7 +169,7 @@ public record GatewayOptions(
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public GatewayOptions build() {
             return new GatewayOptions(
                     name,

@@ -5,9 +5,8 @@ import java.time.Duration;
 /**
  * Whether the TLS handshake comes before the INFO line.
  *
- * @param mode the rule
- * @param fallback with {@link Mode#AUTO}: time to wait for the client's first bytes before INFO is sent in plain text;
- *     zero otherwise
+ * @param mode the order of handshake and INFO
+ * @param fallback with {@link Mode#AUTO}: time to wait for the client's first bytes before INFO is sent in plain text; zero otherwise
  */
 public record HandshakeFirst(Mode mode, Duration fallback) {
 
@@ -20,18 +19,18 @@ public record HandshakeFirst(Mode mode, Duration fallback) {
     /** The fallback delay of {@code auto}, as in nats-server. */
     public static final Duration DEFAULT_FALLBACK = Duration.ofMillis(50);
 
-    /** Handshake first for clients that start it within the given time, INFO first for the others. */
+    /** Performs the handshake first if the client starts it within the given time, and otherwise sends INFO first. */
     public static HandshakeFirst auto(Duration fallback) {
         return new HandshakeFirst(Mode.AUTO, fallback);
     }
 
-    /** The rules for the first bytes on a connection. */
+    /** The order of the TLS handshake and INFO on a new connection. */
     public enum Mode {
         /** INFO first. */
         OFF,
         /** Handshake first. */
         ON,
-        /** Whatever the client does. */
+        /** Handshake first if the client starts it in time, otherwise INFO first. */
         AUTO
     }
 }

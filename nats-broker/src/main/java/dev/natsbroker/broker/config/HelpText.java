@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.config;
 
-/** What {@code --help} and {@code --help_tls} print. */
+/** The output of {@code --help} and {@code --help_tls}. */
 final class HelpText {
 
     static final String USAGE = """
@@ -12,9 +12,9 @@ final class HelpText {
                 -p, --port <port>                Port for clients, -1 for a free one (default: 4222)
                 -n, --name
                     --server_name <name>         Name of the server (default: its id)
-                    --client_advertise <addr>    Address told to clients, host[:port]
+                    --client_advertise <addr>    Address advertised to clients, host[:port]
                 -P, --pid <file>                 File that receives the process id
-                    --ports_file_dir <dir>       Folder for the file with all ports, <program>_<pid>.ports
+                    --ports_file_dir <dir>       Directory for the ports file, <program>_<pid>.ports
                 -m, --http_port <port>           Port for monitoring over HTTP
                 -ms,--https_port <port>          Port for monitoring over HTTPS
                 -c, --config <file>              Configuration file
@@ -24,7 +24,7 @@ final class HelpText {
 
             Logging:
                 -l, --log <file>                 Log file (default: standard error)
-                -T, --logtime                    Lines with their time (default: true)
+                -T, --logtime                    Timestamp log lines (default: true)
                     --logtime_utc                Times in UTC (default: false)
                 -s, --syslog                     Log to syslog
                 -r, --remote_syslog <addr>       Syslog server, such as udp://localhost:514
@@ -37,23 +37,23 @@ final class HelpText {
                     --max_traced_msg_len <len>   Longest payload in a trace (default: no limit)
 
             JetStream:
-                -js, --jetstream                 Switch JetStream on; --js=false switches off that of the file
-                -sd, --store_dir <dir>           Folder for its data, which lies in <dir>/jetstream
-                                                 (default: nats/jetstream in the folder for temporary files)
+                -js, --jetstream                 Enable JetStream; --js=false overrides the configuration file
+                -sd, --store_dir <dir>           Store directory; the data is stored in <dir>/jetstream
+                                                 (default: nats/jetstream in the temporary directory)
 
             Authorization:
-                    --user <user>                User that clients must name
+                    --user <user>                User that clients must authenticate as
                     --pass <password>            Password of the user
                     --auth <token>               Token that clients must send
 
             TLS:
-                    --tls                        TLS for clients; --tls=false switches off that of the file
+                    --tls                        Enable TLS for clients; --tls=false overrides the configuration file
                     --tlscert <file>             Certificate of the server, PEM
                     --tlskey <file>              Private key of the certificate, PEM
-                    --tlsverify                  TLS that asks clients for a certificate
-                    --tlscacert <file>           Certificates that client certificates are checked against, PEM
+                    --tlsverify                  Enable TLS and require client certificates
+                    --tlscacert <file>           CA certificates for verifying client certificates, PEM
 
-            Clusters (not in this version):
+            Clusters:
                     --cluster, --cluster_listen <url>
                     --routes <url, url>
                     --cluster_name <name>

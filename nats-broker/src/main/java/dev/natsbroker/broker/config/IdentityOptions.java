@@ -8,13 +8,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who this server says it is, in INFO and in the monitoring.
+ * The identity that this server reports in INFO and in monitoring.
  *
  * @param serverName name of the server; null for its generated id
- * @param clientAdvertise {@code host[:port]} told to clients instead of the listen address
+ * @param clientAdvertise {@code host[:port]} advertised to clients instead of the listen address
  * @param tags labels, lower case
- * @param metadata free key and value pairs
- * @param featureFlags switches by name
+ * @param metadata arbitrary key-value pairs
+ * @param featureFlags feature flags by name
  */
 public record IdentityOptions(
         @Nullable String serverName,
@@ -25,7 +25,7 @@ public record IdentityOptions(
 
     private static final String JETSTREAM_ACK_V2 = "js_ack_fc_v2";
 
-    /** The flags of nats-server with their defaults. Of these only {@value #JETSTREAM_ACK_V2} can be switched here. */
+    /** The feature flags of nats-server with their defaults. Only {@value #JETSTREAM_ACK_V2} can be changed here. */
     private static final Map<String, Boolean> FLAGS = Map.of(
             JETSTREAM_ACK_V2,
             false,
@@ -36,26 +36,23 @@ public record IdentityOptions(
             "js_snapshot_sources",
             false);
 
-    /** Checks the ranges and copies the collections. */
+    /** Validates the ranges and copies the collections. */
     public IdentityOptions {
         tags = List.copyOf(tags);
         metadata = Collections.unmodifiableMap(new LinkedHashMap<>(metadata));
         featureFlags = Collections.unmodifiableMap(new LinkedHashMap<>(featureFlags));
         if (serverName != null && (serverName.isBlank() || serverName.indexOf(' ') >= 0)) {
             throw new IllegalArgumentException(
-                    "server name '" + serverName + "' must be one word without blanks; choose another server_name");
+                    "server name '" + serverName + "' must be one word without spaces; choose another server_name");
         }
     }
 
-    /**
-     * Whether the subjects that acknowledge messages of JetStream, and those of its flow control, carry the domain and the
-     * account: feature flag {@code js_ack_fc_v2}, off by default.
-     */
+    /** Whether JetStream ack and flow control subjects include the domain and the account: feature flag {@code js_ack_fc_v2}, off by default. */
     public boolean jetStreamAckV2() {
         return featureFlags.getOrDefault(JETSTREAM_ACK_V2, false);
     }
 
-    /** All feature flags that clients may look for, by name, as they are in force. */
+    /** The effective values of all feature flags that clients may query, by name. */
     public Map<String, Boolean> featureFlagsInForce() {
         Map<String, Boolean> flags = new TreeMap<>(FLAGS);
         flags.put(JETSTREAM_ACK_V2, jetStreamAckV2());
@@ -72,17 +69,17 @@ public record IdentityOptions(
                 .toList();
     }
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static IdentityOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.serverName = serverName;
@@ -93,7 +90,7 @@ public record IdentityOptions(
         return builder;
     }
 
-    /** Builds {@link IdentityOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link IdentityOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private @Nullable String serverName;
         private @Nullable String clientAdvertise;
@@ -128,7 +125,7 @@ public record IdentityOptions(
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public IdentityOptions build() {
             return new IdentityOptions(serverName, clientAdvertise, tags, metadata, featureFlags);
         }

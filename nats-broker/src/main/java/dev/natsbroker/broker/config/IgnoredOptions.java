@@ -4,12 +4,12 @@ import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The options that can be set, in a file or otherwise, and are at most shown in monitoring. */
+/** Options that are accepted, from a file or any other source, but have no effect beyond appearing in monitoring. */
 final class IgnoredOptions {
 
     private IgnoredOptions() {}
 
-    /** One line for each of them that is set. */
+    /** One warning for each ignored option that is set. */
     static List<String> warningsOf(BrokerOptions options) {
         List<String> warnings = new ArrayList<>();
         if (options.limits().disableMatchCache()) {

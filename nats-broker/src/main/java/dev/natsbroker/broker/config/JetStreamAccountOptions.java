@@ -3,21 +3,20 @@ package dev.natsbroker.broker.config;
 import java.util.Map;
 
 /**
- * JetStream of one account ({@code jetstream} in its block): that it has it, and what it may use. {@value #UNLIMITED}
- * stands for no limit.
+ * Enables JetStream for one account and sets its limits ({@code jetstream} in the account's block). {@value #UNLIMITED} means unlimited.
  *
- * <p>Which accounts have JetStream is the answer of {@link BrokerOptions#jetStreamOf}.
+ * <p>{@link BrokerOptions#jetStreamOf} determines which accounts have JetStream.
  *
- * @param maxMemoryBytes bytes of all streams in memory
- * @param maxFileBytes bytes of all streams in files
+ * @param maxMemoryBytes total bytes of all memory streams
+ * @param maxFileBytes total bytes of all file streams
  * @param maxStreams streams of the account
  * @param maxConsumers consumers of each stream of the account; 0 means no limit too
  * @param maxAckPending messages that one consumer may leave unacknowledged
- * @param maxBytesRequired whether each stream has to say how many bytes it may use
- * @param memoryMaxStreamBytes bytes that one stream in memory may ask for; zero is no limit, too
- * @param diskMaxStreamBytes bytes that one stream in files may ask for; zero is no limit, too
- * @param tiers the limits by tier ({@code R1} for streams with one replica), of which those above are the ones of this server; empty if they
- *     hold for all streams
+ * @param maxBytesRequired whether each stream must set a byte limit
+ * @param memoryMaxStreamBytes maximum byte limit of one memory stream; zero also means unlimited
+ * @param diskMaxStreamBytes maximum byte limit of one file stream; zero also means unlimited
+ * @param tiers the limits by tier ({@code R1} for streams with one replica), where the limits above are those of this server's tier; empty if
+ *     they apply to all streams
  */
 public record JetStreamAccountOptions(
         long maxMemoryBytes,
@@ -30,15 +29,15 @@ public record JetStreamAccountOptions(
         long diskMaxStreamBytes,
         Map<String, JetStreamAccountOptions> tiers) {
 
-    /** The value that stands for no limit. */
+    /** The value that means unlimited. */
     public static final int UNLIMITED = -1;
 
-    /** The tier of streams with one replica, which are all that a lone server has. */
+    /** The tier of streams with one replica, the only tier of a standalone server. */
     public static final String TIER = "R1";
 
     private static final JetStreamAccountOptions NO_LIMITS = builder().build();
 
-    /** Writes every negative value as {@value #UNLIMITED}. */
+    /** Normalizes negative values to {@value #UNLIMITED}. */
     public JetStreamAccountOptions {
         maxMemoryBytes = Math.max(UNLIMITED, maxMemoryBytes);
         maxFileBytes = Math.max(UNLIMITED, maxFileBytes);
@@ -50,7 +49,7 @@ public record JetStreamAccountOptions(
         tiers = Map.copyOf(tiers);
     }
 
-    /** Limits for all streams. */
+    /** Creates limits that apply to all streams. */
     public JetStreamAccountOptions(
             long maxMemoryBytes,
             long maxFileBytes,
@@ -72,7 +71,7 @@ public record JetStreamAccountOptions(
                 Map.of());
     }
 
-    /** The same limits as those of this server among several tiers. */
+    /** Returns a copy with the given tiers, in which these limits are those of this server's tier. */
     public JetStreamAccountOptions withTiers(Map<String, JetStreamAccountOptions> newTiers) {
         return new JetStreamAccountOptions(
                 maxMemoryBytes,
@@ -86,22 +85,22 @@ public record JetStreamAccountOptions(
                 newTiers);
     }
 
-    /** Whether there are limits for the streams of this server; without them it can have none. */
+    /** Whether limits exist for this server's tier; if not, the account cannot have streams here. */
     public boolean allowStreams() {
         return tiers.isEmpty() || tiers.containsKey(TIER);
     }
 
-    /** JetStream without limits of the account's own. */
+    /** Enables JetStream without account limits. */
     public static JetStreamAccountOptions unlimited() {
         return NO_LIMITS;
     }
 
-    /** A builder that starts without limits. */
+    /** Returns a builder initialized without limits. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** Builds {@link JetStreamAccountOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link JetStreamAccountOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private long maxMemoryBytes = UNLIMITED;
         private long maxFileBytes = UNLIMITED;
@@ -154,7 +153,7 @@ public record JetStreamAccountOptions(
             return this;
         }
 
-        /** The record. */
+        /** Builds the options. */
         public JetStreamAccountOptions build() {
             return new JetStreamAccountOptions(
                     maxMemoryBytes,

@@ -8,8 +8,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the options of JetStream for a reload, with nats-server's names and texts. Limits may change, and the server's
- * space may grow; unlike there, JetStream itself is only switched on and off by a restart.
+ * Compares JetStream options for a reload, using nats-server's names and messages. Limits may change, and the server's storage limits may
+ * grow. Unlike in nats-server, enabling or disabling JetStream requires a restart.
  */
 final class JetStreamComparison {
     private static final String REFUSED = "config reload not supported for ";
@@ -24,7 +24,7 @@ final class JetStreamComparison {
         this.wanted = wanted;
     }
 
-    /** What changes; while JetStream is off and stays off, only what concerns leaf nodes. */
+    /** Returns the differences; if JetStream stays disabled, only those that affect leaf nodes. */
     OptionsDifference compare() {
         fixed("JetStream", JetStreamOptions::enabled);
         fixed("JetStreamExtHint", JetStreamOptions::extensionHint);
@@ -58,7 +58,7 @@ final class JetStreamComparison {
         grown("max_file_store", running.maxFileBytes(), wanted.maxFileBytes());
     }
 
-    /** What was found out at the start stays, and what streams may have reserved cannot be taken away. */
+    /** A limit determined automatically at startup is fixed, and a limit cannot shrink because streams may have reserved the space. */
     private static @Nullable String problemOfSpace(long before, long after) {
         if (before == after) {
             return null;

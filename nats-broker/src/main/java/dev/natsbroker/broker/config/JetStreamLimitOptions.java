@@ -3,14 +3,14 @@ package dev.natsbroker.broker.config;
 import java.time.Duration;
 
 /**
- * What streams and consumers of all accounts may ask for ({@code jetstream.limits}); zero and less stand for no limit.
+ * Server-wide limits for the streams and consumers of all accounts ({@code jetstream.limits}); zero or less means unlimited.
  *
  * @param maxAckPending messages that a consumer may leave unacknowledged
- * @param maxRequestBatch messages that one pull may ask for
- * @param duplicateWindow longest window in which a stream looks for duplicates
- * @param defaultMaxConsumers consumers of a stream if neither it nor its account sets a limit; 1000 by default
+ * @param maxRequestBatch maximum batch size of a pull request
+ * @param duplicateWindow maximum duplicate window of a stream
+ * @param defaultMaxConsumers maximum consumers of a stream if neither the stream nor its account sets a limit; 1000 by default
  * @param maxHaAssets replicated streams and consumers of this server; without effect, because streams share a few groups
- * @param batch what atomic batches may use
+ * @param batch limits of atomic batches
  */
 public record JetStreamLimitOptions(
         int maxAckPending,
@@ -21,7 +21,7 @@ public record JetStreamLimitOptions(
         JetStreamBatchOptions batch) {
     private static final int DEFAULT_MAX_CONSUMERS = 1_000;
 
-    /** Writes no limit as zero. */
+    /** Normalizes unlimited values to zero. */
     public JetStreamLimitOptions {
         maxAckPending = Math.max(0, maxAckPending);
         maxRequestBatch = Math.max(0, maxRequestBatch);
@@ -30,17 +30,17 @@ public record JetStreamLimitOptions(
         maxHaAssets = Math.max(0, maxHaAssets);
     }
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static JetStreamLimitOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.maxAckPending = maxAckPending;
@@ -52,7 +52,7 @@ public record JetStreamLimitOptions(
         return builder;
     }
 
-    /** Builds {@link JetStreamLimitOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link JetStreamLimitOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private int maxAckPending;
         private int maxRequestBatch;
@@ -93,7 +93,7 @@ public record JetStreamLimitOptions(
             return this;
         }
 
-        /** The record. */
+        /** Builds the options. */
         public JetStreamLimitOptions build() {
             return new JetStreamLimitOptions(
                     maxAckPending, maxRequestBatch, duplicateWindow, defaultMaxConsumers, maxHaAssets, batch);

@@ -1,12 +1,12 @@
 package dev.natsbroker.broker.config;
 
 /**
- * Which meters of streams and consumers a monitoring system gets: one for each of thousands would be its ruin. How many there are in
- * all is always told. Has no nats.conf key.
+ * Limits which streams and consumers get their own meters, because thousands of them would overload a monitoring system. Total counts are
+ * always reported. Has no nats.conf key.
  *
- * @param enabled whether JetStream has meters at all
- * @param maxStreams streams with meters of their own: those with the most messages. The same number limits the accounts
- * @param maxConsumers consumers with meters of their own: those with the most messages to deliver and to be acknowledged
+ * @param enabled whether JetStream meters are registered
+ * @param maxStreams how many streams get their own meters, chosen by highest message count. Also limits the number of accounts
+ * @param maxConsumers how many consumers get their own meters, chosen by most pending and unacknowledged messages
  */
 public record JetStreamMeterOptions(boolean enabled, int maxStreams, int maxConsumers) {
     private static final int STREAMS = 100;
@@ -20,7 +20,7 @@ public record JetStreamMeterOptions(boolean enabled, int maxStreams, int maxCons
         }
     }
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static JetStreamMeterOptions defaults() {
         return new JetStreamMeterOptions(true, STREAMS, CONSUMERS);
     }

@@ -9,33 +9,30 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JetStream of the server ({@code jetstream} of the configuration).
+ * The JetStream settings of the server ({@code jetstream} in the configuration).
  *
- * <p>Unlike nats-server, which syncs its files every two minutes, an acknowledged message is on the disk by default
+ * <p>Unlike nats-server, which syncs its files every two minutes, this server by default syncs a message to disk before acknowledging it
  * ({@link #syncAlways}).
  *
- * @param enabled whether the server has JetStream
- * @param storeDirectory folder of the data as configured; null for the default, see {@link #dataDirectory}
- * @param maxMemoryBytes bytes for streams in memory; {@value #AUTOMATIC} for what the Java heap can hold, found out
- *     at the start; 0 for none
- * @param maxFileBytes bytes for streams in files; {@value #AUTOMATIC} for three quarters of the free disk, found out at the
- *     start; 0 for none
- * @param domain name of the domain, one token of a subject; null for none
- * @param syncAlways whether an acknowledgement waits until the message is on the disk
- * @param syncInterval time between two syncs when not each acknowledgement waits for one; messages that were acknowledged
- *     since the last sync may be lost when the machine (not just the server) fails. Without effect with {@code syncAlways}
- * @param strict whether API requests with unknown fields are errors
- * @param limits what streams and consumers may ask for
- * @param requestQueueLimit API requests that may wait before the waiting ones are dropped
- * @param infoQueueLimit the same for requests that only read
- * @param maxBufferedMessages messages that may wait for one stream
- * @param maxBufferedBytes bytes of messages that may wait for one stream
- * @param uniqueTag prefix of the server tag that the replicas of a stream must not share; null for none. Without effect on a
- *     lone server
- * @param lanes threads that own streams; 0 to choose by the machine. Has no nats.conf key
- * @param extensionHint whether a leaf node is a part of the JetStream cluster of its hub
- * @param defaultDomains by the name of an account without JetStream, the domain that its plain requests go to. With the empty
- *     name they cross leaf node connections as they are
+ * @param enabled whether JetStream is enabled
+ * @param storeDirectory the configured store directory; null for the default, see {@link #dataDirectory}
+ * @param maxMemoryBytes limit for memory streams; {@value #AUTOMATIC} to derive it from the Java heap size at startup; 0 for no memory storage
+ * @param maxFileBytes limit for file streams; {@value #AUTOMATIC} for three quarters of the free disk space at startup; 0 for no file storage
+ * @param domain name of the domain, a single subject token; null for none
+ * @param syncAlways whether a message is synced to disk before it is acknowledged
+ * @param syncInterval interval between syncs if {@code syncAlways} is off; messages acknowledged since the last sync may be lost if the
+ *     machine (not just the server) fails. No effect with {@code syncAlways}
+ * @param strict whether API requests with unknown fields are rejected
+ * @param limits limits for streams and consumers
+ * @param requestQueueLimit maximum number of queued API requests, beyond which the queued requests are dropped
+ * @param infoQueueLimit the equivalent limit for read-only requests
+ * @param maxBufferedMessages maximum number of messages buffered for one stream
+ * @param maxBufferedBytes maximum bytes buffered for one stream
+ * @param uniqueTag prefix of the server tag that the replicas of a stream must not share; null for none. No effect on a standalone server
+ * @param lanes the number of threads that own streams; 0 for a default based on the machine. Has no nats.conf key
+ * @param extensionHint whether a leaf node extends the JetStream cluster of its hub
+ * @param defaultDomains maps the name of an account without JetStream to the domain that receives its API requests without a domain prefix.
+ *     With an empty domain, the requests cross leaf node connections unchanged
  */
 public record JetStreamOptions(
         boolean enabled,
@@ -56,10 +53,10 @@ public record JetStreamOptions(
         ExtensionHint extensionHint,
         Map<String, String> defaultDomains) {
 
-    /** Stands for a share of the memory or of the disk that is found out at the start. */
+    /** Selects a share of the memory or disk that is determined at startup. */
     public static final long AUTOMATIC = -1;
 
-    /** The folder within the store directory that holds the data. */
+    /** The subdirectory of the store directory that holds the data. */
     static final String FOLDER = "jetstream";
 
     private static final int QUEUE_LIMIT = 10_000;
@@ -67,7 +64,7 @@ public record JetStreamOptions(
     private static final long BUFFERED_BYTES = 128L * 1024 * 1024;
     private static final Duration SYNC_INTERVAL = Duration.ofMinutes(2);
 
-    /** Checks the ranges, and puts the defaults in place of zero and less where nats-server does. */
+    /** Validates the ranges, and replaces zero or less with the default where nats-server does. */
     public JetStreamOptions {
         maxMemoryBytes = Math.max(AUTOMATIC, maxMemoryBytes);
         maxFileBytes = Math.max(AUTOMATIC, maxFileBytes);
@@ -85,12 +82,12 @@ public record JetStreamOptions(
         }
         if (lanes < 0) {
             throw new IllegalArgumentException(
-                    "lanes " + lanes + " is out of range: use 1 or more, or 0 to choose by the machine");
+                    "lanes " + lanes + " is out of range: use 1 or more, or 0 for a default based on the machine");
         }
         defaultDomains = Map.copyOf(defaultDomains);
     }
 
-    /** The same without a hint and default domains. */
+    /** Creates options without an extension hint and default domains. */
     public JetStreamOptions(
             boolean enabled,
             @Nullable Path storeDirectory,
@@ -128,7 +125,7 @@ public record JetStreamOptions(
     }
 
     /**
-     * Why a text cannot be the name of a domain, in nats-server's words; null if it can.
+     * Returns nats-server's error message if a string is not a valid domain name; null if it is valid.
      *
      * @hidden
      */
@@ -147,27 +144,24 @@ public record JetStreamOptions(
         return null;
     }
 
-    /** The values that hold when nothing is configured: JetStream is off. */
+    /** Returns the default options: JetStream is off. */
     public static JetStreamOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /**
-     * The folder that the data lies in: {@code jetstream} in the store directory, or {@code nats/jetstream} in the system's
-     * folder for temporary files.
-     */
+    /** The data directory: {@code jetstream} in the store directory, or {@code nats/jetstream} in the system's temporary directory. */
     public Path dataDirectory() {
         return storeDirectory == null
                 ? temporaryFolder().resolve("nats").resolve(FOLDER)
                 : storeDirectory.resolve(FOLDER);
     }
 
-    /** The folder that nats-server takes: that of the environment, else that of the system. */
+    /** The temporary directory that nats-server uses: the one set in the environment, or else the system default. */
     private static Path temporaryFolder() {
         String configured = System.getenv("TMPDIR");
         return configured == null || configured.isEmpty()
@@ -175,7 +169,7 @@ public record JetStreamOptions(
                 : Path.of(configured);
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.enabled = enabled;
@@ -188,7 +182,7 @@ public record JetStreamOptions(
         builder.strict = strict;
         builder.limits = limits;
         builder.requestQueueLimit = requestQueueLimit;
-        // What is the same goes with it when it changes.
+        // If both limits are equal, the info queue limit follows changes of the request queue limit.
         builder.infoQueueLimit = infoQueueLimit == requestQueueLimit ? 0 : infoQueueLimit;
         builder.maxBufferedMessages = maxBufferedMessages;
         builder.maxBufferedBytes = maxBufferedBytes;
@@ -199,7 +193,7 @@ public record JetStreamOptions(
         return builder;
     }
 
-    /** Builds {@link JetStreamOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link JetStreamOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private boolean enabled;
         private @Nullable Path storeDirectory;
@@ -266,7 +260,7 @@ public record JetStreamOptions(
             return this;
         }
 
-        /** Changes the limits. */
+        /** Customizes the limits. */
         public Builder limits(UnaryOperator<JetStreamLimitOptions.Builder> change) {
             return limits(change.apply(limits.toBuilder()).build());
         }
@@ -311,7 +305,7 @@ public record JetStreamOptions(
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public JetStreamOptions build() {
             return new JetStreamOptions(
                     enabled,

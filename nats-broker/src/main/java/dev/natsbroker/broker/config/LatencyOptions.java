@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.config;
 
 /**
- * Measurements of a service: how long requester, server and responder took.
+ * Latency tracking of a service: the time spent at the requester, the server and the responder.
  *
- * @param samplingPercent how many of the requests are measured, 1 to 100; 0 measures those that ask for it by a header
- * @param subject where a measurement is published, in the account that exports the service
+ * @param samplingPercent the percentage of requests that are sampled, 1 to 100; 0 samples the requests that have a tracing header
+ * @param subject the subject in the exporting account on which measurements are published
  */
 public record LatencyOptions(int samplingPercent, String subject) {}

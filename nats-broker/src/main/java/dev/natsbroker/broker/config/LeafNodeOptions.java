@@ -9,22 +9,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leaf nodes: the port for servers that extend this one, and servers that this one extends.
+ * Leaf node settings: the listener for inbound leaf nodes, and the remotes that this server connects to as a leaf node.
  *
  * @param host address to bind to
- * @param port TCP port; 0 for none, -1 for any free one
- * @param advertise {@code host[:port]} at which leaf nodes reach this server; null for the address that is listened on
- * @param noAdvertise whether leaf nodes are not told of the other servers of the cluster
- * @param users who may connect; empty for all who may connect as clients
- * @param authTimeout the time to sign in; null for the default
+ * @param port TCP port; 0 for none, -1 for a random free port
+ * @param advertise {@code host[:port]} advertised to leaf nodes; null for the listen address
+ * @param noAdvertise whether to hide the other servers of the cluster from leaf nodes
+ * @param users the users that may connect as leaf nodes; empty for all client users
+ * @param authTimeout the authentication timeout; null for the default
  * @param tls TLS of the port; null for none
- * @param isolates whether leaf nodes are not told of each other
- * @param reconnect the pause before a lost server is connected to again
- * @param minVersion the oldest version of a server that may connect; null for all
+ * @param isolates whether the interest of one leaf node is withheld from the other leaf nodes
+ * @param reconnect the delay before reconnecting to a remote
+ * @param minVersion the minimum server version of a leaf node; null for any
  * @param remotes the servers that this one connects to
- * @param account the account of leaf nodes where nobody has to log in; null for the default account
- * @param authRequired whether leaf nodes have to log in even where clients need not
- * @param writeDeadline how long another server may take nothing although bytes wait for it; null for that of clients
+ * @param account the account of leaf nodes if no authentication is required; null for the default account
+ * @param authRequired whether leaf nodes must authenticate even if clients need not
+ * @param writeDeadline how long a write to a leaf node connection may stall while data is pending; null for the deadline of clients
  */
 public record LeafNodeOptions(
         String host,
@@ -42,20 +42,21 @@ public record LeafNodeOptions(
         boolean authRequired,
         @Nullable Duration writeDeadline) {
 
-    /** The port unless another one is named. */
+    /** The default leaf node port. */
     public static final int DEFAULT_PORT = 7422;
 
-    /** Checks the ranges and copies the collections. */
+    /** Validates the ranges and copies the collections. */
     public LeafNodeOptions {
         ListenOptions.requireOptionalPort("leafnodes port", port);
         if (reconnect.isNegative() || reconnect.isZero()) {
-            throw new IllegalArgumentException("leafnodes reconnect of " + reconnect + " is no pause: use \"1s\"");
+            throw new IllegalArgumentException(
+                    "leafnodes reconnect of " + reconnect + " is not positive: use, for example, \"1s\"");
         }
         users = List.copyOf(users);
         remotes = List.copyOf(remotes);
     }
 
-    /** Leaf nodes that do not log in get the default account. */
+    /** Creates options that bind unauthenticated leaf nodes to the default account. */
     public LeafNodeOptions(
             String host,
             int port,
@@ -85,25 +86,25 @@ public record LeafNodeOptions(
                 null);
     }
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static LeafNodeOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** Whether there are leaf nodes at all. */
+    /** Whether a leaf node listener or any remote is configured. */
     public boolean enabled() {
         return port != 0 || !remotes.isEmpty();
     }
 
     /**
-     * The options of the server with the TLS of this port, and with the users that are configured here, if any.
+     * Returns the server's options with the TLS of this listener and its users, if any are configured.
      *
-     * @deprecated the broker derives the rules of each port itself; these options do not say who gets in
+     * @deprecated the broker derives the rules of each port itself; these options do not determine which connections are accepted
      */
     @Deprecated(since = "0.3.0")
     public BrokerOptions applyTo(BrokerOptions server) {
@@ -129,7 +130,7 @@ public record LeafNodeOptions(
         return found;
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.host = host;
@@ -149,7 +150,7 @@ public record LeafNodeOptions(
         return builder;
     }
 
-    /** Builds {@link LeafNodeOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link LeafNodeOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private String host = ListenOptions.DEFAULT_HOST;
         private int port;
@@ -238,7 +239,7 @@ public record LeafNodeOptions(
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public LeafNodeOptions build() {
             return new LeafNodeOptions(
                     host,

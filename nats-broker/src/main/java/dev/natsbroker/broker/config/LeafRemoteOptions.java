@@ -6,22 +6,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server, or one of several of a cluster, that this server connects to as a leaf node.
+ * A remote server or cluster that this server connects to as a leaf node.
  *
- * @param urls where it is; one after the other is tried
- * @param account the account of this server that is extended; null for the default account
+ * @param urls the URLs of the remote, tried in turn
+ * @param account the local account that the connection is bound to; null for the default account
  * @param credentials a file with a user's JWT and seed; null for none
- * @param seed the seed of the NKey that this server signs in with; null for none
+ * @param seed the seed of the NKey that this server authenticates with; null for none
  * @param tls TLS of the connection; null for none, unless the other server requires it
- * @param hub whether this server is the hub although it connects
- * @param denyImports subjects whose messages are not wanted from there
- * @param denyExports subjects whose messages do not go there
+ * @param hub whether this server acts as the hub although it initiates the connection
+ * @param denyImports subjects that are not imported from the remote
+ * @param denyExports subjects that are not exported to the remote
  * @param shuffles whether the URLs are tried in random order
- * @param isolates whether the other server is not told of this server's other leaf nodes
- * @param requestsIsolation whether this server asks not to hear of the other one's other leaf nodes
- * @param ignoresDiscovered whether only the URLs above are tried, and none that the other server tells of
- * @param dialTimeout how long one attempt to connect may take; null for one second
- * @param firstInfoTimeout how long the other server may take for its first line, before the time to sign in begins; null for no extra time
+ * @param isolates whether the interest of this server's other leaf nodes is withheld from the remote
+ * @param requestsIsolation whether the remote is requested to withhold the interest of its other leaf nodes
+ * @param ignoresDiscovered whether only {@code urls} are tried, ignoring discovered servers
+ * @param dialTimeout the timeout of one connection attempt; null for one second
+ * @param firstInfoTimeout the timeout for the remote's first INFO, before the authentication timeout starts; null for no extra time
  */
 public record LeafRemoteOptions(
         List<ServerUrl> urls,
@@ -49,7 +49,7 @@ public record LeafRemoteOptions(
         }
     }
 
-    /** The components of version 0.2.0; the others have their defaults. */
+    /** Creates options from the components of version 0.2.0, with defaults for the rest. */
     public LeafRemoteOptions(
             List<ServerUrl> urls,
             @Nullable String account,
@@ -90,7 +90,7 @@ public record LeafRemoteOptions(
         return new Builder(urls);
     }
 
-    /** The same remote with other TLS; null for none. */
+    /** Returns a copy with the given TLS options; null for none. */
     public LeafRemoteOptions withTls(@Nullable TlsOptions newTls) {
         return new LeafRemoteOptions(
                 urls,
@@ -109,13 +109,13 @@ public record LeafRemoteOptions(
                 firstInfoTimeout);
     }
 
-    /** Leaves the seed out. */
+    /** Omits the seed. */
     @Override
     public String toString() {
         return "LeafRemoteOptions[urls=" + urls + ", account=" + account + ", hub=" + hub + "]";
     }
 
-    /** Builds {@link LeafRemoteOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link LeafRemoteOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private final List<ServerUrl> urls;
         private @Nullable String account;
@@ -201,7 +201,7 @@ public record LeafRemoteOptions(
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} if there is no URL. */
+        /** Builds the options; throws {@link IllegalArgumentException} if there is no URL. */
         public LeafRemoteOptions build() {
             return new LeafRemoteOptions(
                     urls,

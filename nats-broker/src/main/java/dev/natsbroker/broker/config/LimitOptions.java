@@ -1,19 +1,18 @@
 package dev.natsbroker.broker.config;
 
 /**
- * What one server, connection or message may use.
- * Ranges are those of the nats.conf keys; a value that nats-server takes is taken here, too.
+ * Limits of the server, a connection and a message. The ranges match the nats.conf keys: any value that nats-server accepts is accepted.
  *
- * @param maxConnections client connections; 0 or less refuses all
+ * @param maxConnections client connections; 0 or less rejects all
  * @param maxControlLineBytes longest protocol line without its verb, in bytes
  * @param maxPayloadBytes largest message including headers, in bytes
  * @param maxPendingBytes bytes queued for one client before it is a slow consumer
  * @param maxSubscriptions subscriptions of one connection; 0 for no limit
  * @param maxSubjectTokens tokens in the subject of a subscription, up to 255; 0 for no limit
- * @param maxClosedClients closed connections that the monitoring remembers
- * @param noHeaderSupport whether messages with headers are refused
- * @param noFastProducerStall whether messages for a full client are dropped instead of slowing their publisher
- * @param disableMatchCache whether the receivers of each message are looked up without a cache
+ * @param maxClosedClients closed connections that are retained for monitoring
+ * @param noHeaderSupport whether messages with headers are rejected
+ * @param noFastProducerStall whether messages for a client with a full buffer are dropped instead of stalling the publisher
+ * @param disableMatchCache whether the cache of subscription matches is disabled
  */
 public record LimitOptions(
         int maxConnections,
@@ -27,7 +26,7 @@ public record LimitOptions(
         boolean noFastProducerStall,
         boolean disableMatchCache) {
 
-    /** Checks the ranges and copies the collections. */
+    /** Validates the ranges and copies the collections. */
     public LimitOptions {
         if (maxSubjectTokens < 0 || maxSubjectTokens > 255) {
             throw new IllegalArgumentException(
@@ -35,17 +34,17 @@ public record LimitOptions(
         }
     }
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static LimitOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.maxConnections = maxConnections;
@@ -61,7 +60,7 @@ public record LimitOptions(
         return builder;
     }
 
-    /** Builds {@link LimitOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link LimitOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private int maxConnections = 65_536;
         private int maxControlLineBytes = 4_096;
@@ -126,7 +125,7 @@ public record LimitOptions(
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public LimitOptions build() {
             return new LimitOptions(
                     maxConnections,

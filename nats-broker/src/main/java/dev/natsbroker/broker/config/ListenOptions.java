@@ -3,12 +3,12 @@ package dev.natsbroker.broker.config;
 import java.util.List;
 
 /**
- * Where clients connect.
+ * The client listener.
  *
  * @param host address to bind to
- * @param port TCP port; {@value #RANDOM_PORT} for any free one
+ * @param port TCP port; {@value #RANDOM_PORT} for a random free port
  * @param proxyProtocol whether a PROXY protocol header (v1 or v2) may precede a client's bytes
- * @param trustedProxies public NKeys of proxies whose signature vouches for a connection
+ * @param trustedProxies public NKeys of the proxies that are trusted to sign connections
  */
 public record ListenOptions(String host, int port, boolean proxyProtocol, List<String> trustedProxies) {
 
@@ -18,7 +18,7 @@ public record ListenOptions(String host, int port, boolean proxyProtocol, List<S
     /** The registered port of NATS. */
     public static final int DEFAULT_PORT = 4222;
 
-    /** Asks for any free port; 0 means the same. */
+    /** Selects a random free port, as does 0. */
     public static final int RANDOM_PORT = -1;
 
     /** Checks the range of the port and copies the list. */
@@ -33,12 +33,12 @@ public record ListenOptions(String host, int port, boolean proxyProtocol, List<S
         trustedProxies = List.copyOf(trustedProxies);
     }
 
-    /** Without proxies that vouch for connections. */
+    /** Creates options without trusted proxies. */
     public ListenOptions(String host, int port, boolean proxyProtocol) {
         this(host, port, proxyProtocol, List.of());
     }
 
-    /** Checks the port of a listener that may be off. */
+    /** Validates the port of a listener that can be disabled. */
     static void requireOptionalPort(String key, int port) {
         if (port < -1 || port > 65_535) {
             throw new IllegalArgumentException(
@@ -46,17 +46,17 @@ public record ListenOptions(String host, int port, boolean proxyProtocol, List<S
         }
     }
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static ListenOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.host = host;
@@ -66,7 +66,7 @@ public record ListenOptions(String host, int port, boolean proxyProtocol, List<S
         return builder;
     }
 
-    /** Builds {@link ListenOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link ListenOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private String host = DEFAULT_HOST;
         private int port = DEFAULT_PORT;
@@ -95,7 +95,7 @@ public record ListenOptions(String host, int port, boolean proxyProtocol, List<S
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public ListenOptions build() {
             return new ListenOptions(host, port, proxyProtocol, trustedProxies);
         }

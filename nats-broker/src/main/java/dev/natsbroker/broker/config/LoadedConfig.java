@@ -6,9 +6,9 @@ import java.util.List;
  * Options that were read from a file.
  *
  * @param options the options
- * @param warnings what was accepted although it should be changed; these fail a mere test of the file
- * @param notes what is right, but may not be what somebody expects; for the log
- * @param empty whether the file sets nothing: somebody may be writing it at this moment, so it is nothing to reload
+ * @param warnings settings that were accepted but should be changed; they fail a configuration test
+ * @param notes log messages about settings that are valid but may be surprising
+ * @param empty whether the file sets nothing; it may be in the middle of being written, so it must not be reloaded
  */
 public record LoadedConfig(BrokerOptions options, List<String> warnings, List<String> notes, boolean empty) {
 
@@ -18,12 +18,12 @@ public record LoadedConfig(BrokerOptions options, List<String> warnings, List<St
         notes = List.copyOf(notes);
     }
 
-    /** Options that there is nothing more to say about. */
+    /** Creates a result without notes. */
     public LoadedConfig(BrokerOptions options, List<String> warnings) {
         this(options, warnings, List.of(), false);
     }
 
-    /** The same with other options. */
+    /** Returns a copy with the given options. */
     LoadedConfig withOptions(BrokerOptions newOptions) {
         return new LoadedConfig(newOptions, warnings, notes, empty);
     }

@@ -5,13 +5,13 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is logged, and where.
+ * Log levels and destination.
  *
  * @param debug whether debug lines are written
  * @param trace whether the protocol is traced
  * @param traceVerbose whether the system account is traced, too
  * @param traceHeaders whether message headers are traced
- * @param logTime whether lines carry the time
+ * @param logTime whether lines have a timestamp
  * @param logTimeUtc whether the time is UTC instead of local
  * @param logFile file for the log; null for standard error
  * @param sizeLimitBytes size at which the log file is rotated; 0 for never
@@ -34,7 +34,7 @@ public record LogOptions(
         @Nullable String remoteSyslog,
         int maxTracedMessageBytes) {
 
-    /** Leaves the user and the password of the syslog server out. */
+    /** Omits the user and password of the syslog server. */
     @Override
     public String toString() {
         String remote = remoteSyslog == null ? "null" : UrlSecrets.hide(remoteSyslog);
@@ -44,17 +44,17 @@ public record LogOptions(
                 + ", remoteSyslog=" + remote + ", maxTracedMessageBytes=" + maxTracedMessageBytes + "]";
     }
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static LogOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.debug = debug;
@@ -72,7 +72,7 @@ public record LogOptions(
         return builder;
     }
 
-    /** Builds {@link LogOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link LogOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private boolean debug;
         private boolean trace;
@@ -149,7 +149,7 @@ public record LogOptions(
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public LogOptions build() {
             return new LogOptions(
                     debug,

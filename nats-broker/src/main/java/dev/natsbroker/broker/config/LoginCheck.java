@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the options that say who may connect against each other. */
+/** Validates the authentication options against each other. */
 final class LoginCheck {
     private final BrokerOptions options;
 
@@ -14,7 +14,7 @@ final class LoginCheck {
         this.options = options;
     }
 
-    /** Leaf nodes need accounts that exist. Those of an operator may come later. */
+    /** The accounts of leaf nodes must exist. In operator mode they may be resolved later. */
     void requireValid() {
         if (!options.authorization().operator().isEnabled()) {
             requireAccount(options.leafNodes().account());
@@ -32,7 +32,7 @@ final class LoginCheck {
         }
     }
 
-    /** Options that do not do what they seem to. */
+    /** Warnings about options that do not have the expected effect. */
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         AuthorizationOptions server = options.authorization();
@@ -50,7 +50,7 @@ final class LoginCheck {
         }
         if (leafs.account() != null && (hasLogins || !leafs.users().isEmpty())) {
             warnings.add("leafnodes authorization account " + GoFormat.quote(leafs.account())
-                    + " has no effect: leaf nodes log in as users, and get the account of their user");
+                    + " has no effect: leaf nodes authenticate as users, and get the account of their user");
         }
         return warnings;
     }
@@ -66,7 +66,7 @@ final class LoginCheck {
     private static String ofEmptyBlock(String block, boolean serverHasLogins) {
         return block + " names no user and no token, so "
                 + (serverHasLogins
-                        ? "each user of the server can log in there, but not as its no_auth_user: add one, or remove the block"
-                        : "nobody can log in: add one, or remove the block to admit everybody");
+                        ? "any user of the server can authenticate there, but its no_auth_user does not apply: add one, or remove the block"
+                        : "all connections are rejected: add one, or remove the block to disable authentication");
     }
 }

@@ -2,16 +2,16 @@ package dev.natsbroker.broker.config;
 
 import java.util.List;
 
-/** Says whether a subject mapping can be compiled, so that a file with a wrong one is refused with its position. */
+/** Checks that a subject mapping compiles, so that an invalid mapping is reported with its position in the file. */
 @FunctionalInterface
 public interface MappingCheck {
-    /** Takes any mapping. */
+    /** Accepts any mapping. */
     MappingCheck NONE = (source, destinations) -> {};
 
     /**
      * Checks one mapping.
      *
-     * @throws IllegalArgumentException with the reason if the subjects or transforms are wrong
+     * @throws IllegalArgumentException with the reason if the subjects or transforms are invalid
      */
     void check(String source, List<WeightedDestination> destinations);
 }

@@ -3,10 +3,10 @@ package dev.natsbroker.broker.config;
 import java.util.List;
 
 /**
- * A subject mapping as it is written; its subjects are checked where mappings are compiled.
+ * A subject mapping as configured; its subjects are validated when the mapping is compiled.
  *
- * @param source subject, with wildcards or without, that is mapped
- * @param destinations where its messages go, by weight
+ * @param source the subject to map; may contain wildcards
+ * @param destinations the weighted destinations
  */
 public record MappingOptions(String source, List<WeightedDestination> destinations) {
 

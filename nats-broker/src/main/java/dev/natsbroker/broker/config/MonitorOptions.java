@@ -3,12 +3,12 @@ package dev.natsbroker.broker.config;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP monitoring endpoints, of whose two ports at most one is set, and the meters.
+ * The HTTP monitoring endpoints and the meters. At most one of the two ports may be set.
  *
  * @param host address to bind to; null for the address of the client listener
- * @param httpPort port of plain HTTP; 0 for off, -1 for any free one
- * @param httpsPort port of HTTPS; 0 for off, -1 for any free one
- * @param basePath path before the names of the endpoints, starting with a slash
+ * @param httpPort port of plain HTTP; 0 for off, -1 for a random free port
+ * @param httpsPort port of HTTPS; 0 for off, -1 for a random free port
+ * @param basePath path prefix of the endpoints, starting with a slash
  * @param jetStreamMeters meters of JetStream
  * @param statusPage whether the index page also shows the state of the server
  * @param exporterMeters meters with the names of prometheus-nats-exporter
@@ -22,13 +22,13 @@ public record MonitorOptions(
         boolean statusPage,
         ExporterMeterOptions exporterMeters) {
 
-    /** Checks the ranges and copies the collections. */
+    /** Validates the ranges and copies the collections. */
     public MonitorOptions {
         ListenOptions.requireOptionalPort("http_port", httpPort);
         ListenOptions.requireOptionalPort("https_port", httpsPort);
     }
 
-    /** Without the meters of prometheus-nats-exporter. */
+    /** Creates options without the meters of prometheus-nats-exporter. */
     public MonitorOptions(
             @Nullable String host,
             int httpPort,
@@ -39,7 +39,7 @@ public record MonitorOptions(
         this(host, httpPort, httpsPort, basePath, jetStreamMeters, statusPage, ExporterMeterOptions.defaults());
     }
 
-    /** With the state of the server on the index page. */
+    /** Creates options with the status page enabled. */
     public MonitorOptions(
             @Nullable String host,
             int httpPort,
@@ -49,17 +49,17 @@ public record MonitorOptions(
         this(host, httpPort, httpsPort, basePath, jetStreamMeters, true);
     }
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static MonitorOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.host = host;
@@ -77,7 +77,7 @@ public record MonitorOptions(
         return httpPort != 0 || httpsPort != 0;
     }
 
-    /** Builds {@link MonitorOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link MonitorOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private @Nullable String host;
         private int httpPort;
@@ -124,7 +124,7 @@ public record MonitorOptions(
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public MonitorOptions build() {
             return new MonitorOptions(host, httpPort, httpsPort, basePath, jetStreamMeters, statusPage, exporterMeters);
         }

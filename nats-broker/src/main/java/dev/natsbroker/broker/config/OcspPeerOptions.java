@@ -3,14 +3,14 @@ package dev.natsbroker.broker.config;
 import java.time.Duration;
 
 /**
- * How the authorities of client certificates are asked whether these were revoked (OCSP).
+ * OCSP revocation checking of client certificates.
  *
- * @param responderTimeout how long an answer may take
- * @param clockSkew how much the clocks of this machine and of a responder may differ
- * @param warnOnly whether clients get in whatever is wrong, with a warning in the log
- * @param unknownIsGood whether clients get in whose certificates a responder does not know
- * @param allowWhenUnreachable whether clients get in when no responder answers, unless their certificates were known to be revoked
- * @param lifeWithoutEnd how long an answer holds that does not say so itself
+ * @param responderTimeout the timeout for an OCSP response
+ * @param clockSkew the allowed clock skew between this machine and a responder
+ * @param warnOnly whether a failed check only logs a warning instead of rejecting the client
+ * @param unknownIsGood whether the status {@code unknown} is accepted
+ * @param allowWhenUnreachable whether clients are accepted if no responder is reachable, unless their certificates are known to be revoked
+ * @param lifeWithoutEnd how long a response without a next update time stays valid
  */
 public record OcspPeerOptions(
         Duration responderTimeout,
@@ -20,7 +20,7 @@ public record OcspPeerOptions(
         boolean allowWhenUnreachable,
         Duration lifeWithoutEnd) {
 
-    /** The values that hold when nothing else is configured. */
+    /** Returns the default options. */
     public static OcspPeerOptions defaults() {
         return new OcspPeerOptions(
                 Duration.ofSeconds(2), Duration.ofSeconds(30), false, false, false, Duration.ofHours(1));

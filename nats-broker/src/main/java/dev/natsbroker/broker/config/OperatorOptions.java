@@ -8,18 +8,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operator mode: accounts and users are not configured, but come with tokens (JWT) that their owners have signed.
+ * Operator mode: accounts and users are defined by signed JWTs instead of the configuration.
  *
- * @param operators the tokens of the operators who may sign accounts
- * @param trustedKeys public keys of such operators, where their tokens are not given
- * @param accounts the tokens of the accounts by their public keys
- * @param resolver where more accounts are kept, which operators send to the running server; null if they cannot
- * @param accountUrl where a web server has the token of each account at its public key, beside those that are kept; null for nowhere
- * @param asksServers whether other servers are asked for accounts, beside those that are kept
- * @param defaultSentinel the token of the user that a client without one logs in as; null for none
+ * @param operators the JWTs of the trusted operators, which sign accounts
+ * @param trustedKeys public keys of trusted operators whose JWTs are not given
+ * @param accounts account JWTs by public key
+ * @param resolver the store for account JWTs that operators push to the running server; null if pushing is disabled
+ * @param accountUrl base URL of an account server that serves each account JWT under its public key, in addition to the stored JWTs; null for
+ *     none
+ * @param asksServers whether account JWTs are looked up on other servers, in addition to the stored JWTs
+ * @param defaultSentinel the user JWT for clients that connect without a JWT; null for none
  * @param resolverTls the TLS of requests to {@code accountUrl}; null for the defaults of the JVM
- * @param pinnedAccounts the public keys of the only accounts that users may log in to, beside the system account; empty for all
- * @param resolverLimits the bounds of {@code resolver}, or of the cache if {@code asksServers}
+ * @param pinnedAccounts the public keys of the only accounts, besides the system account, whose users may connect; empty for all
+ * @param resolverLimits the limits of {@code resolver}, or of the cache if {@code asksServers}
  * @see <a href="https://docs.nats.io/running-a-nats-service/configuration/securing_nats/jwt">Decentralized JWT authentication</a>
  */
 public record OperatorOptions(
@@ -45,7 +46,7 @@ public record OperatorOptions(
         pinnedAccounts = Set.copyOf(pinnedAccounts);
     }
 
-    /** The resolver has its default limits. */
+    /** Creates options with the default resolver limits. */
     public OperatorOptions(
             List<String> operators,
             List<String> trustedKeys,
@@ -69,7 +70,7 @@ public record OperatorOptions(
                 ResolverLimits.DEFAULTS);
     }
 
-    /** All accounts are welcome, and the resolver has no TLS of its own. */
+    /** Creates options without pinned accounts and without resolver TLS. */
     public OperatorOptions(
             List<String> operators,
             List<String> trustedKeys,
@@ -81,7 +82,7 @@ public record OperatorOptions(
         this(operators, trustedKeys, accounts, resolver, accountUrl, asksServers, defaultSentinel, null, Set.of());
     }
 
-    /** Whether there is an operator whom the server trusts. */
+    /** Whether a trusted operator is configured. */
     public boolean isEnabled() {
         return !operators.isEmpty() || !trustedKeys.isEmpty();
     }

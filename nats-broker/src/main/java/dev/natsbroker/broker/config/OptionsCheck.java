@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Checks options against each other: at the start and before a reload, whatever source they are from. */
+/** Validates options from any source against each other, at startup and before a reload. */
 final class OptionsCheck {
     private static final int HIGH_PAYLOAD = 8 * 1024 * 1024;
     private static final Pattern SHA256 = Pattern.compile("[a-f0-9]{64}");
@@ -42,7 +42,7 @@ final class OptionsCheck {
         tls(options.webSocket().tls());
     }
 
-    /** What should be changed although the server can run with it. */
+    /** Warnings about settings that are valid but should be changed. */
     List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         if (options.limits().maxPayloadBytes() > HIGH_PAYLOAD) {
@@ -73,7 +73,7 @@ final class OptionsCheck {
                                 : !BCRYPT.matcher(password).matches());
     }
 
-    /** What options can say and the engine cannot do is refused, never ignored. */
+    /** Options that the engine does not support are rejected, never ignored. */
     private void unsupported() {
         if (options.engine().transport() == EngineOptions.Transport.IO_URING) {
             throw new ConfigException(
@@ -103,7 +103,7 @@ final class OptionsCheck {
         TlsOptions resolverTls = operator.resolverTls();
         if (resolverTls != null && !resolverTls.pinnedCerts().isEmpty()) {
             throw new ConfigException(
-                    "resolver_tls does not support pinned_certs; name the authority of the resolver in ca_file");
+                    "resolver_tls does not support pinned_certs; put the CA of the resolver in ca_file");
         }
         Set<String> names = new HashSet<>();
         options.allUsers().forEach(user -> {
@@ -240,7 +240,7 @@ final class OptionsCheck {
         }
     }
 
-    /** What is wrong with {@code host[:port]}; null if nothing is. */
+    /** Returns why {@code host[:port]} is invalid; null if it is valid. */
     static @Nullable String problemOfAddress(String address) {
         HostAndPortText parts = HostAndPortText.split(address);
         if (parts == null) {

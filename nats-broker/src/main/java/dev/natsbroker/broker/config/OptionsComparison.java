@@ -105,7 +105,7 @@ final class OptionsComparison {
         named("authorization token", options -> text(options.authorization().token()));
     }
 
-    /** Names the keys that only {@code one} has. */
+    /** Reports the keys that only {@code one} has. */
     private void trustedProxies(BrokerOptions one, BrokerOptions other, String change) {
         String keys = one.listen().trustedProxies().stream()
                 .filter(key -> !other.listen().trustedProxies().contains(key))
@@ -137,7 +137,7 @@ final class OptionsComparison {
                 .collect(Collectors.toMap(AccountOptions::name, account -> account.withUsers(List.of())));
     }
 
-    /** The user for clients without credentials may only go together with that user. */
+    /** {@code no_auth_user} may only be removed together with the user that it names. */
     private void noAuthUser() {
         String before = running.authorization().noAuthUser();
         String after = wanted.authorization().noAuthUser();
@@ -191,7 +191,7 @@ final class OptionsComparison {
             reloaded.add("tls timeout = " + GoFormat.seconds(after.timeout()));
         }
         refuseIfChanged("TLSMap", before.verifyAndMap(), after.verifyAndMap());
-        // Certificates may have been renewed in the same files, so TLS is taken over again at each reload.
+        // Certificates may have been renewed in place, so TLS is reapplied on each reload.
         if (wanted.tls() != null) {
             reloaded.add("tls = enabled");
         } else if (running.tls() != null) {
@@ -222,12 +222,12 @@ final class OptionsComparison {
     }
 
     private void webSocket() {
-        // Its TLS is taken over again at each reload, as certificates may have been renewed.
+        // TLS is reapplied on each reload, as certificates may have been renewed.
         fixed("Websocket", options -> options.webSocket().toBuilder().tls(null).build());
     }
 
     private void cluster() {
-        // Its TLS is taken over again at each reload, as certificates may have been renewed.
+        // TLS is reapplied on each reload, as certificates may have been renewed.
         named("cluster routes", options -> options.cluster().routes());
         named(
                 "cluster authorization",
@@ -256,7 +256,7 @@ final class OptionsComparison {
                         .build());
     }
 
-    /** Keys that are given in memory are renewed by others, as those in files are by their content. */
+    /** In-memory key material is renewed by replacing it, just as key files are renewed by changing their content. */
     private static LeafRemoteOptions withoutKeyMaterial(LeafRemoteOptions remote) {
         TlsOptions tls = remote.tls();
         return tls == null
@@ -290,14 +290,14 @@ final class OptionsComparison {
                         .collect(Collectors.joining(" ", "map[", "]"));
     }
 
-    /** An option that can change, logged by its name alone. */
+    /** Compares a reloadable option that is logged by name only. */
     private void named(String name, Function<BrokerOptions, Object> value) {
         if (!value.apply(running).equals(value.apply(wanted))) {
             reloaded.add(name);
         }
     }
 
-    /** An option that can change, logged with its new value. */
+    /** Compares a reloadable option that is logged with its new value. */
     private void shown(String name, Function<BrokerOptions, Object> value) {
         Object after = value.apply(wanted);
         if (!value.apply(running).equals(after)) {
@@ -309,7 +309,7 @@ final class OptionsComparison {
         shown(name, options -> GoFormat.duration(value.apply(options)));
     }
 
-    /** An option that cannot change. */
+    /** Compares an option that cannot be reloaded. */
     private void fixed(String name, Function<BrokerOptions, Object> value) {
         refuseIfChanged(name, value.apply(running), value.apply(wanted));
     }

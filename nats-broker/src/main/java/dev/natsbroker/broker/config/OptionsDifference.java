@@ -4,9 +4,9 @@ import dev.natsbroker.broker.config.conf.ConfigException;
 import java.util.List;
 
 /**
- * What a reload changes: from running options to newly read ones.
+ * The differences between the running options and those read for a reload.
  *
- * <p>Names and texts are those that nats-server logs. What cannot change while the server runs refuses the whole reload.
+ * <p>Names and messages match nats-server's log. A change to an option that is not reloadable rejects the whole reload.
  */
 public final class OptionsDifference {
     private final List<String> reloaded;
@@ -17,25 +17,25 @@ public final class OptionsDifference {
         this.refused = List.copyOf(refused);
     }
 
-    /** Compares the running options with new ones. A new port of -1 (any free one) keeps the one in use. */
+    /** Compares the running options with new ones. A new port of -1 (random) keeps the one in use. */
     public static OptionsDifference between(BrokerOptions running, BrokerOptions wanted) {
         return new OptionsComparison(running, wanted).compare();
     }
 
-    /** What can be applied, such as {@code max_payload = 2048}, in nats-server's order; logged after "Reloaded: ". */
+    /** The reloadable changes, such as {@code max_payload = 2048}, in nats-server's order; logged after "Reloaded: ". */
     public List<String> reloaded() {
         return reloaded;
     }
 
-    /** What stands against the reload, one text per option; empty if it can be applied. */
+    /** The changes that prevent the reload, one message per option; empty if the reload can be applied. */
     public List<String> refused() {
         return refused;
     }
 
     /**
-     * Refuses the reload if something cannot change.
+     * Rejects the reload if an option that is not reloadable has changed.
      *
-     * @throws ConfigException with the first of these options
+     * @throws ConfigException for the first such option
      */
     public void requireReloadable() {
         if (!refused.isEmpty()) {

@@ -3,11 +3,11 @@ package dev.natsbroker.broker.config;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a user may publish and subscribe to.
+ * The publish and subscribe permissions of a user.
  *
  * @param publish rules for subjects of published messages
  * @param subscribe rules for subjects of subscriptions
- * @param responses permission to answer received requests; null for none
+ * @param responses permission to respond to received requests; null for none
  */
 public record PermissionOptions(
         SubjectRules publish,

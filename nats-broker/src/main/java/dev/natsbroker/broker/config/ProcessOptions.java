@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files around the server process.
+ * Files of the server process.
  *
- * @param pidFile file that receives the process id
- * @param portsFileDir folder that receives the ports file
+ * @param pidFile file to which the process ID is written
+ * @param portsFileDir directory to which the ports file is written
  * @param configFile file that these options were read from
  * @param configDigest {@code sha256:} digest of that file's values
  */
@@ -17,17 +17,17 @@ public record ProcessOptions(
         @Nullable Path configFile,
         @Nullable String configDigest) {
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static ProcessOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.pidFile = pidFile;
@@ -37,7 +37,7 @@ public record ProcessOptions(
         return builder;
     }
 
-    /** Builds {@link ProcessOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link ProcessOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private @Nullable Path pidFile;
         private @Nullable Path portsFileDir;
@@ -66,7 +66,7 @@ public record ProcessOptions(
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public ProcessOptions build() {
             return new ProcessOptions(pidFile, portsFileDir, configFile, configDigest);
         }

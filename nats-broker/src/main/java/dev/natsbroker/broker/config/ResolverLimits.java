@@ -3,17 +3,21 @@ package dev.natsbroker.broker.config;
 import java.time.Duration;
 
 /**
- * The bounds of a resolver of type {@code full} or {@code cache}.
+ * The limits of a resolver of type {@code full} or {@code cache}.
  *
- * @param accounts how many accounts it keeps; 0 for the default, which is all for {@code full} and 1,000 for {@code cache}
- * @param ttl how long an account stays in a cache; zero for always
- * @param timeout how long other servers may take to answer; zero for nine tenths of the time that a login may take
+ * @param accounts maximum number of stored accounts; 0 for the default, which is unlimited for {@code full} and 1,000 for {@code cache}
+ * @param ttl how long an account stays cached; zero for no expiry
+ * @param timeout the timeout of lookups on other servers; zero for 90% of the authentication timeout
  */
 public record ResolverLimits(long accounts, Duration ttl, Duration timeout) {
-    /** Nothing is configured. */
+    /** The default limits. */
     public static final ResolverLimits DEFAULTS = new ResolverLimits(0, Duration.ZERO, Duration.ZERO);
 
-    /** @throws IllegalArgumentException if one is negative */
+    /**
+     * Validates the limits.
+     *
+     * @throws IllegalArgumentException if a limit is negative
+     */
     public ResolverLimits {
         if (accounts < 0 || ttl.isNegative() || timeout.isNegative()) {
             throw new IllegalArgumentException("the resolver has limit " + accounts + ", ttl " + ttl + " and timeout "

@@ -4,18 +4,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Where the tokens of accounts are kept that operators send to the running server.
+ * The store for account JWTs that operators push to the running server.
  *
- * @param directory a file for each account
+ * @param directory the directory, with one file for each account
  * @param allowDelete whether operators may delete accounts
  * @param hardDelete whether the files of deleted accounts are removed, instead of renamed
- * @param interval how often other servers are asked for the tokens that this one has missed
+ * @param interval the interval at which missing JWTs are synchronized from other servers
  */
 public record ResolverOptions(Path directory, boolean allowDelete, boolean hardDelete, Duration interval) {
-    /** The interval if none is configured. */
+    /** The default sync interval. */
     public static final Duration DEFAULT_INTERVAL = Duration.ofMinutes(1);
 
-    /** @throws IllegalArgumentException if the interval is not positive */
+    /**
+     * Validates the interval.
+     *
+     * @throws IllegalArgumentException if the interval is not positive
+     */
     public ResolverOptions {
         if (interval.isNegative() || interval.isZero()) {
             throw new IllegalArgumentException(
@@ -23,7 +27,7 @@ public record ResolverOptions(Path directory, boolean allowDelete, boolean hardD
         }
     }
 
-    /** With the default interval. */
+    /** Creates options with the default interval. */
     public ResolverOptions(Path directory, boolean allowDelete, boolean hardDelete) {
         this(directory, allowDelete, hardDelete, DEFAULT_INTERVAL);
     }

@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * The address of another server, as {@code scheme://user:password@host:port/path}.
  *
  * @param scheme how to connect, such as {@code nats}, {@code tls} or {@code ws}
- * @param host a name or an address
+ * @param host a host name or IP address
  * @param port the port; 0 if the URL has none
- * @param login how to sign in; null if the URL does not say
+ * @param login the credentials; null if the URL has none
  * @param path the path of a WebSocket port; otherwise empty
  */
 public record ServerUrl(
@@ -18,20 +18,20 @@ public record ServerUrl(
     private static final String DEFAULT_SCHEME = "nats";
 
     /**
-     * Reads a URL; {@code host:port} is one, too.
+     * Parses a URL; {@code host:port} is also accepted.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if the string is not a valid URL
      */
     public static ServerUrl parse(String text) {
         URI uri;
         try {
             uri = new URI(text.contains("://") ? text : DEFAULT_SCHEME + "://" + text);
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException("is no URL of a server: use nats://host:port", e);
+            throw new IllegalArgumentException("is not a server URL: use nats://host:port", e);
         }
         String host = uri.getHost();
         if (host == null) {
-            throw new IllegalArgumentException("has no host, or no valid one: use nats://host:port");
+            throw new IllegalArgumentException("has a missing or invalid host: use nats://host:port");
         }
         return new ServerUrl(
                 uri.getScheme(),
@@ -51,22 +51,22 @@ public record ServerUrl(
                 : new ServerLogin(text.substring(0, colon), text.substring(colon + 1));
     }
 
-    /** Whether it is the URL of a WebSocket. */
+    /** Whether this is a WebSocket URL. */
     public boolean isWebSocket() {
         return "ws".equals(scheme) || "wss".equals(scheme);
     }
 
-    /** The same with another port. */
+    /** Returns a copy with the given port. */
     public ServerUrl withPort(int other) {
         return new ServerUrl(scheme, host, other, login, path);
     }
 
-    /** The same with another login. */
+    /** Returns a copy with the given credentials. */
     public ServerUrl withLogin(@Nullable ServerLogin other) {
         return new ServerUrl(scheme, host, port, other, path);
     }
 
-    /** Whether both lead to the same port. */
+    /** Whether both URLs have the same host and port. */
     public boolean isAt(ServerUrl other) {
         return host.equals(other.host) && port == other.port;
     }

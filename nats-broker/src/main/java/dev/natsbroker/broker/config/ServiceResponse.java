@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.config;
 
-/** How many responses a request to a service of another account gets. */
+/** The response type of an exported service: how many responses a request gets. */
 public enum ServiceResponse {
-    /** One. */
+    /** A single response. */
     SINGLETON,
-    /** Any number; an empty one is the last. */
+    /** Any number of responses, terminated by an empty message. */
     STREAM,
-    /** One response in several messages; an empty one is the last. */
+    /** One response in several chunks, terminated by an empty message. */
     CHUNKED
 }

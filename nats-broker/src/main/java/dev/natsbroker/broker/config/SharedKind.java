@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.config;
 
-/** What an account shares with others. */
+/** The kind of an export or import. */
 public enum SharedKind {
-    /** Messages that others may subscribe to. */
+    /** Messages that other accounts may subscribe to. */
     STREAM,
-    /** Requests that others may send. */
+    /** Requests that other accounts may send. */
     SERVICE
 }

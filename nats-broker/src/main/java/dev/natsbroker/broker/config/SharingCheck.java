@@ -11,11 +11,15 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the imports of all accounts against the exports that they name. */
+/** Validates the imports of all accounts against the exports that they refer to. */
 public final class SharingCheck {
     private final Map<String, AccountOptions> accounts;
 
-    /** @param accounts all accounts by name */
+    /**
+     * Creates a check of the given accounts.
+     *
+     * @param accounts all accounts by name
+     */
     public SharingCheck(Map<String, AccountOptions> accounts) {
         this.accounts = accounts;
     }
@@ -39,7 +43,7 @@ public final class SharingCheck {
         }
     }
 
-    /** Why an account cannot export something, or null if it can. */
+    /** Returns why the export is invalid, or null if it is valid. */
     public @Nullable String problemOf(ExportOptions export) {
         LatencyOptions latency = export.latency();
         if (latency != null && export.response() != ServiceResponse.SINGLETON) {
@@ -51,7 +55,7 @@ public final class SharingCheck {
         String[] tokens = export.subject().split("\\.", -1);
         return position != 0 && (position < 1 || position > tokens.length || !tokens[position - 1].equals("*"))
                 ? "Error adding " + name(export.kind()) + " export " + GoFormat.quote(export.subject())
-                        + ": account_token_position " + position + " is not that of a * in the subject"
+                        + ": account_token_position " + position + " is not the position of a * in the subject"
                 : null;
     }
 
@@ -71,7 +75,7 @@ public final class SharingCheck {
         }
     }
 
-    /** Why an account cannot import something, or null if it can. */
+    /** Returns why the import is invalid, or null if it is valid. */
     public @Nullable String problemOf(String importer, ImportOptions imported) {
         try {
             return problem(importer, imported);
@@ -112,7 +116,7 @@ public final class SharingCheck {
         return export.accounts().isEmpty() || export.accounts().contains(importer);
     }
 
-    /** Whether what is imported comes, over the imports of the account that exports it, from where it goes. */
+    /** Whether following the imports of the exporting account leads back to the importer. */
     private boolean formsCycle(String importer, byte[] local, ImportOptions imported, Set<ImportOptions> seen) {
         AccountOptions exporter = accounts.get(imported.account());
         if (exporter == null
@@ -142,7 +146,7 @@ public final class SharingCheck {
         try {
             return SubjectPairing.of(imported.subject(), imported.localSubject());
         } catch (InvalidMappingException e) {
-            return null; // reported when its own account is looked at
+            return null; // reported when its own account is validated
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.config;
 
 /**
- * A signal to send to a running server, as {@code --signal} asks for it.
+ * A signal to send to a running server, as requested by {@code --signal}.
  *
  * @param command one of ldm, stop, quit, term, reopen, reload; not checked here
  * @param target process id or path of a pid file; empty to look for the running server

@@ -1,13 +1,13 @@
 package dev.natsbroker.broker.config;
 
-/** Which certificates of the server come with what their authority says about them (OCSP stapling). */
+/** Selects the server certificates for which an OCSP response is stapled. */
 public enum StaplingMode {
-    /** None. */
+    /** No stapling. */
     OFF,
-    /** Those that demand it. */
+    /** Staples certificates that have the Must-Staple flag. */
     AUTO,
-    /** Those that demand it; a server only starts if their authority calls them good. */
+    /** Staples certificates that have the Must-Staple flag; the server starts only if their OCSP status is {@code good}. */
     MUST,
-    /** All; a server only starts if their authority calls them good. */
+    /** Staples all certificates; the server starts only if their OCSP status is {@code good}. */
     ALWAYS
 }

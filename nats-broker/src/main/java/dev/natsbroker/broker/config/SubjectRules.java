@@ -4,11 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Allowed and denied subjects; a denied subject is refused even if it is allowed, too.
+ * Allowed and denied subjects; deny takes precedence over allow.
  *
- * <p>For subscriptions an entry may be {@code "subject queue"}, which speaks of that queue group only.
+ * <p>For subscriptions an entry may be {@code "subject queue"}, which applies to that queue group only.
  *
- * @param allow allowed subjects; null for everything. An empty list means everything as well and becomes null here.
+ * @param allow allowed subjects; null for everything. An empty list also means everything and is normalized to null.
  * @param deny denied subjects
  */
 public record SubjectRules(@Nullable List<String> allow, List<String> deny) {
@@ -26,12 +26,12 @@ public record SubjectRules(@Nullable List<String> allow, List<String> deny) {
         return ALLOW_ALL;
     }
 
-    /** Only these subjects. */
+    /** Allows only the given subjects. */
     public static SubjectRules allow(String... subjects) {
         return new SubjectRules(List.of(subjects), List.of());
     }
 
-    /** Everything but these subjects. */
+    /** Allows everything except the given subjects. */
     public static SubjectRules deny(String... subjects) {
         return new SubjectRules(null, List.of(subjects));
     }

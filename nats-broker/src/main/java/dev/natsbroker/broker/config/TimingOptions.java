@@ -3,12 +3,12 @@ package dev.natsbroker.broker.config;
 import java.time.Duration;
 
 /**
- * Intervals and deadlines of client connections.
+ * Intervals and timeouts of client connections.
  *
- * @param pingInterval time between two PINGs of the server
+ * @param pingInterval interval between the server's PINGs
  * @param pingMax unanswered PINGs before a connection is stale
  * @param writeDeadline longest time for one write to a client
- * @param writeTimeout what happens when the write deadline is missed
+ * @param writeTimeout the policy when the write deadline is exceeded
  * @param lameDuckDuration time over which lame duck mode closes the clients
  * @param lameDuckGracePeriod time before lame duck mode closes the first client
  */
@@ -20,17 +20,17 @@ public record TimingOptions(
         Duration lameDuckDuration,
         Duration lameDuckGracePeriod) {
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static TimingOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.pingInterval = pingInterval;
@@ -42,7 +42,7 @@ public record TimingOptions(
         return builder;
     }
 
-    /** Builds {@link TimingOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link TimingOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private Duration pingInterval = Duration.ofMinutes(2);
         private int pingMax = 2;
@@ -83,7 +83,7 @@ public record TimingOptions(
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public TimingOptions build() {
             return new TimingOptions(
                     pingInterval, pingMax, writeDeadline, writeTimeout, lameDuckDuration, lameDuckGracePeriod);

@@ -5,10 +5,10 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys and trust that code provides in place of files, for instance from a Spring SSL bundle.
+ * Key and trust material supplied programmatically instead of by files, for instance from a Spring SSL bundle.
  *
- * @param keys an initialised factory for the server's key
- * @param trust an initialised factory for the trust in client certificates; null for the system's
+ * @param keys an initialized key manager factory for the server's key
+ * @param trust an initialized trust manager factory for client certificates; null for the system's trust store
  */
 public record TlsKeyMaterial(
         KeyManagerFactory keys, @Nullable TrustManagerFactory trust) {}

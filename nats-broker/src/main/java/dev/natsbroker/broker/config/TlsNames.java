@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The names that {@code cipher_suites} and {@code curve_preferences} may hold: those that nats-server knows. */
+/** The valid values of {@code cipher_suites} and {@code curve_preferences}, as in nats-server. */
 public final class TlsNames {
     private static final List<String> SECURE_CIPHER_SUITES = List.of(
             "TLS_AES_128_GCM_SHA256",

@@ -7,27 +7,26 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS of a listener, from PEM files or from ready key material.
- * The files are read when the listener starts, not here.
+ * TLS settings of a listener, from PEM files or in-memory key material. The files are read when the listener starts, not by this class.
  *
  * @param certFile server certificate chain, PEM
  * @param keyFile private key of the certificate, PEM
- * @param caFile certificates that client certificates are checked against, PEM; null for the system's
- * @param certs further certificate and key files
- * @param keyMaterial keys and trust given by code in place of files
+ * @param caFile CA certificates for verifying client certificates, PEM; null for the system's trust store
+ * @param certs additional certificate and key files
+ * @param keyMaterial key and trust material supplied programmatically instead of by files
  * @param verify whether clients must present a valid certificate
- * @param verifyAndMap whether the client certificate also names the user
- * @param insecure whether the peer's certificate is not checked
+ * @param verifyAndMap whether the client certificate is also mapped to a user
+ * @param insecure whether verification of the peer's certificate is skipped
  * @param cipherSuites names of the cipher suites in order of preference; empty for the default
  * @param allowInsecureCipherSuites whether weak cipher suites may be listed
  * @param curvePreferences names of the key exchange groups in order of preference; empty for the default
  * @param minVersion oldest protocol version that is accepted
- * @param timeout time for the handshake
+ * @param timeout the handshake timeout
  * @param handshakeFirst whether the handshake comes before INFO
  * @param connectionRateLimit handshakes per second; 0 for no limit
  * @param pinnedCerts SHA-256 of accepted client public keys, lower-case hex; empty for any
- * @param ocspPeer how it is found out whether client certificates were revoked; null if nobody is asked
- * @param stapling whether clients are shown that the server's certificate was not revoked
+ * @param ocspPeer OCSP revocation checking of client certificates; null to disable it
+ * @param stapling OCSP stapling of the server's certificate
  */
 public record TlsOptions(
         @Nullable Path certFile,
@@ -49,7 +48,7 @@ public record TlsOptions(
         @Nullable OcspPeerOptions ocspPeer,
         StaplingMode stapling) {
 
-    /** Checks the ranges and copies the collections. */
+    /** Validates the ranges and copies the collections. */
     public TlsOptions {
         certs = List.copyOf(certs);
         cipherSuites = List.copyOf(cipherSuites);
@@ -57,7 +56,7 @@ public record TlsOptions(
         pinnedCerts = Set.copyOf(pinnedCerts);
     }
 
-    /** Nobody is asked whether certificates were revoked. */
+    /** Creates options without OCSP. */
     public TlsOptions(
             @Nullable Path certFile,
             @Nullable Path keyFile,
@@ -96,17 +95,17 @@ public record TlsOptions(
                 StaplingMode.OFF);
     }
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static TlsOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.certFile = certFile;
@@ -130,7 +129,7 @@ public record TlsOptions(
         return builder;
     }
 
-    /** Builds {@link TlsOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link TlsOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private @Nullable Path certFile;
         private @Nullable Path keyFile;
@@ -243,7 +242,7 @@ public record TlsOptions(
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public TlsOptions build() {
             return new TlsOptions(
                     certFile,

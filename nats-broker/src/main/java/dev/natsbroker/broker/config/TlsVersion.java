@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.config;
 
-/** The TLS protocol versions that can be asked for. */
+/** The TLS protocol versions that can be configured. */
 public enum TlsVersion {
     /** TLS 1.2. */
     TLS_1_2("1.2"),

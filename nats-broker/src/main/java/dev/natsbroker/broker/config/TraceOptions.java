@@ -7,14 +7,18 @@ import org.apiguardian.api.API;
 /**
  * Traces the messages of an account whose {@code traceparent} header says that they are sampled.
  *
- * @param destination the subject in the account that gets the reports
- * @param samplingPercent the share of these messages that is traced
+ * @param destination the subject in the account on which trace events are published
+ * @param samplingPercent the percentage of these messages that is traced
  */
 public record TraceOptions(String destination, int samplingPercent) {
-    /** The share that stands for all messages. */
+    /** The percentage that traces all messages. */
     public static final int ALL = 100;
 
-    /** @throws IllegalArgumentException if the subject has wildcards, or the share is not within 1 and 100 */
+    /**
+     * Validates the components.
+     *
+     * @throws IllegalArgumentException if the subject has wildcards, or the percentage is not between 1 and 100
+     */
     public TraceOptions {
         if (!isDestination(destination)) {
             throw new IllegalArgumentException("trace destination " + GoFormat.quote(destination)

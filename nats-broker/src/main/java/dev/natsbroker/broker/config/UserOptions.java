@@ -7,14 +7,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One user: either by name and password or by NKey.
+ * A user, identified either by name and password or by NKey.
  *
  * @param user name; null for an NKey user
  * @param password plain or bcrypt; null for none, which accepts an empty password
  * @param nkey public NKey of a user ({@code U…}); null for a user with a name
- * @param permissions what the user may do; null for the default permissions
+ * @param permissions the user's permissions; null for the default permissions
  * @param connectionTypes kinds of connections the user may use; empty for all
- * @param proxyRequired whether a trusted proxy has to vouch for the user's connections
+ * @param proxyRequired whether the user must connect through a trusted proxy
  */
 public record UserOptions(
         @Nullable String user,
@@ -24,7 +24,7 @@ public record UserOptions(
         Set<ConnectionType> connectionTypes,
         boolean proxyRequired) {
 
-    /** Checks that the user is named in one way. */
+    /** Checks that the user has either a name or an NKey. */
     public UserOptions {
         if ((user == null) == (nkey == null)) {
             throw new IllegalArgumentException(
@@ -35,7 +35,7 @@ public record UserOptions(
         connectionTypes = Collections.unmodifiableSet(types);
     }
 
-    /** A user that needs no proxy. */
+    /** Creates a user that does not require a proxy. */
     public UserOptions(
             @Nullable String user,
             @Nullable String password,
@@ -55,7 +55,7 @@ public record UserOptions(
         return new UserOptions(user, password, null, permissions, Set.of());
     }
 
-    /** A user that proves an NKey. */
+    /** A user that authenticates with an NKey. */
     public static UserOptions ofNkey(String nkey) {
         return new UserOptions(null, null, nkey, null, Set.of());
     }
@@ -65,12 +65,12 @@ public record UserOptions(
         return user != null ? user : Objects.requireNonNull(nkey);
     }
 
-    /** The same user with other permissions. */
+    /** Returns a copy with the given permissions. */
     public UserOptions withPermissions(@Nullable PermissionOptions newPermissions) {
         return new UserOptions(user, password, nkey, newPermissions, connectionTypes, proxyRequired);
     }
 
-    /** Leaves the password out. */
+    /** Omits the password. */
     @Override
     public String toString() {
         return "UserOptions[" + identity() + ", permissions=" + permissions + ", connectionTypes=" + connectionTypes

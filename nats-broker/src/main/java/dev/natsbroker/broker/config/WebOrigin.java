@@ -6,7 +6,7 @@ import java.net.URISyntaxException;
 import java.util.Locale;
 
 /**
- * Where a web page comes from, or a server that it may connect to: scheme, host and port in lower case.
+ * The origin of a web page, or of a server that it may connect to: scheme, host and port in lower case.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc6454">RFC 6454</a>
  */
@@ -15,9 +15,9 @@ public record WebOrigin(String scheme, String host, int port) {
     private static final int HTTPS_PORT = 443;
 
     /**
-     * Reads {@code scheme://host[:port]}; what follows is not looked at.
+     * Parses {@code scheme://host[:port]}, ignoring anything that follows.
      *
-     * @throws IllegalArgumentException for another text
+     * @throws IllegalArgumentException if the string has another form
      */
     public static WebOrigin parse(String text) {
         try {
@@ -34,7 +34,7 @@ public record WebOrigin(String scheme, String host, int port) {
     /**
      * The origin {@code scheme://address}, where the address may lack the port.
      *
-     * @throws IllegalArgumentException if the address is none
+     * @throws IllegalArgumentException if the address is invalid
      */
     public static WebOrigin of(String scheme, String address) {
         String lowerScheme = scheme.toLowerCase(Locale.ROOT);

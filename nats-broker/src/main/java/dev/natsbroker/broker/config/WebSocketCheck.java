@@ -3,7 +3,7 @@ package dev.natsbroker.broker.config;
 import dev.natsbroker.broker.config.conf.ConfigException;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the options of the port for WebSocket clients against each other and those of the server. */
+/** Validates the WebSocket options against each other and against the server's options. */
 final class WebSocketCheck {
     private final BrokerOptions server;
     private final WebSocketOptions options;
@@ -13,7 +13,7 @@ final class WebSocketCheck {
         this.options = server.webSocket();
     }
 
-    /** Without a port the rest does not matter. */
+    /** Without a port, the other options are not validated. */
     void requireValid() {
         if (!options.enabled()) {
             return;
@@ -35,7 +35,7 @@ final class WebSocketCheck {
         }
     }
 
-    /** JWTs need an operator, and beside an operator nothing else counts. */
+    /** JWTs require operator mode, and operator mode excludes all other credentials. */
     private void requireOperator() {
         boolean operator = server.authorization().operator().isEnabled();
         String cookie = options.cookies().jwt();

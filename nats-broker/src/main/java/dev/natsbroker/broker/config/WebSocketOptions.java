@@ -10,21 +10,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The port for clients that connect by WebSocket.
+ * The WebSocket listener.
  *
  * @param host address to bind to
- * @param port TCP port; 0 for off, -1 for any free one
- * @param advertise {@code host[:port]} that other servers of a cluster name to their clients; null for the address that is listened on
+ * @param port TCP port; 0 for off, -1 for a random free port
+ * @param advertise {@code host[:port]} that other servers of the cluster advertise to their clients; null for the listen address
  * @param tls TLS of the port; null for none
- * @param noTls whether the port may do without TLS
- * @param sameOrigin whether a web page must come from the host that it connects to
- * @param allowedOrigins the web pages that may connect, as {@code scheme://host[:port]}; empty for all
- * @param compression whether messages are compressed for clients that want that
- * @param handshakeTimeout time for TLS and the HTTP request; zero for no limit
- * @param pingInterval time between two PINGs of the server; null for that of other clients
+ * @param noTls whether the listener may run without TLS
+ * @param sameOrigin whether the origin of a request must match its host
+ * @param allowedOrigins the allowed origins, as {@code scheme://host[:port]}; empty for all
+ * @param compression whether messages are compressed for clients that request it
+ * @param handshakeTimeout the timeout for the TLS handshake and the HTTP request; zero for no limit
+ * @param pingInterval interval between the server's PINGs; null for the interval of other clients
  * @param headers headers of the HTTP response by name
- * @param cookies cookies that log a client in
- * @param authorization who may connect, in place of what the server says, which holds where this says nothing; without users
+ * @param cookies the cookies that carry a client's credentials
+ * @param authorization overrides the server's authorization, which applies to anything not set here; cannot have users
  */
 public record WebSocketOptions(
         String host,
@@ -44,7 +44,7 @@ public record WebSocketOptions(
     private static final Pattern HEADER_NAME = Pattern.compile("[A-Za-z0-9!#$%&'*+.^_`|~-]+");
     private static final Pattern HEADER_VALUE = Pattern.compile("[\\t\\x20-\\x7e\\x80-\\xff]*");
 
-    /** Checks the ranges and copies the collections. */
+    /** Validates the ranges and copies the collections. */
     public WebSocketOptions {
         ListenOptions.requireOptionalPort("websocket port", port);
         if (handshakeTimeout.isNegative()) {
@@ -61,8 +61,8 @@ public record WebSocketOptions(
 
     private static void requireHeader(String name, String value) {
         if (!HEADER_NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "websocket header \"" + name + "\" is no name of an HTTP header: use letters, digits and hyphens");
+            throw new IllegalArgumentException("websocket header \"" + name
+                    + "\" is not a valid HTTP header name: use letters, digits and hyphens");
         }
         if (!HEADER_VALUE.matcher(value).matches()) {
             throw new IllegalArgumentException(
@@ -71,12 +71,12 @@ public record WebSocketOptions(
     }
 
     /**
-     * The names of the cookies whose values stand in for what a CONNECT leaves out; null for none.
+     * The names of the cookies that supply credentials missing from CONNECT; null for none.
      *
-     * @param user with the user name
-     * @param password with the password
-     * @param token with the token
-     * @param jwt with the JWT of a user, in operator mode
+     * @param user the cookie with the user name
+     * @param password the cookie with the password
+     * @param token the cookie with the token
+     * @param jwt the cookie with the user JWT, in operator mode
      */
     public record LoginCookies(
             @Nullable String user,
@@ -87,24 +87,24 @@ public record WebSocketOptions(
         public static final LoginCookies NONE = new LoginCookies(null, null, null, null);
     }
 
-    /** The values that hold when nothing is configured. */
+    /** Returns the default options. */
     public static WebSocketOptions defaults() {
         return builder().build();
     }
 
-    /** A builder that starts with the defaults. */
+    /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** Whether there is such a port. */
+    /** Whether the WebSocket listener is enabled. */
     public boolean enabled() {
         return port != 0;
     }
 
     /**
-     * The options of the server as they hold for WebSocket clients: with this address, TLS, authorization and interval. Its time to
-     * authenticate is left out, see {@link #authTimeout}.
+     * Returns the server's options as they apply to WebSocket clients: with this address, TLS, authorization and PING interval. The
+     * authentication timeout is not included, see {@link #authTimeout}.
      */
     public BrokerOptions applyTo(BrokerOptions server) {
         boolean replaces =
@@ -128,12 +128,12 @@ public record WebSocketOptions(
                 .build();
     }
 
-    /** The time that a WebSocket client of {@code server} has to authenticate. */
+    /** The authentication timeout of WebSocket clients of {@code server}. */
     public Duration authTimeout(BrokerOptions server) {
         return Objects.requireNonNullElseGet(authorization.timeout(), server::authTimeout);
     }
 
-    /** A builder that starts with these values. */
+    /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
         Builder builder = new Builder();
         builder.host = host;
@@ -152,7 +152,7 @@ public record WebSocketOptions(
         return builder;
     }
 
-    /** Builds {@link WebSocketOptions}; each method sets the component of its name. Not thread-safe. */
+    /** Builds {@link WebSocketOptions}; each method sets the record component of the same name. Not thread-safe. */
     public static final class Builder {
         private String host = ListenOptions.DEFAULT_HOST;
         private int port;
@@ -235,7 +235,7 @@ public record WebSocketOptions(
             return this;
         }
 
-        /** The record; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public WebSocketOptions build() {
             return new WebSocketOptions(
                     host,

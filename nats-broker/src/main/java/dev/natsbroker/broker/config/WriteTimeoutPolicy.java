@@ -2,7 +2,7 @@ package dev.natsbroker.broker.config;
 
 import java.util.Locale;
 
-/** What happens to a connection that misses its write deadline. */
+/** The policy for a connection that exceeds its write deadline. */
 public enum WriteTimeoutPolicy {
     /** Close clients, retry on connections between servers. */
     DEFAULT,

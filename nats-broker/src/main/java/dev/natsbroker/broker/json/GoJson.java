@@ -31,11 +31,10 @@ import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.std.StdSerializer;
 
 /**
- * JSON in the form in which Go's encoder writes it, so that scripts that compare text keep working: fields in the order of
- * their declaration, maps sorted by key, two blanks of indentation, {@code <>&} escaped, whole numbers without a fraction,
- * times with as many digits as they need.
+ * Writes JSON exactly as Go's encoder does, so that scripts that compare text keep working: fields in declaration order, maps sorted by key,
+ * two-space indentation, {@code <>&} escaped, integers without a fraction, times without trailing zeros.
  *
- * <p>Kept apart from the pages because this class loads the JSON library: that happens with the first request.
+ * <p>Separate from the monitoring pages because this class loads the JSON library, which is deferred until the first request.
  */
 public final class GoJson {
     private static final DateTimeFormatter RFC_3339_NANO = new DateTimeFormatterBuilder()
@@ -47,7 +46,7 @@ public final class GoJson {
 
     private static final JsonFactory STREAMING = factory();
 
-    /** Loaded when it is first used, which takes several times as long as the generator alone. */
+    /** Loaded lazily, because it takes several times as long to load as the generator alone. */
     private static final class Mapping {
         static final JsonMapper MAPPER = JsonMapper.builder(factory())
                 .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY, MapperFeature.SORT_CREATOR_PROPERTIES_FIRST)
@@ -74,7 +73,7 @@ public final class GoJson {
         return Mapping.MAPPER.writeValueAsBytes(value);
     }
 
-    /** {@link #compact} for a value that writes nothing but names, texts, numbers and truth values: the first call is much quicker. */
+    /** Like {@link #compact}, for a value that writes only names, strings, numbers and booleans; the first call is much faster. */
     public static byte[] streamed(JsonWritable value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator json = STREAMING.createGenerator(ObjectWriteContext.empty(), bytes)) {
@@ -83,12 +82,12 @@ public final class GoJson {
         return bytes.toByteArray();
     }
 
-    /** What {@code json} says, as a tree that can be changed and written again. */
+    /** Parses {@code json} into a tree that can be modified and written again. */
     public static JsonNode tree(byte[] json) {
         return Mapping.MAPPER.readTree(json);
     }
 
-    /** Reads {@code json} token by token, for whoever has to see repeated keys; {@code readValueAsTree} takes a single value of it. */
+    /** A streaming parser, for callers that must see duplicate keys; {@code readValueAsTree} reads a single value from it. */
     public static JsonParser parser(byte[] json) {
         return Mapping.MAPPER
                 .reader()
@@ -96,12 +95,12 @@ public final class GoJson {
                 .createParser(json);
     }
 
-    /** {@link #compact} as text, for instance a string in quotes, to be put between other JSON. */
+    /** Like {@link #compact}, but returns a string, such as a quoted string, to embed in other JSON. */
     public static String compactText(Object value) {
         return new String(compact(value), StandardCharsets.UTF_8);
     }
 
-    /** A time in RFC 3339 with up to nine digits of a second, in UTC. */
+    /** A time in RFC 3339 with up to nine fractional digits, in UTC. */
     public static String text(Instant time) {
         return RFC_3339_NANO.format(time);
     }
@@ -156,7 +155,7 @@ public final class GoJson {
         }
     }
 
-    /** Escapes what HTML or JavaScript would take for markup, besides what JSON demands. */
+    /** Escapes characters that are markup in HTML or JavaScript, in addition to those that JSON requires. */
     private static final class HtmlSafeEscapes extends CharacterEscapes {
         private static final long serialVersionUID = 1L;
         private static final char LINE_SEPARATOR = '\u2028';

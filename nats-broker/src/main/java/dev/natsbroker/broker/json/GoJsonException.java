@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.json;
 
-/** The JSON is not what was expected. The message is the text of Go's decoder, ready for a client. No stack trace. */
+/** Thrown for invalid JSON. The message matches that of Go's decoder and can be sent to a client. Has no stack trace. */
 public final class GoJsonException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -11,9 +11,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Reads JSON with the semantics and the error texts of Go's decoder: names in any case, several documents one after the
- * other of which later ones override, JSON null as "leave it" or "clear it". The syntax of a document is checked before
- * anything of it is taken. It recurses only as deep as the field tables do.
+ * Reads JSON with the semantics and error messages of Go's decoder: names are case-insensitive, later documents in the input override earlier
+ * ones, and JSON null either leaves a field unchanged or clears it. The syntax of a document is validated before any value is applied.
+ * Recursion is bounded by the depth of the field tables.
  *
  * @see JsonFields
  */
@@ -33,7 +33,7 @@ public final class GoJsonReader {
         this.rootType = rootType;
     }
 
-    /** What to do with fields that no table knows. */
+    /** The policy for unknown fields. */
     public enum Unknown {
         /** Fail, as nats-server does by default. */
         REFUSE,
@@ -42,10 +42,10 @@ public final class GoJsonReader {
     }
 
     /**
-     * Reads all documents of the text into one target; no document leaves it as it is.
+     * Reads all documents of the input into one target; empty input leaves the target unchanged.
      *
      * @return the target
-     * @throws GoJsonException with Go's text; the target may be half filled then
+     * @throws GoJsonException with Go's message; the target may then be partially filled
      */
     public static <B> B read(byte[] json, Unknown unknown, JsonFields<?, B> fields, B target) {
         GoJsonReader in = new GoJsonReader(json, unknown, fields.goType());
@@ -100,7 +100,7 @@ public final class GoJsonReader {
                 return value;
             }
         } catch (NumberFormatException e) {
-            // Below, with those that are out of range.
+            // Reported below, together with out-of-range values.
         }
         at = start;
         throw mismatch("number " + digits, goType);
@@ -124,7 +124,7 @@ public final class GoJsonReader {
         return readRaw();
     }
 
-    /** The value as it stands in the text. */
+    /** The raw text of the value. */
     String readRaw() {
         int start = at;
         skipValue();
@@ -180,7 +180,7 @@ public final class GoJsonReader {
         path.pop();
     }
 
-    /** Past blanks and a comma: whether a member or element follows, else past the closing bracket. */
+    /** Skips whitespace and a comma; returns whether a member or element follows, and otherwise skips the closing bracket. */
     private boolean next(char close) {
         skipBlanks();
         if (b[at] == ',') {

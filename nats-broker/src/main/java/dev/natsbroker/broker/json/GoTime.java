@@ -7,7 +7,7 @@ import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 
-/** Times in RFC 3339, with the texts of Go's parser for what is none. */
+/** RFC 3339 timestamps, with the error messages of Go's parser. */
 public final class GoTime {
     /** Go's zero time, 0001-01-01T00:00:00Z: "not set" wherever a time is always shown. */
     public static final Instant ZERO = LocalDate.of(1, 1, 1).atStartOfDay().toInstant(ZoneOffset.UTC);
@@ -30,9 +30,9 @@ public final class GoTime {
     }
 
     /**
-     * The instant that the text names.
+     * Parses a timestamp.
      *
-     * @throws GoJsonException with Go's text
+     * @throws GoJsonException with Go's message if it is invalid
      */
     public static Instant parse(String text) {
         return new GoTime(text).parse();
@@ -65,7 +65,7 @@ public final class GoTime {
                 .minusSeconds(offsetSeconds);
     }
 
-    /** Go takes an hour of one digit, too. */
+    /** Go also accepts a one-digit hour. */
     private int hour() {
         boolean isShort = at + 1 < text.length() && isDigit(text.charAt(at)) && text.charAt(at + 1) == ':';
         return digits(isShort ? 1 : 2, "15");

@@ -11,7 +11,7 @@ import tools.jackson.core.JsonGenerator;
 
 /**
  * The fields of a Go struct in the order of their declaration, which is the order in which they are written: name, type,
- * getter, setter, each said once. Immutable once built.
+ * getter, setter, each declared once. Immutable once built.
  *
  * <pre>{@code
  * JsonFields<Republish, Draft> FIELDS = JsonFields.<Republish, Draft>of("server.RePublish")
@@ -37,7 +37,7 @@ public final class JsonFields<T, B> {
     /**
      * Begins a table.
      *
-     * @param goType the name in error texts; as the root of a document without, elsewhere with its package
+     * @param goType the type name in error messages; shown without its package for the root of a document
      */
     public static <T, B> Builder<T, B> of(String goType) {
         return new Builder<>(goType);
@@ -54,7 +54,7 @@ public final class JsonFields<T, B> {
         json.writeEndObject();
     }
 
-    /** Writes the members alone, for objects that have more than these. */
+    /** Writes only the members, for objects that have additional members. */
     public void writeMembers(JsonGenerator json, T value) {
         for (Field<T, B, ?> field : fields) {
             field.write(json, value);
@@ -111,7 +111,7 @@ public final class JsonFields<T, B> {
             return this;
         }
 
-        /** A field that is left out while it is empty ({@code omitempty}). */
+        /** A field that is omitted if it is empty ({@code omitempty}). */
         public <V extends @Nullable Object> Builder<T, B> optional(
                 String name, JsonType<V> type, Function<T, V> getter, BiConsumer<B, V> setter) {
             fields.add(new Field<>(name, type, getter, setter, true));
@@ -124,7 +124,7 @@ public final class JsonFields<T, B> {
             return this;
         }
 
-        /** A field that is left out while it is empty and never read. */
+        /** A field that is omitted if it is empty, and never read. */
         public <V extends @Nullable Object> Builder<T, B> optional(
                 String name, JsonType<V> type, Function<T, V> getter) {
             fields.add(new Field<>(name, type, getter, null, true));

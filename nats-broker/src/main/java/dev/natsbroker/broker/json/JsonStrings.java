@@ -2,7 +2,7 @@ package dev.natsbroker.broker.json;
 
 import java.nio.charset.StandardCharsets;
 
-/** Turns JSON strings into text. What is no Unicode becomes U+FFFD, as in Go. */
+/** Decodes JSON strings. Invalid Unicode becomes U+FFFD, as in Go. */
 final class JsonStrings {
     private static final char REPLACEMENT = '\ufffd';
     private static final int HEX_DIGITS = 4;
@@ -10,7 +10,7 @@ final class JsonStrings {
 
     private JsonStrings() {}
 
-    /** The text between the quotes at {@code from - 1} and {@code to}; its syntax is known to be right. */
+    /** The text between the quotes at {@code from - 1} and {@code to}; its syntax is already validated. */
     static String unquote(byte[] b, int from, int to) {
         String raw = new String(b, from, to - from, StandardCharsets.UTF_8);
         return raw.indexOf('\\') < 0 ? raw : unescape(raw);

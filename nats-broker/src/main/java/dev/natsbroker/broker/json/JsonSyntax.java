@@ -4,8 +4,8 @@ import dev.natsbroker.broker.text.GoQuote;
 import java.util.BitSet;
 
 /**
- * Finds the end of a JSON document and refuses, with Go's text and the offset, what is none. Does not recurse: the nesting
- * of hostile input costs a bit per level.
+ * Finds the end of a JSON document, and rejects invalid syntax with Go's message and the offset. Does not recurse: the nesting of hostile
+ * input costs one bit per level.
  */
 final class JsonSyntax {
     private static final int DEPTH_MAX = 10_000;
@@ -22,9 +22,9 @@ final class JsonSyntax {
     }
 
     /**
-     * Where the document that begins at or after {@code from} ends.
+     * Returns the end offset of the document that begins at or after {@code from}.
      *
-     * @throws GoJsonException when there is no whole document
+     * @throws GoJsonException when there is no complete document
      */
     static int end(byte[] b, int from) {
         JsonSyntax syntax = new JsonSyntax(b, from);
@@ -54,7 +54,7 @@ final class JsonSyntax {
         } while (depth > 0);
     }
 
-    /** Reads a value, or the opening of a container that is not empty: then false, its first value follows. */
+    /** Reads a value, or returns false after the opening of a non-empty container, whose first value follows. */
     private boolean openValue() {
         switch (peek()) {
             case '{' -> {

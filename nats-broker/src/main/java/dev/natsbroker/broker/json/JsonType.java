@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * How values of one Go type are written, read and left out. Immutable.
+ * How values of one Go type are written, read and omitted. Immutable.
  *
- * @param <V> the Java type; null only for what Go has as a pointer
+ * @param <V> the Java type; null only for Go pointer types
  */
 public final class JsonType<V extends @Nullable Object> {
     /** A Go {@code bool}. */
@@ -38,7 +38,7 @@ public final class JsonType<V extends @Nullable Object> {
     public static final JsonType<Integer> INT32 = scalar(
             JsonGenerator::writeNumber, in -> (int) in.readInt("int32", Integer.MIN_VALUE, Integer.MAX_VALUE), () -> 0);
 
-    /** A Go {@code int} of which only small values make sense: what is beyond 32 bits becomes the nearest int. */
+    /** A Go {@code int} for which only small values make sense; values beyond 32 bits are clamped to the int range. */
     public static final JsonType<Integer> SMALL_INT =
             scalar(JsonGenerator::writeNumber, in -> saturated(INT.reader.apply(in)), () -> 0);
 
@@ -46,7 +46,7 @@ public final class JsonType<V extends @Nullable Object> {
     public static final JsonType<Long> UINT64 = scalar(
             (json, value) -> json.writeRawValue(Long.toUnsignedString(value)), GoJsonReader::readUnsigned, () -> 0L);
 
-    /** A Go {@code time.Time}, never left out; the zero time is {@link GoTime#ZERO}. */
+    /** A Go {@code time.Time}, never omitted; the zero time is {@link GoTime#ZERO}. */
     public static final JsonType<Instant> TIME = new JsonType<>(
             (json, time) -> json.writeString(GoJson.text(time)),
             GoJsonReader::readTime,
@@ -63,7 +63,7 @@ public final class JsonType<V extends @Nullable Object> {
     /** A Go {@code map[string]string}; sorted by key. */
     public static final JsonType<Map<String, String>> TEXT_MAP = mapOf(TEXT, "string");
 
-    /** What a JSON null does to a field. */
+    /** The effect of a JSON null on a field. */
     private enum NullRule {
         KEEP,
         CLEAR,
@@ -103,9 +103,9 @@ public final class JsonType<V extends @Nullable Object> {
     }
 
     /**
-     * A Go type with its own decoder, such as an enumeration: it gets the value's text as it stands, null included.
+     * A Go type with its own decoder, such as an enumeration: the decoder receives the raw text of the value, including null.
      *
-     * @param decoder throws {@link GoJsonException} for what it does not take
+     * @param decoder throws {@link GoJsonException} for an invalid value
      * @param zero the value that counts as empty
      */
     public static <V> JsonType<V> custom(Function<V, String> encoder, Function<String, V> decoder, V zero) {
@@ -117,7 +117,7 @@ public final class JsonType<V extends @Nullable Object> {
                 () -> zero);
     }
 
-    /** A Go struct, never left out. */
+    /** A Go struct, never omitted. */
     public static <T, B> JsonType<T> object(JsonFields<T, B> fields, Supplier<B> start, Function<B, T> finish) {
         return new JsonType<>(
                 fields::write,
@@ -170,7 +170,7 @@ public final class JsonType<V extends @Nullable Object> {
                 List::of);
     }
 
-    /** A Go map with text keys; JSON null makes it empty. */
+    /** A Go map with string keys; JSON null makes it empty. */
     public static <V> JsonType<Map<String, V>> mapOf(JsonType<V> value, String goValue) {
         return new JsonType<>(
                 (json, map) -> {
@@ -195,7 +195,7 @@ public final class JsonType<V extends @Nullable Object> {
         return isEmpty.test(value);
     }
 
-    /** Reads a field's value and gives it on, unless a JSON null leaves the field as it is. */
+    /** Reads a field's value and passes it to the setter, unless a JSON null leaves the field unchanged. */
     void readField(GoJsonReader in, java.util.function.Consumer<V> target) {
         if (!in.isNull() || nullRule == NullRule.DECODE) {
             target.accept(reader.apply(in));

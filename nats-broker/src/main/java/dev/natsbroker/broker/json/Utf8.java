@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.json;
 
-/** Reads single characters of bytes that may or may not be UTF-8. */
+/** Decodes single characters from bytes that may not be valid UTF-8. */
 final class Utf8 {
-    /** No character of UTF-8 begins here. */
+    /** No valid UTF-8 character begins here. */
     static final int INVALID = -1;
 
     private static final int CONTINUATION_BITS = 6;

@@ -1,4 +1,4 @@
-/** JSON as Go's encoder writes it and as Go's decoder takes it, with Go's texts for what it refuses. */
+/** JSON encoding and decoding that is compatible with Go's, including its error messages. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.json;

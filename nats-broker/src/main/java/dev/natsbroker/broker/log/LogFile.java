@@ -18,9 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Log lines at the end of a file. A file that has grown beyond its limit is put aside under its name with the local time to the
- * nanosecond, and a new one is begun; the oldest of those put aside are removed, so that with the current one not more than the
- * wanted number are left (nats-server counts in this way).
+ * Appends log lines to a file. A file that exceeds its size limit is rotated: it is renamed with the local time in nanosecond precision as a
+ * suffix, and a new file is started. The oldest rotated files are deleted, so that at most the configured number remain, including the current
+ * file (as in nats-server).
  */
 public final class LogFile implements LogDestination {
     private static final DateTimeFormatter ASIDE = DateTimeFormatter.ofPattern(".yyyy.MM.dd.HH.mm.ss.nnnnnnnnn");
@@ -34,13 +34,13 @@ public final class LogFile implements LogDestination {
     private final int filesMax;
     private long nextLimitBytes;
     private long sizeBytes;
-    /** The open file; null after a new one could not be opened, which is tried again with the next line. */
+    /** The open file; null if a new file could not be opened, which is retried on the next line. */
     private @Nullable OutputStream out;
 
     /**
      * Opens the file, and creates it if it is missing.
      *
-     * @param sizeLimitBytes see the class; 0 for no limit
+     * @param sizeLimitBytes the size beyond which the file is rotated; 0 for no limit
      * @param filesMax how many files are kept, the current one included; 0 for all
      */
     public LogFile(Path file, long sizeLimitBytes, int filesMax, LogLine line, InstantSource clock) throws IOException {
@@ -77,7 +77,7 @@ public final class LogFile implements LogDestination {
                 Files.createFile(file);
             }
         } catch (FileAlreadyExistsException e) {
-            return; // somebody else was faster, or it is a link to a file that is not there yet
+            return; // another process created it first, or it is a dangling symbolic link
         }
     }
 
@@ -146,7 +146,7 @@ public final class LogFile implements LogDestination {
         }
     }
 
-    /** Oldest first: the names sort like the times in them. */
+    /** The rotated files, oldest first: the names sort by their timestamps. */
     private List<Path> filesPutAside() throws IOException {
         String name = file.getFileName().toString();
         try (Stream<Path> files = Files.list(folder())) {

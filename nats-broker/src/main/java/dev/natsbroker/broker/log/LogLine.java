@@ -9,19 +9,19 @@ import java.time.format.DateTimeFormatter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds log lines of the form {@code [pid] 2006/01/02 15:04:05.000000 [INF] text} as bytes, in a buffer that is used again, so
- * that tracing makes little garbage. Not thread-safe.
+ * Builds log lines of the form {@code [pid] 2006/01/02 15:04:05.000000 [INF] text} as bytes, in a reused buffer, so that tracing creates
+ * little garbage. Not thread-safe.
  */
 public final class LogLine {
     private static final DateTimeFormatter SECOND = DateTimeFormatter.ofPattern("yyyy/MM/dd HH:mm:ss.");
     private static final int FIRST_BYTES = 512;
-    /** A buffer that one long line has made larger than this is not kept. */
+    /** A buffer that a long line has grown beyond this size is not retained. */
     private static final int KEPT_BYTES = 64 << 10;
 
     private static final int MICROSECOND_DIGITS = 6;
 
     private final InstantSource clock;
-    /** The zone of the time; null for lines without a time. */
+    /** The time zone; null for lines without a timestamp. */
     private final @Nullable ZoneId zone;
 
     private final byte[] start;
@@ -34,8 +34,8 @@ public final class LogLine {
     /**
      * Lines of process {@code pid}.
      *
-     * @param zone of the time; null for lines without a time
-     * @param colored whether the labels have colours, for a terminal
+     * @param zone the time zone; null for lines without a timestamp
+     * @param colored whether the labels are colored, for a terminal
      */
     public LogLine(InstantSource clock, long pid, @Nullable ZoneId zone, boolean colored) {
         this.clock = clock;

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.log;
 
-/** How a line's level shows in each destination. */
+/** The representation of a log level in each destination. */
 public enum Severity {
     INFO("INF", "32", 5),
     WARN("WRN", "0;93", 4),
@@ -24,7 +24,7 @@ public enum Severity {
         return label;
     }
 
-    /** The same for a terminal. */
+    /** The colored label for a terminal. */
     String coloredLabel() {
         return "\u001b[" + color + "m" + label + "\u001b[0m";
     }

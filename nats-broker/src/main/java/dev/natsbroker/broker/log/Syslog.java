@@ -12,8 +12,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Log lines as messages to a syslog server. A broken connection is opened again with the next line; while that fails, lines are
- * lost, and the server is asked again at most every few seconds, so that logging does not hold up the broker.
+ * Sends log lines to a syslog server. A broken connection is reopened on the next line. While that fails, lines are dropped, and reconnects
+ * are attempted at most every few seconds, so that logging does not block the broker.
  */
 public final class Syslog implements LogDestination {
     private static final String TAG = "nats-server[" + ProcessHandle.current().pid() + "]";
@@ -27,7 +27,7 @@ public final class Syslog implements LogDestination {
     private @Nullable SyslogSocket connection;
     private long lastAttemptNanos;
 
-    /** Opens a connection, for the first time or again. */
+    /** Opens or reopens a connection. */
     @FunctionalInterface
     private interface Opener {
         SyslogSocket open() throws IOException;
@@ -61,7 +61,7 @@ public final class Syslog implements LogDestination {
         return local(LOCAL_SOCKETS, datagrams, clock, nanoTime);
     }
 
-    /** The same at the first of {@code sockets} where one listens. */
+    /** The local syslog server at the first of {@code sockets} that accepts a connection. */
     public static Syslog local(
             List<Path> sockets, SyslogSocket.Opener datagrams, InstantSource clock, LongSupplier nanoTime)
             throws IOException {
@@ -69,8 +69,8 @@ public final class Syslog implements LogDestination {
     }
 
     private static SyslogSocket openLocal(List<Path> sockets, SyslogSocket.Opener datagrams) throws IOException {
-        IOException failure =
-                new IOException("error connecting to syslog: no system log listens at " + sockets + " of this machine");
+        IOException failure = new IOException(
+                "error connecting to syslog: no syslog server is listening at " + sockets + " on this machine");
         for (Path socket : sockets) {
             try {
                 return datagrams.open(socket);
@@ -86,7 +86,7 @@ public final class Syslog implements LogDestination {
         throw failure;
     }
 
-    /** The kernel's name of this machine, because Java's would ask the domain name system. */
+    /** The kernel's host name, because Java's host name lookup would query DNS. */
     private static String hostName() {
         try {
             return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();

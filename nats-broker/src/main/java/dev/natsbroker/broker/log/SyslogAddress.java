@@ -7,7 +7,7 @@ import java.net.URISyntaxException;
 import java.util.Set;
 
 /**
- * Where a syslog server listens.
+ * The address of a syslog server.
  *
  * @param network {@code udp}, {@code tcp} or {@code unix}
  * @param host name or address; for {@code unix} the path of the socket

@@ -14,11 +14,11 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 
-/** Opens the ways to a syslog server that the JDK knows. */
+/** Opens the kinds of syslog connections that the JDK supports. */
 final class SyslogConnections {
-    /** How long a server may take to accept a connection. Threads that log wait meanwhile. */
+    /** The connect timeout. Logging threads block meanwhile. */
     private static final int CONNECT_MILLIS = 2_000;
-    /** More than this does not fit into a UDP packet; the rest of a longer message is cut off. */
+    /** The maximum UDP payload; longer messages are truncated. */
     private static final int UDP_BYTES_MAX = 65_507;
 
     private SyslogConnections() {}
@@ -56,7 +56,7 @@ final class SyslogConnections {
         }
     }
 
-    /** Connects to a stream socket of this machine. */
+    /** Connects to a Unix domain stream socket. */
     static SyslogSocket unixStream(Path path) throws IOException {
         SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(path));
         return new Stream(channel, Channels.newOutputStream(channel));
@@ -74,7 +74,7 @@ final class SyslogConnections {
         }
     }
 
-    /** Messages one after the other; each ends with its line end. */
+    /** Writes messages to a stream, each terminated by a newline. */
     private record Stream(Closeable socket, OutputStream out) implements SyslogSocket {
         @Override
         public void send(byte[] message) throws IOException {

@@ -9,15 +9,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds messages for syslog in the two forms of Go's {@code log/syslog}: for a server elsewhere
- * {@code <5>2006-01-02T15:04:05Z host tag[pid]: text}, for the one of this machine {@code <29>Jan  2 15:04:05 tag[pid]: text}.
- * Not thread-safe.
+ * Builds messages for syslog in the two formats of Go's {@code log/syslog}: for a remote server {@code <5>2006-01-02T15:04:05Z host tag[pid]:
+ * text}, for the local one {@code <29>Jan  2 15:04:05 tag[pid]: text}. Not thread-safe.
  */
 final class SyslogLine {
     private static final DateTimeFormatter REMOTE =
             DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ssXXX", Locale.ROOT);
     private static final DateTimeFormatter LOCAL = DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss", Locale.ENGLISH);
-    /** The facility {@code daemon}; nats-server sends none to a server elsewhere. */
+    /** The facility {@code daemon}; nats-server sends none to a remote server. */
     private static final int DAEMON = 3 << 3;
 
     private final InstantSource clock;
@@ -30,8 +29,8 @@ final class SyslogLine {
     /**
      * Messages of a process.
      *
-     * @param host this machine's name for a syslog server elsewhere; null for the local one
-     * @param tag the name and number of the process
+     * @param host this machine's name for a remote syslog server; null for the local one
+     * @param tag the name and ID of the process
      */
     SyslogLine(InstantSource clock, @Nullable String host, String tag) {
         this.clock = clock;

@@ -1,4 +1,4 @@
-/** Where log lines go, in the forms of nats-server: standard error, a file, a syslog server. */
+/** Log destinations in nats-server's formats: standard error, a file, a syslog server. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.log;

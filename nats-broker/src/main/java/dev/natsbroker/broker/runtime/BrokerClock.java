@@ -3,15 +3,15 @@ package dev.natsbroker.broker.runtime;
 import java.time.Instant;
 
 /**
- * The broker's only source of time. All timers of a broker (pings, time-outs, expiry) run on it, so that a test can move
- * time instead of sleeping. Implementations are thread-safe.
+ * The broker's only source of time. All timers of a broker (pings, timeouts, expiry) use it, so that a test can advance time instead of
+ * sleeping. Implementations are thread-safe.
  *
- * <p>The wall clock may be set at any moment, forward or back: by NTP, an operator, or a battery that was empty. A duration is therefore
- * counted in {@link #nanoTime}. Where it begins with a date that was stored, {@link ClockWatch} says by how much the date has to move.
- * What waits for a date looks at it again and again ({@link Timers#towards}).
+ * <p>The wall clock may jump forward or back at any moment, because of NTP, an operator or a dead battery. Durations are therefore measured
+ * with {@link #nanoTime}. If a duration starts at a stored timestamp, {@link ClockWatch} reports by how much to adjust that timestamp. Timers
+ * for a wall-clock time poll the clock ({@link Timers#towards}).
  */
 public interface BrokerClock {
-    /** A monotonic reading in nanoseconds; only differences mean something. */
+    /** A monotonic reading in nanoseconds; only differences are meaningful. */
     long nanoTime();
 
     /** The wall-clock time. */
@@ -24,10 +24,10 @@ public interface BrokerClock {
     }
 
     /**
-     * Registers {@code listener} to be called, on any thread, after time was moved by hand. A clock that advances by
-     * itself never calls it.
+     * Registers {@code listener} to be called, on any thread, after time was advanced manually. A clock that advances by itself never calls
+     * it.
      *
-     * @return a handle that ends the registration
+     * @return a handle that unregisters the listener
      */
     default AutoCloseable onAdvance(Runnable listener) {
         return () -> {};

@@ -3,8 +3,8 @@ package dev.natsbroker.broker.runtime;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Notices that the wall clock was set: by hand, by NTP, or because the machine has slept. Whoever counts a duration from a date asks
- * this first, and moves the date by what it says. Owned by one thread.
+ * Detects jumps of the wall clock, caused by an operator, NTP or a suspended machine. Code that measures a duration from a timestamp queries
+ * this first and adjusts the timestamp by the result. Owned by one thread.
  */
 public final class ClockWatch {
     /** Smaller differences come from reading two clocks one after the other, and do not matter to any duration. */
@@ -15,23 +15,23 @@ public final class ClockWatch {
     private final BrokerClock clock;
     private long offsetNanos;
 
-    /** Begins to watch. */
+    /** Starts watching {@code clock}. */
     public ClockWatch(BrokerClock clock) {
         this.clock = clock;
         this.offsetNanos = readOffset();
     }
 
-    /** By how much the wall clock was set forward since the last call, in nanoseconds; negative if it was set back, 0 if it was not set. */
+    /** The jump of the wall clock since the last call, in nanoseconds: positive if forward, negative if back, 0 if there was none. */
     public long movedNanos() {
         return movedNanos(clock.nanoTime(), clock.epochNanos());
     }
 
-    /** The same for readings of both clocks that the caller has just taken. */
+    /** Like {@link #movedNanos()}, with readings of both clocks that the caller has just taken. */
     public long movedNanos(long nanoTime, long epochNanos) {
         if (Math.abs(epochNanos - nanoTime - offsetNanos) <= TOLERANCE_NANOS) {
             return 0;
         }
-        long offset = readOffset(); // the thread may have rested between the two readings
+        long offset = readOffset(); // the thread may have been paused between the two readings
         long moved = offset - offsetNanos;
         if (Math.abs(moved) <= TOLERANCE_NANOS) {
             return 0;

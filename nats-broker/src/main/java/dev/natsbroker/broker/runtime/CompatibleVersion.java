@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.runtime;
 
-/** The version of nats-server whose behaviour and protocol this broker has, for packages that may not use the root package. */
+/** The nats-server version whose behavior and protocol this broker implements, for packages that must not depend on the root package. */
 public final class CompatibleVersion {
-    /** Major, minor and update, with dots between them. */
+    /** The version as major.minor.patch. */
     public static final String TEXT = "2.15.1";
 
     private CompatibleVersion() {}

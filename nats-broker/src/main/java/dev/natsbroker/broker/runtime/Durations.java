@@ -2,7 +2,7 @@ package dev.natsbroker.broker.runtime;
 
 import dev.natsbroker.broker.text.GoDuration;
 
-/** Durations in the notation of NATS's logs and pages. */
+/** Formats durations as in NATS logs and monitoring pages. */
 public final class Durations {
     private static final long SECOND = 1_000_000_000;
 

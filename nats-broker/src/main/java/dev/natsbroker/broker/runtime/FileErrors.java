@@ -4,7 +4,7 @@ import dev.natsbroker.broker.text.GoFileError;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** What went wrong with a file, in the words of nats-server. For programs that were written for version 0.1.0. */
+/** Describes file errors as nats-server does. Retained for code written against version 0.1.0. */
 public final class FileErrors {
     private FileErrors() {}
 

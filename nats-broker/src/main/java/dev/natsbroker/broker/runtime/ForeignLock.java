@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.runtime;
 
 /**
- * Takes a lock that a library has chosen.
+ * Synchronizes on a monitor that a library has chosen.
  *
  * @deprecated the broker does not use it; write {@code synchronized}
  */

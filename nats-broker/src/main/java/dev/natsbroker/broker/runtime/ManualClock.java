@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A clock that stands still until {@link #advance} is called: for tests. Thread-safe. */
+/** A clock for tests that only advances when {@link #advance} is called. Thread-safe. */
 public final class ManualClock implements BrokerClock {
     private volatile Instant start;
     private final AtomicLong elapsedNanos = new AtomicLong();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
-    /** A clock that shows {@code start}. */
+    /** Creates a clock set to {@code start}. */
     public ManualClock(Instant start) {
         this.start = start;
     }
 
-    /** Moves time forward and tells the brokers that run on this clock. */
+    /** Advances time and notifies the brokers that use this clock. */
     public void advance(Duration step) {
         if (step.isNegative()) {
             throw new IllegalArgumentException("Cannot move the clock by " + step + ": time only goes forward");
@@ -27,8 +27,8 @@ public final class ManualClock implements BrokerClock {
     }
 
     /**
-     * Sets the wall clock forward, or back, as an operator or NTP does; the monotonic clock stays. Tells the brokers that run on this
-     * clock, as {@link #advance} does.
+     * Steps the wall clock forward or back, as an operator or NTP would, without changing the monotonic clock. Notifies the brokers that use
+     * this clock, as {@link #advance} does.
      */
     public synchronized void setBy(Duration step) {
         start = start.plus(step);

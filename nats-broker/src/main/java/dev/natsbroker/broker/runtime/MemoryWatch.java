@@ -5,11 +5,11 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers that memory ended: an {@link OutOfMemoryError} hits whoever asks next, so that the part that fails seldom is the cause, and
- * operators have to learn of it from the server as a whole. Thread-safe; noting one needs next to no memory.
+ * Records that the JVM ran out of memory. An {@link OutOfMemoryError} hits whichever code allocates next, so the failing component is rarely
+ * the cause, and the condition must be reported for the whole server. Thread-safe; recording allocates almost nothing.
  */
 public final class MemoryWatch {
-    /** How long the server does not count as well. */
+    /** How long the server is reported as unhealthy afterward. */
     private static final Duration RECENT = Duration.ofMinutes(5);
 
     private record Failure(Instant time, Throwable cause) {}
@@ -21,7 +21,7 @@ public final class MemoryWatch {
         this.clock = clock;
     }
 
-    /** Something has failed; returns whether it was for lack of memory. */
+    /** Records a failure; returns whether it was caused by lack of memory. */
     public boolean note(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof OutOfMemoryError) {
@@ -32,12 +32,12 @@ public final class MemoryWatch {
         return false;
     }
 
-    /** What operators have to know, or null if memory did not end recently. */
+    /** A message for operators, or null if the JVM has not run out of memory recently. */
     public @Nullable String problem() {
         Failure failure = last;
         return failure == null || failure.time().plus(RECENT).isBefore(clock.now())
                 ? null
                 : "memory ran out at " + failure.time() + " (" + failure.cause().getMessage()
-                        + "): give the JVM more (-Xmx), or lower the limits of memory streams and clients";
+                        + "): increase the heap (-Xmx), or lower the limits of memory streams and clients";
     }
 }

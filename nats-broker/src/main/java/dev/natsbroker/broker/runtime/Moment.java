@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * When something happened, on both clocks: how long ago it was does not depend on a wall clock that was set since.
+ * A point in time on both clocks, so that the elapsed time is unaffected by later jumps of the wall clock.
  *
- * @param date what the wall clock showed
- * @param nanoTime what the monotonic clock showed
+ * @param date the wall-clock reading
+ * @param nanoTime the monotonic clock reading
  */
 public record Moment(Instant date, long nanoTime) {
-    /** A smaller difference is no reason to compute a date again. */
+    /** Smaller differences do not cause the date to be recomputed. */
     private static final Duration TOLERANCE = Duration.ofSeconds(1);
 
-    /** This moment. */
+    /** Returns the current moment. */
     public static Moment now(BrokerClock clock) {
         return new Moment(clock.now(), clock.nanoTime());
     }
@@ -23,7 +23,7 @@ public record Moment(Instant date, long nanoTime) {
         return Duration.ofNanos(Math.max(0, later.nanoTime - nanoTime));
     }
 
-    /** The date of this moment as the wall clock counts at {@code now}: another one than that of then if it was set since. */
+    /** The date of this moment according to the wall clock at {@code now}; differs from the recorded date if the clock has jumped since. */
     public Instant dateAt(Moment now) {
         Instant counted = now.date.minus(until(now));
         return Duration.between(date, counted).abs().compareTo(TOLERANCE) < 0 ? date : counted;

@@ -20,24 +20,24 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log in nats-server's form: {@code [pid] 2006/01/02 15:04:05.000000 [INF] text} on standard error or in a file, or messages
- * to a syslog server. A line is written with one call, so that lines of several threads do not mix, and it has left this process
- * when the method returns. A lock guards the destination. Thread-safe.
+ * The log in nats-server's format: {@code [pid] 2006/01/02 15:04:05.000000 [INF] text} on standard error or in a file, or messages to a syslog
+ * server. A line is written with one call, so that lines from different threads do not interleave, and it has left this process when the
+ * method returns. A lock guards the destination. Thread-safe.
  *
- * <p>A destination that cannot be written is reported once on standard error; the server goes on, and each later line is tried
- * again.
+ * <p>A destination that cannot be written is reported once on standard error; the server continues, and still attempts to write each later
+ * line.
  */
 public final class NatsLog implements ServerLog, AutoCloseable {
     /**
-     * How a log looks and where it goes. The first of these that is given gets the log: the file, the remote syslog server, the
-     * local one, standard error.
+     * The format and destination of a log. The first configured destination is used, in this order: file, remote syslog, local syslog,
+     * standard error.
      *
      * @param debug whether debug lines are written
      * @param trace whether trace lines are written
-     * @param time whether lines carry the time; messages to syslog always do
+     * @param time whether lines have a timestamp; syslog messages always do
      * @param utc whether the time is UTC instead of local
      * @param file the log file
-     * @param sizeLimitBytes a file beyond this size is put aside and a new one is begun; 0 for no limit
+     * @param sizeLimitBytes the size beyond which the file is rotated; 0 for no limit
      * @param filesMax how many files are kept, the current one included; 0 for all
      * @param syslog whether the log goes to the syslog server of this machine
      * @param remoteSyslog a syslog server, as {@code udp://host:port}, {@code tcp://host:port} or {@code unix:///path}
@@ -53,7 +53,7 @@ public final class NatsLog implements ServerLog, AutoCloseable {
             boolean syslog,
             @Nullable String remoteSyslog) {
 
-        /** Settings of a log that does not go to syslog. */
+        /** Creates settings without syslog. */
         public Settings(
                 boolean debug,
                 boolean trace,
@@ -65,7 +65,7 @@ public final class NatsLog implements ServerLog, AutoCloseable {
             this(debug, trace, time, utc, file, sizeLimitBytes, filesMax, false, null);
         }
 
-        /** Whether the two differ in their levels at most. */
+        /** Whether the two settings are equal apart from their log levels. */
         private boolean writesLike(Settings other) {
             return equals(new Settings(
                     debug,
@@ -91,10 +91,10 @@ public final class NatsLog implements ServerLog, AutoCloseable {
     private boolean failureReported;
 
     /**
-     * A log of this process.
+     * Opens a log for this process.
      *
      * @param datagrams opens the socket of the local syslog server
-     * @throws IOException if the destination cannot be opened; the message says which and why, fit to be shown to an operator
+     * @throws IOException if the destination cannot be opened; the message names the destination and the cause, and is suitable for operators
      */
     public static NatsLog open(Settings settings, BrokerClock clock, SyslogConnection.DatagramOpener datagrams)
             throws IOException {
@@ -102,7 +102,7 @@ public final class NatsLog implements ServerLog, AutoCloseable {
                 settings, clock, new FileOutputStream(FileDescriptor.err), datagrams, standardErrorIsTerminal());
     }
 
-    /** A log of this process that reaches a local syslog server by a stream socket only. */
+    /** Opens a log for this process that connects to a local syslog server by stream socket only. */
     public static NatsLog open(Settings settings, BrokerClock clock) throws IOException {
         return open(settings, clock, NatsLog::noDatagrams);
     }
@@ -127,9 +127,9 @@ public final class NatsLog implements ServerLog, AutoCloseable {
     }
 
     /**
-     * Finds out whether a log could be opened with these settings, without creating a file or connecting to a server.
+     * Checks that a log could be opened with these settings, without creating a file or connecting to a server.
      *
-     * @throws IOException if not; the message says why, fit to be shown to an operator
+     * @throws IOException if it could not; the message gives the cause and is suitable for operators
      */
     public static void check(Settings wanted) throws IOException {
         Path file = wanted.file();
@@ -152,7 +152,7 @@ public final class NatsLog implements ServerLog, AutoCloseable {
         throw new IOException("no datagram sockets for " + socket);
     }
 
-    /** nats-server writes coloured labels to a terminal. */
+    /** nats-server writes colored labels to a terminal. */
     private static boolean standardErrorIsTerminal() {
         try {
             String target = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();
@@ -227,10 +227,7 @@ public final class NatsLog implements ServerLog, AutoCloseable {
         }
     }
 
-    /**
-     * Opens the file again under its name, because somebody moved it away; goes on with the old one if that fails. A log that is
-     * no file says so.
-     */
+    /** Reopens the log file by name after it was moved away; keeps the old file if that fails. If the destination is not a file, logs that fact. */
     public void reopen() {
         if (settings.file() == null) {
             info("File log re-open ignored, not a file logger");
@@ -245,7 +242,7 @@ public final class NatsLog implements ServerLog, AutoCloseable {
     }
 
     /**
-     * Takes over other settings, at a reload.
+     * Applies new settings on a reload.
      *
      * @throws IOException if the new destination cannot be opened; nothing is changed then
      */
@@ -276,7 +273,7 @@ public final class NatsLog implements ServerLog, AutoCloseable {
         }
     }
 
-    /** Closes the destination; what is written later is dropped. */
+    /** Closes the destination; later lines are dropped. */
     @Override
     public void close() {
         lock.lock();

@@ -3,23 +3,23 @@ package dev.natsbroker.broker.runtime;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 
-/** What this JVM may take of memory. Pure functions. */
+/** The memory limits of this JVM. Pure functions. */
 public final class ProcessMemory {
-    /** What the JVM needs beside heap and buffers: classes, compiled code, threads. */
+    /** The JVM's overhead besides heap and buffers: classes, compiled code, threads. */
     private static final long JVM_BYTES = 96L << 20;
 
     private static final long BUFFERS_LEAST = 16L << 20;
 
     private ProcessMemory() {}
 
-    /** The largest size of the heap, in bytes. */
+    /** The maximum heap size in bytes. */
     public static long heapMax() {
         return Runtime.getRuntime().maxMemory();
     }
 
     /**
-     * How many bytes of memory outside of the heap buffers may take: as much as the heap unless an option of the JVM says otherwise, but
-     * not more than the container, or the machine, has beside the heap.
+     * The limit for direct buffers in bytes: the heap size unless a JVM option overrides it, but at most the memory that the container or
+     * machine has besides the heap.
      */
     public static long directMax() {
         return Math.min(allowedDirect(), Math.max(BUFFERS_LEAST, machine() - heapMax() - JVM_BYTES));

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a text file as editors save them: UTF-8, with or without the byte-order mark of Windows, or UTF-16, which some
- * editors call Unicode and PowerShell writes by itself.
+ * Decodes text files as editors save them: UTF-8, with or without the Windows byte order mark, or UTF-16, which some editors call Unicode and
+ * PowerShell writes by default.
  */
 public final class SavedText {
     private static final char MARK = '\uFEFF';
@@ -18,7 +18,7 @@ public final class SavedText {
 
     private SavedText() {}
 
-    /** The text in UTF-8 without a mark. Bytes that are neither of the two encodings stay as they are. */
+    /** Converts to UTF-8 without a byte order mark. Bytes in neither encoding are left unchanged. */
     public static byte[] toUtf8(byte[] saved) {
         ByteOrder order = utf16Order(saved);
         if (order != null) {
@@ -41,7 +41,7 @@ public final class SavedText {
         return utf16Order(saved) != null;
     }
 
-    /** The order of the bytes by the mark, or by the zero beside the first character: no text in UTF-8 has one there. */
+    /** Detects the byte order from the byte order mark, or from a zero byte next to the first character, which UTF-8 text never has. */
     private static @Nullable ByteOrder utf16Order(byte[] saved) {
         if (saved.length < 2) {
             return null;

@@ -3,8 +3,8 @@ package dev.natsbroker.broker.runtime;
 import dev.natsbroker.broker.log.Severity;
 
 /**
- * Where the broker's operational log goes. The texts are those that operators' tools know from nats-server; the form of a
- * line is the implementation's choice. Implementations are thread-safe and never throw.
+ * The broker's operational log. Messages match those that operators' tools know from nats-server; the line format is up to the implementation.
+ * Implementations are thread-safe and never throw.
  */
 public interface ServerLog {
     /** The level of a line, with the label that nats-server prints for it. */
@@ -13,9 +13,9 @@ public interface ServerLog {
         INFO(Severity.INFO),
         /** Something an operator should look at. */
         WARN(Severity.WARN),
-        /** Something failed; the server goes on. */
+        /** An operation failed; the server continues. */
         ERROR(Severity.ERROR),
-        /** The server cannot go on. */
+        /** The server cannot continue. */
         FATAL(Severity.FATAL),
         /** Connections and decisions, with {@code -D}. */
         DEBUG(Severity.DEBUG),
@@ -38,10 +38,10 @@ public interface ServerLog {
         }
     }
 
-    /** Writes one line if the level is on. */
+    /** Writes one line if the level is enabled. */
     void write(Level level, String text);
 
-    /** Whether lines of this level are written; callers ask before they build costly texts. */
+    /** Whether this level is enabled; callers check it before building expensive messages. */
     boolean isEnabled(Level level);
 
     /** Writes a line of level {@link Level#INFO}. */

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.text.UrlSecrets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands the broker's log to SLF4J, under the name {@code dev.natsbroker.broker}: for brokers inside other programs. */
+/** Forwards the broker's log to the SLF4J logger {@code dev.natsbroker.broker}, for embedded brokers. */
 public final class Slf4jLog implements ServerLog {
     private final Logger logger = LoggerFactory.getLogger("dev.natsbroker.broker");
 

@@ -1,10 +1,10 @@
 package dev.natsbroker.broker.runtime;
 
-/** Waiting for the end of a thread that was told to end. */
+/** Waits for a thread to terminate after it was asked to stop. */
 public final class ThreadEnd {
     private ThreadEnd() {}
 
-    /** Waits without limit; an interrupt does not end the wait, it is kept for the caller. */
+    /** Waits uninterruptibly and without timeout; the interrupt status is preserved for the caller. */
     public static void await(Thread thread) {
         boolean interrupted = false;
         while (thread.isAlive()) {

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The timers of one thread, in a heap ordered by deadline and driven by the broker's {@link BrokerClock}.
  *
- * <p>Owned by one thread (an event loop): every method but {@link #runDue()}'s trigger is called there. The thread is woken
- * once, for the earliest deadline; a clock moved by hand wakes it too.
+ * <p>Owned by one thread (an event loop): every method but {@link #runDue()}'s trigger is called there. The thread is woken once, for the
+ * earliest deadline; advancing a manual clock also wakes it.
  */
 public final class Timers {
-    /** Runs a task on the owner thread, at once or after a delay of real time. */
+    /** Runs a task on the owner thread, immediately or after a delay of real time. */
     public interface Wakeup {
         /** Runs {@code task} on the owner thread as soon as it can. */
         void execute(Runnable task);
@@ -40,7 +40,7 @@ public final class Timers {
         }
     }
 
-    /** Fewer cancelled timers than this are not worth a pass over the heap. */
+    /** Below this number of canceled timers, purging the heap is not worthwhile. */
     private static final int CANCELLED_MIN = 256;
 
     private static final long DATE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -71,18 +71,18 @@ public final class Timers {
     }
 
     /**
-     * Runs {@code task} once the wall clock shows {@code epochNanos}, or earlier: whoever is called looks at the clock and waits again.
-     * A wall clock can be set, and nobody tells; a date is therefore looked at every second.
+     * Runs {@code task} when the wall clock reaches {@code epochNanos}, or earlier: the task must check the clock and reschedule itself. The
+     * wall clock can jump without notification, so it is polled every second.
      */
     public Timer towards(long epochNanos, Runnable task) {
         long now = clock.epochNanos();
         return after(epochNanos <= now ? 0 : Math.min(epochNanos - now, DATE_NANOS), task);
     }
 
-    /** Makes sure that the task of {@code timer} does not run any more. */
+    /** Cancels {@code timer}, so that its task does not run. */
     public void cancel(@Nullable Timer timer) {
         if (timer != null && timer.task != null) {
-            timer.task = null; // stays in the heap, to be removed with many others: cheaper than a search for each
+            timer.task = null; // stays in the heap until a bulk purge, which is cheaper than searching for each timer
             cancelled++;
             if (cancelled > CANCELLED_MIN && cancelled > queue.size() / 2) {
                 queue.removeIf(each -> each.task == null);
@@ -91,12 +91,12 @@ public final class Timers {
         }
     }
 
-    /** The number of timers in the heap, cancelled ones included. */
+    /** The number of timers in the heap, including canceled ones. */
     int size() {
         return queue.size();
     }
 
-    /** A wake-up that stayed would ask for the next one, and so each move of the clock would leave one more of them for good. */
+    /** A wakeup that stayed scheduled would schedule its successor, so each clock advance would leak one wakeup. */
     private void clockMoved() {
         if (pendingWakeup != null) {
             pendingWakeup.cancel(false);
@@ -104,7 +104,7 @@ public final class Timers {
         runDue();
     }
 
-    /** Runs what is due. */
+    /** Runs the tasks that are due. */
     private void runDue() {
         pendingWakeup = null;
         for (Timer next = queue.peek(); next != null; next = queue.peek()) {
@@ -151,7 +151,7 @@ public final class Timers {
         return next == null ? Long.MAX_VALUE : Math.max(0, next.deadlineNanos - clock.nanoTime());
     }
 
-    /** Forgets all timers; the owner thread is about to end. */
+    /** Discards all timers; the owner thread is about to terminate. */
     public void close() {
         queue.clear();
         Future<?> pending = pendingWakeup;
@@ -161,7 +161,7 @@ public final class Timers {
         try {
             registration.close();
         } catch (Exception e) {
-            throw new IllegalStateException("Could not leave the clock", e);
+            throw new IllegalStateException("Could not unregister from the clock", e);
         }
     }
 }

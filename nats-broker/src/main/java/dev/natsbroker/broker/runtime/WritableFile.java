@@ -7,11 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Finds out whether a file could be written, for a test of the configuration, which leaves no file behind. */
+/** Checks that a file is writable without leaving a file behind, for configuration tests. */
 public final class WritableFile {
     private WritableFile() {}
 
-    /** @throws IOException if the file could neither be written nor created */
+    /**
+     * Checks that {@code file} can be written or created.
+     *
+     * @throws IOException if the file could neither be written nor created
+     */
     public static void require(Path file) throws IOException {
         if (Files.isDirectory(file)) {
             throw new FileSystemException(file.toString(), null, "is a directory");

@@ -1,4 +1,4 @@
-/** Clock, timers and the port of the log: what every part needs from the process it runs in. */
+/** The clock, timers and log interface: the process-level services that all components need. */
 @API(status = API.Status.STABLE)
 @NullMarked
 package dev.natsbroker.broker.runtime;

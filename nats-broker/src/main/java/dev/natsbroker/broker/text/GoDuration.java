@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.time.Duration;
 import java.util.Arrays;
 
-/** Durations as Go writes and reads them, e.g. {@code 1m30s}, {@code 700ms} or {@code -1.5h}. */
+/** Durations as Go formats and parses them, e.g. {@code 1m30s}, {@code 700ms} or {@code -1.5h}. */
 public final class GoDuration {
     /** No sensible duration is longer. */
     private static final int LENGTH_MAX = 64;
@@ -32,9 +32,9 @@ public final class GoDuration {
     }
 
     /**
-     * The duration that {@code text} stands for: decimal numbers with the units ns, us, ms, s, m and h.
+     * Parses a duration: decimal numbers with the units ns, us, ms, s, m and h.
      *
-     * @throws IllegalArgumentException with Go's text if it is none
+     * @throws IllegalArgumentException with Go's message if the string is invalid
      */
     public static Duration parse(String text) {
         byte[] bytes = text.getBytes(UTF_8);
@@ -81,7 +81,7 @@ public final class GoDuration {
         return whole + "." + digits;
     }
 
-    /** The same as {@link #parse} for UTF-8 from {@code from} to {@code to}, in nanoseconds. Allocates nothing for a valid one. */
+    /** Like {@link #parse}, for UTF-8 bytes from {@code from} to {@code to}; returns nanoseconds. Allocates nothing for a valid duration. */
     public static long parseNanos(byte[] text, int from, int to) {
         boolean isNegative = from < to && text[from] == '-';
         int at = isNegative || (from < to && text[from] == '+') ? from + 1 : from;
@@ -92,7 +92,7 @@ public final class GoDuration {
             throw refusal("invalid", text, from, to);
         }
         try {
-            long negated = negatedSum(text, from, at, to); // negative numbers reach one further
+            long negated = negatedSum(text, from, at, to); // summed as a negative number, whose range is larger by one
             return isNegative ? negated : Math.negateExact(negated);
         } catch (ArithmeticException tooLong) {
             throw refusal("invalid", text, from, to);
@@ -129,7 +129,7 @@ public final class GoDuration {
         return negated;
     }
 
-    /** The part of {@code nanos} that the digits after a point stand for, rounded down. */
+    /** The fraction of {@code nanos} given by the digits after the decimal point, rounded down. */
     private static long fractionOf(long nanos, byte[] text, int from, int to) {
         long part = 0;
         for (int i = to - 1; i >= from; i--) {
@@ -138,7 +138,7 @@ public final class GoDuration {
         return part;
     }
 
-    /** 0 if it is no unit. */
+    /** The length of a unit in nanoseconds; 0 for an unknown unit. */
     private static long unitNanos(byte[] text, int from, int to) {
         for (int i = 0; i < UNITS.length; i++) {
             if (Arrays.equals(UNITS[i], 0, UNITS[i].length, text, from, to)) {

@@ -8,17 +8,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/**
- * What went wrong with a file, in the words that operators know from nats-server: {@code open /etc/x: permission denied}. Java's
- * own messages often hold the name of the file and nothing else.
- */
+/** Describes file errors as nats-server does: {@code open /etc/x: permission denied}. Java's own messages often contain only the file name. */
 public final class GoFileError {
     private GoFileError() {}
 
     /**
      * Describes a failure.
      *
-     * @param operation what was tried: {@code open}, {@code remove}, {@code write}
+     * @param operation the failed operation: {@code open}, {@code remove}, {@code write}
      */
     public static String describe(String operation, Path file, IOException failure) {
         return operation + " " + file + ": " + reason(failure);

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.text;
 
 import java.nio.charset.StandardCharsets;
 
-/** Quotes texts as Go's {@code strconv.Quote} and {@code %q} do: UTF-8 is kept where it is printable, all else is escaped. */
+/** Quotes strings as Go's {@code strconv.Quote} and {@code %q} do: UTF-8 is kept where it is printable, all else is escaped. */
 public final class GoQuote {
     private GoQuote() {}
 
@@ -19,7 +19,7 @@ public final class GoQuote {
         return text.append('\'').toString();
     }
 
-    /** A byte that is no part of any character: {@code '\xff'}. */
+    /** A byte that is not part of a valid character: {@code '\xff'}. */
     public static String quoteByte(int value) {
         StringBuilder text = new StringBuilder().append('\'');
         hex(text, 'x', 2, value & 0xFF);

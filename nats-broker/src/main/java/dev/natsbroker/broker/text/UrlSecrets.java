@@ -2,9 +2,9 @@ package dev.natsbroker.broker.text;
 
 import java.util.regex.Pattern;
 
-/** Takes users, passwords and tokens out of the URLs in a text, before somebody sees it. */
+/** Redacts users, passwords and tokens in the URLs of a string before it is displayed. */
 public final class UrlSecrets {
-    /** A password may hold any sign, as people don't always escape them; so the last @ of a word counts. */
+    /** Passwords are not always escaped and may contain any character, so the last @ of a word ends the user info. */
     private static final Pattern USER_INFO = Pattern.compile("://(?:[^\\s\"'/:@]*:[^\\s\"']*|[^\\s\"'/]*)@");
 
     private UrlSecrets() {}

@@ -1,4 +1,4 @@
-/** Texts in the notation of Go, which NATS's logs, pages and errors have: quoted strings and durations. */
+/** Go's notations as used in NATS logs, monitoring pages and errors: quoted strings and durations. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.text;

@@ -77,7 +77,7 @@ class BrokerOptionsTest {
                 .withMessage("port 70000 is out of range: use 1 to 65535, or -1 for a free port");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> BrokerOptions.builder().serverName("a b").build())
-                .withMessageContaining("without blanks");
+                .withMessageContaining("without spaces");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> BrokerOptions.builder()
                         .limits(limits -> limits.maxSubjectTokens(256))

@@ -247,9 +247,9 @@ class CommandLineTest {
                 "--tlscert cert --tlskey nope|error parsing X509 certificate/key pair: open nope: no such file or directory",
                 "--tlscert cert --tlskey key --tlscacert nope|open nope: no such file or directory",
                 "--cluster nats://x|--cluster \"nats://x:0\" has no port: use nats://host:port",
-                "--cluster_listen nats://:1|--cluster \"nats://:1\" has no host, or no valid one: use nats://host:port",
+                "--cluster_listen nats://:1|--cluster \"nats://:1\" has a missing or invalid host: use nats://host:port",
                 "--routes nats://x:1|solicited routes require cluster capabilities, e.g. --cluster",
-                "--cluster nats://x:1 --routes nats://x:y|--routes \"nats://x:y\" has no host, or no valid one: use"
+                "--cluster nats://x:1 --routes nats://x:y|--routes \"nats://x:y\" has a missing or invalid host: use"
                         + " nats://host:port",
                 "--profile 1|\"--profile\" is not supported by this version: Go profiles do not exist in a JVM; use its own"
                         + " tools",

@@ -233,6 +233,6 @@ class JetStreamConfigTest {
                 .withMessage("sync interval of 0s is out of range: use a positive duration, or always");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> JetStreamOptions.builder().lanes(-1).build())
-                .withMessage("lanes -1 is out of range: use 1 or more, or 0 to choose by the machine");
+                .withMessage("lanes -1 is out of range: use 1 or more, or 0 for a default based on the machine");
     }
 }

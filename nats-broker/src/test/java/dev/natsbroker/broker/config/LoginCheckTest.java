@@ -42,7 +42,7 @@ class LoginCheckTest {
         String conf = "authorization { user: u, password: p }\nleafnodes { port: 7422, authorization { users: [] } }";
 
         assertThat(load(conf).warnings())
-                .anyMatch(warning -> warning.contains("each user of the server can log in there"));
+                .anyMatch(warning -> warning.contains("any user of the server can authenticate there"));
     }
 
     @Test

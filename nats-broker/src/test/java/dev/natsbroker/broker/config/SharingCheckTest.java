@@ -22,7 +22,7 @@ class SharingCheckTest {
                 "{stream:x} | {stream:{account:A,subject:x},prefix:\"p.*\"} | Error adding stream import \"x\": stream import prefix can not contain wildcard tokens",
                 "{service:\"x.*\"} | {service:{account:A,subject:\"x.*\"},to:l} | Error adding service import \"x.*\": failed to create mapping transform for service import subject from \"l\" to \"x.*\": invalid mapping destination: not using all of the token wildcard(s) in l",
                 "{service:\"x.*\",account_token_position:2} | {service:{account:A,subject:x.C}} | Error adding service import \"x.C\": service import not authorized",
-                "{service:x.y,account_token_position:2} |  | Error adding service export \"x.y\": account_token_position 2 is not that of a * in the subject",
+                "{service:x.y,account_token_position:2} |  | Error adding service export \"x.y\": account_token_position 2 is not the position of a * in the subject",
                 "{service:x.y} | {service:{account:A,subject:\"x.*\"}} | Error adding service import \"x.*\": service import not authorized",
                 "{service:\"x.>\"},{service:x.y,accounts:[C]} | {service:{account:A,subject:x.y}} | Error adding service import \"x.y\": service import not authorized",
                 "{stream:x.y,accounts:[C]},{stream:\"x.>\"} | {stream:{account:A,subject:x.y}} | Error adding stream import \"x.y\": stream import not authorized",

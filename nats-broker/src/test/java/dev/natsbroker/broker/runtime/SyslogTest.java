@@ -178,7 +178,7 @@ class SyslogTest {
                         },
                         clock::now,
                         clock::nanoTime))
-                .hasMessageStartingWith("error connecting to syslog: no system log listens at");
+                .hasMessageStartingWith("error connecting to syslog: no syslog server is listening at");
     }
 
     @ParameterizedTest

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.config.conf;
 
-/** Classes of characters in configuration files. */
+/** Character classes of the configuration file format. */
 final class Characters {
 
     private Characters() {}
@@ -13,7 +13,7 @@ final class Characters {
         };
     }
 
-    /** Blank or tab. */
+    /** Space or tab. */
     static boolean isBlank(int c) {
         return c == ' ' || c == '\t';
     }
@@ -35,7 +35,7 @@ final class Characters {
         return c != Source.END && "kKmMgGtTpPeE".indexOf(c) >= 0;
     }
 
-    /** A character as it appears in error texts. */
+    /** Formats a character for error messages. */
     static String shown(int c) {
         return c == '\n' ? "\\n" : Character.toString(c);
     }

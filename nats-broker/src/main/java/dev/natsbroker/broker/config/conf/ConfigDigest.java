@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * The digest of a configuration: SHA-256 over its values as JSON, written exactly as nats-server's JSON encoder does: keys
- * in order, {@code < > &} escaped, one line end after it.
+ * The digest of a configuration: SHA-256 over its values as JSON, written exactly as nats-server's JSON encoder does: keys in order, {@code <
+ * > &} escaped, a trailing newline.
  */
 final class ConfigDigest {
 
@@ -46,7 +46,7 @@ final class ConfigDigest {
         json.append('}');
     }
 
-    /** The order of bytes in UTF-8 is that of code points, which is not that of {@link String#compareTo}. */
+    /** UTF-8 byte order equals code point order, which differs from {@link String#compareTo}. */
     private static int compareAsUtf8(String one, String other) {
         int common = Math.min(one.length(), other.length());
         for (int i = 0; i < common; i++) {

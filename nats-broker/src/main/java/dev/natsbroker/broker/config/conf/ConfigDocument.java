@@ -10,7 +10,7 @@ import java.util.Map;
  *
  * @param file path of the file as it was given; empty for text without a file
  * @param values top-level values by key, in the order of the file
- * @param notes what somebody who wrote the file may want to know, one text each
+ * @param notes informational messages for the author of the file
  */
 public record ConfigDocument(String file, Map<String, ConfigValue> values, List<String> notes) {
 
@@ -20,7 +20,7 @@ public record ConfigDocument(String file, Map<String, ConfigValue> values, List<
         values = Collections.unmodifiableMap(new LinkedHashMap<>(values));
     }
 
-    /** A document that there is nothing to say about. */
+    /** Creates a document without notes. */
     public ConfigDocument(String file, Map<String, ConfigValue> values) {
         this(file, values, List.of());
     }

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.config.conf;
 
 import dev.natsbroker.broker.config.conf.Source.Item;
 
-/** What the lexer finds in a configuration file, in order. */
+/** Receives the tokens that the lexer finds in a configuration file, in order. */
 interface ConfigEvents {
 
     void key(Item item);
@@ -31,6 +31,6 @@ interface ConfigEvents {
 
     void comment();
 
-    /** The input ended, at a place where it may. */
+    /** The input ended at a valid position. */
     void end(Item item);
 }

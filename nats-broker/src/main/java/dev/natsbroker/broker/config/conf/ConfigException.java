@@ -4,10 +4,10 @@ import dev.natsbroker.broker.text.UrlSecrets;
 import java.util.List;
 
 /**
- * A configuration cannot be used.
+ * Thrown for an invalid configuration.
  *
- * <p>The texts are those that nats-server prints, since operators and tools look for them. There is one error for broken
- * syntax and any number for values that are wrong; warnings that were found on the way come along.
+ * <p>The messages match nats-server's, since operators and tools search for them. A syntax error is reported alone, while all invalid values
+ * are reported together, along with any warnings.
  */
 public final class ConfigException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
@@ -15,29 +15,29 @@ public final class ConfigException extends IllegalArgumentException {
     private final transient List<String> errors;
     private final transient List<String> warnings;
 
-    /** One error. */
+    /** Creates an exception with one error. */
     public ConfigException(String message) {
         this(List.of(message), List.of());
     }
 
-    /** Several errors, with the warnings of the same configuration. What URLs in them say of users is left out. */
+    /** Creates an exception with several errors and the warnings of the same configuration. Credentials in URLs are redacted. */
     public ConfigException(List<String> errors, List<String> warnings) {
         super(UrlSecrets.hide(lines(warnings, errors)));
         this.errors = errors.stream().map(UrlSecrets::hide).toList();
         this.warnings = warnings.stream().map(UrlSecrets::hide).toList();
     }
 
-    /** An error at a place of a file. */
+    /** Creates an exception for an error at a position in a file. */
     public static ConfigException at(ConfigPosition position, String reason) {
         return new ConfigException(position + ": " + reason);
     }
 
-    /** The errors, one text each. */
+    /** The error messages. */
     public List<String> errors() {
         return errors;
     }
 
-    /** The warnings, one text each. */
+    /** The warning messages. */
     public List<String> warnings() {
         return warnings;
     }

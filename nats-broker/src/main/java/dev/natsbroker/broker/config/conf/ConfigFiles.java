@@ -7,19 +7,19 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Where the text of configuration files comes from. */
+/** The source of configuration files. */
 @FunctionalInterface
 public interface ConfigFiles {
 
     /**
-     * The bytes of a file.
+     * Reads the bytes of a file.
      *
-     * @param path as written on the command line, or an included one joined with the folder of its including file
+     * @param path the path given on the command line, or an include path resolved against the directory of the including file
      * @throws ConfigException if the file cannot be read
      */
     byte[] read(String path);
 
-    /** The files of this machine. */
+    /** Reads from the local file system. */
     static ConfigFiles onDisk() {
         return ConfigFiles::readFromDisk;
     }

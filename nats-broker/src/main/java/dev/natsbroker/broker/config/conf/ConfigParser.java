@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses nats.conf files with all that they include and refer to.
+ * Parses nats.conf files, resolving includes and variables.
  *
  * <p>A parser may be used many times, by one thread at a time.
  */
@@ -30,7 +30,9 @@ public final class ConfigParser {
     private final Set<String> openVariables = new LinkedHashSet<>();
 
     /**
-     * @param files where included files come from
+     * Creates a parser.
+     *
+     * @param files the source of included files
      * @param environment value of an environment variable, null if it is not set
      */
     public ConfigParser(ConfigFiles files, Function<String, @Nullable String> environment) {
@@ -55,7 +57,7 @@ public final class ConfigParser {
     }
 
     /**
-     * Parses a text; it includes files from the current folder.
+     * Parses a string; includes are resolved against the current directory.
      *
      * @throws ConfigException if it cannot be parsed
      */
@@ -88,7 +90,7 @@ public final class ConfigParser {
         return builder.root();
     }
 
-    /** Joins an include with the folder of its file; also a path from the root is taken as relative to that folder. */
+    /** Resolves an include against the directory of its file; even an absolute path is treated as relative to that directory. */
     private static String join(String file, String included) {
         try {
             Path parent = Path.of(file).getParent();
@@ -100,7 +102,7 @@ public final class ConfigParser {
         }
     }
 
-    /** What the file under the parser refers to outside of itself. */
+    /** Resolves the includes and environment variables of the file being parsed. */
     private final class Outside implements TreeBuilder.References {
         private final String file;
 

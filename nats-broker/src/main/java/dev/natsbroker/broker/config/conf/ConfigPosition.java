@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.config.conf;
 
 /**
- * A place in a configuration file, counted as nats-server does.
+ * A position in a configuration file, counted as nats-server does.
  *
  * @param file path of the file as it was opened
  * @param line line, from 1

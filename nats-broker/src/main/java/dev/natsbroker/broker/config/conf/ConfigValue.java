@@ -10,9 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A value of a configuration file with its position.
  *
- * <p>Its data is a {@link String}, {@link Boolean}, {@link Long}, {@link Double}, {@link Instant}, a list of values or a
- * map of values by key. It is immutable but for the mark that a variable refers to it, which is set while the file is
- * parsed; so it belongs to the thread that parses.
+ * <p>Its data is a {@link String}, {@link Boolean}, {@link Long}, {@link Double}, {@link Instant}, a list of values or a map of values by key.
+ * It is immutable except for the flag that a variable refers to it, which is set during parsing, so it is confined to the parsing thread.
  */
 public final class ConfigValue {
     private final Object data;
@@ -21,7 +20,7 @@ public final class ConfigValue {
     private final long size;
     private boolean referenced;
 
-    /** A value that holds no others. */
+    /** Creates a scalar value. */
     ConfigValue(Object data, ConfigPosition position) {
         this(data, position, 0, 1);
     }
@@ -51,13 +50,13 @@ public final class ConfigValue {
         return moved;
     }
 
-    /** The value for a reference to this one; this one counts as used then. */
+    /** Returns the value of a variable reference to this value, and marks this value as referenced. */
     ConfigValue reference(ConfigPosition newPosition) {
         referenced = true;
         return new ConfigValue(data, newPosition, depth, size);
     }
 
-    /** Where the value stands: the place of its key, or its own in an array. */
+    /** The position of the value's key, or of the value itself in an array. */
     public ConfigPosition position() {
         return position;
     }
@@ -67,12 +66,12 @@ public final class ConfigValue {
         return referenced;
     }
 
-    /** Levels of maps and arrays in this value. */
+    /** The nesting depth of maps and arrays in this value. */
     int depth() {
         return depth;
     }
 
-    /** Values in this value, itself included, with references followed. */
+    /** The number of values in this value, including itself and following references. */
     long size() {
         return size;
     }
@@ -82,7 +81,7 @@ public final class ConfigValue {
         return data;
     }
 
-    /** The text, or null for another type. */
+    /** The string, or null for another type. */
     public @Nullable String stringOrNull() {
         return data instanceof String text ? text : null;
     }
@@ -92,7 +91,7 @@ public final class ConfigValue {
         return data instanceof Long number ? number : null;
     }
 
-    /** The truth value, or null for another type. */
+    /** The boolean, or null for another type. */
     public @Nullable Boolean booleanOrNull() {
         return data instanceof Boolean truth ? truth : null;
     }
@@ -109,12 +108,12 @@ public final class ConfigValue {
         return data instanceof List ? (List<ConfigValue>) data : null;
     }
 
-    /** What is wrong with this text as a name or a secret that somebody types: characters that look like others, or like none; or null. */
+    /** Returns a warning if this string, used as a user name or secret, contains confusable or invisible characters; otherwise null. */
     public @Nullable String misreadInLogin() {
         return ConfusableCharacters.inLogin(string());
     }
 
-    /** The text; throws {@link ConfigException} for another type. */
+    /** The string; throws {@link ConfigException} for another type. */
     public String string() {
         return required(stringOrNull(), "string");
     }
@@ -124,7 +123,7 @@ public final class ConfigValue {
         return required(integerOrNull(), "int64");
     }
 
-    /** The truth value; throws {@link ConfigException} for another type. */
+    /** The boolean; throws {@link ConfigException} for another type. */
     public boolean bool() {
         return required(booleanOrNull(), "bool");
     }
@@ -139,12 +138,12 @@ public final class ConfigValue {
         return required(arrayOrNull(), "[]interface {}");
     }
 
-    /** An error at this value. */
+    /** Creates an error at the position of this value. */
     public ConfigException error(String reason) {
         return ConfigException.at(position, reason);
     }
 
-    /** The name of the type in error texts. */
+    /** The name of the type in error messages. */
     public String typeName() {
         if (data instanceof String) {
             return "string";

@@ -4,8 +4,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Characters that word processors and web pages put in the place of plain ones: curly quotes, no-break spaces, signs that cannot be
- * seen. Outside of quotes they would silently become part of a name or a password.
+ * Characters that word processors and web pages substitute for ASCII ones: curly quotes, no-break spaces and invisible characters. Outside of
+ * quotes they would silently become part of a name or a password.
  */
 final class ConfusableCharacters {
     private static final int ZERO_WIDTH_NON_JOINER = 0x200C;
@@ -15,7 +15,7 @@ final class ConfusableCharacters {
 
     private ConfusableCharacters() {}
 
-    /** Whether somebody who reads the file takes this character for another one, or for nothing. */
+    /** Whether this character is invisible or easily mistaken for another. */
     static boolean isLikely(int c) {
         if (c < 0x80) {
             return false;
@@ -25,7 +25,7 @@ final class ConfusableCharacters {
                     Character.LINE_SEPARATOR,
                     Character.PARAGRAPH_SEPARATOR,
                     Character.CONTROL -> true;
-            // The joiners are part of how some languages, and emoji, are written.
+            // Some languages, and emoji, need the joiners.
             case Character.FORMAT -> c != ZERO_WIDTH_NON_JOINER && c != ZERO_WIDTH_JOINER;
             default -> isCurlyQuote(c);
         };
@@ -39,19 +39,19 @@ final class ConfusableCharacters {
                 || c == LOW_DOUBLE_QUOTE;
     }
 
-    /** What to tell about such a character outside of quotes. */
+    /** The error message for such a character outside of quotes. */
     static String outsideQuotes(int c) {
-        return "unexpected " + named(c) + ": type " + (isCurlyQuote(c) ? "\" or '" : "a plain blank or nothing")
-                + " instead, or put the whole text between plain quotes if it is meant";
+        return "unexpected " + named(c) + ": type " + (isCurlyQuote(c) ? "\" or '" : "a plain space or nothing")
+                + " instead, or enclose the whole string in straight quotes if it is intended";
     }
 
-    /** What to tell about a curly quote that stands where a plain one should end a text. */
+    /** The error message for a curly quote where a straight quote should close a string. */
     static String endOfText(int c) {
         return "unexpected " + named(c)
-                + " at the end of a line: a text that begins with a plain quote ends with one, too";
+                + " at the end of a line: a string that begins with a straight quote must end with one";
     }
 
-    /** What to tell about a name or a secret that holds such characters between plain quotes; null if it holds none. */
+    /** The warning for a quoted user name or secret that contains such characters; null if it contains none. */
     static @Nullable String inLogin(String text) {
         int[] characters = text.codePoints().toArray();
         for (int i = 0; i < characters.length; i++) {

@@ -7,16 +7,16 @@ import java.math.MathContext;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Values as nats-server writes them in its texts, and durations as it reads them. */
+/** Formats values as nats-server does in its messages, and parses durations as it does. */
 public final class GoFormat {
     private GoFormat() {}
 
-    /** A text in double quotes, with escapes for what is not printable. */
+    /** A string in double quotes, with non-printable characters escaped. */
     public static String quote(String text) {
         return GoQuote.quote(text);
     }
 
-    /** A value as part of a text; of a map or an array, which may hold secrets, only the type. */
+    /** Formats a value for a message; for a map or an array, which may contain secrets, only the type. */
     public static String text(ConfigValue value) {
         if (value.data() instanceof Double number) {
             return number == Math.rint(number) && Math.abs(number) < 1e21
@@ -42,7 +42,7 @@ public final class GoFormat {
         return String.format(Locale.ROOT, "%.2f %cB", inUnits, "KMGTPE".charAt(unit - 1));
     }
 
-    /** Seconds of a duration without needless digits, such as {@code 2} or {@code 0.5}. */
+    /** Seconds of a duration without trailing zeros, such as {@code 2} or {@code 0.5}. */
     public static String seconds(Duration duration) {
         return plain(BigDecimal.valueOf(duration.getSeconds()).add(BigDecimal.valueOf(duration.getNano(), 9)));
     }
@@ -50,7 +50,7 @@ public final class GoFormat {
     /**
      * Parses a duration: decimal numbers with the units ns, us, ms, s, m and h, such as {@code 1m30s}.
      *
-     * @throws IllegalArgumentException with the reason if it is none
+     * @throws IllegalArgumentException with the reason if it is invalid
      */
     public static Duration parseDuration(String text) {
         return GoDuration.parse(text);

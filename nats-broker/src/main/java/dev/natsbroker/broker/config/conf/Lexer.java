@@ -11,7 +11,7 @@ import java.util.Locale;
 /**
  * The grammar of keys, maps, arrays and comments; {@link ValueLexer} reads the simple values.
  *
- * <p>The input may end at some places inside a construct, so each loop also looks at {@link #ended}.
+ * <p>The input may end at some positions inside a construct, so each loop also checks {@link #ended}.
  */
 final class Lexer {
     private static final int MAX_DEPTH = 500;
@@ -55,7 +55,7 @@ final class Lexer {
         }
     }
 
-    /** Only blanks and a comment may stand between a value and the end of its line. */
+    /** Only blanks and a comment may appear between a value and the end of its line. */
     private void endTopLevelValue() {
         while (true) {
             int c = source.next();
@@ -75,7 +75,7 @@ final class Lexer {
         }
     }
 
-    /** The braces that may stand around the entries of the file, as in JSON. */
+    /** Reads the optional braces around the entries of the file, as in JSON. */
     private void braces() {
         enter();
         while (!ended) {
@@ -111,7 +111,7 @@ final class Lexer {
         return !ended && endBracedValue() && closes();
     }
 
-    /** Goes to the end of a value inside the outer braces; true in front of a closing brace. */
+    /** Skips to the end of a value inside the outer braces; true if a closing brace follows. */
     private boolean endBracedValue() {
         while (true) {
             int c = source.next();
@@ -133,7 +133,7 @@ final class Lexer {
         }
     }
 
-    /** Whether the outer braces close here; entries may go on otherwise. */
+    /** Whether the outer braces close here; if not, more entries may follow. */
     private boolean closes() {
         while (true) {
             int c = source.next();
@@ -378,7 +378,7 @@ final class Lexer {
         return !ended && endMapValue();
     }
 
-    /** Goes to the end of a value in a map; true if the map ends there. */
+    /** Skips to the end of a value in a map; true if the map ends there. */
     private boolean endMapValue() {
         while (true) {
             int c = source.next();

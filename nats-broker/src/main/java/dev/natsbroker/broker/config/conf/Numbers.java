@@ -6,7 +6,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.util.Locale;
 
-/** Numbers and dates from their texts in a configuration file. */
+/** Parses the numbers and dates of a configuration file. */
 final class Numbers {
     private static final String SUFFIXES = "kmgtpe";
 

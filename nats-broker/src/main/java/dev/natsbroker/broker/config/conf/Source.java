@@ -6,9 +6,10 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * The bytes of a file, read one UTF-8 character at a time, with the place of the item that is being read.
+ * The bytes of a file, read one UTF-8 character at a time, with the position of the item that is being read.
  *
- * <p>The end of the input reads as the character 0. Bytes that are no text are an error: a password with one of them would never fit.
+ * <p>The end of the input reads as the character 0. Bytes that are not valid text are an error, because a password that contains one would
+ * never match.
  */
 final class Source {
     static final int END = 0;
@@ -41,7 +42,7 @@ final class Source {
         return nextOfAnyKind();
     }
 
-    /** Whether printable ASCII comes next, as nearly always: large files are read before the JIT compiler is of help. */
+    /** Fast path: whether the next character is printable ASCII. Large files are read before the JIT compiler has warmed up. */
     private boolean isAtOrdinary() {
         return offset < text.length && text[offset] >= ' ';
     }
@@ -65,7 +66,7 @@ final class Source {
         return character;
     }
 
-    /** Goes to the end of the line. Comments may hold anything: nobody but people reads them. */
+    /** Skips to the end of the line. Comments may contain any bytes, since only humans read them. */
     void skipLine() {
         while (offset < text.length && text[offset] != '\n' && text[offset] != '\r') {
             offset++;
@@ -74,7 +75,7 @@ final class Source {
         ignore();
     }
 
-    /** Gives back the character that was read last; a second call goes back by the same number of bytes. */
+    /** Unreads the last character; a second call moves back by the same number of bytes. */
     void backup() {
         offset -= width;
         if (offset < text.length && text[offset] == '\n') {
@@ -94,7 +95,7 @@ final class Source {
         itemLineStart = lineStart;
     }
 
-    /** Leaves the first character out of the item. */
+    /** Drops the first character of the item. */
     void dropFirst() {
         start++;
     }
@@ -109,11 +110,12 @@ final class Source {
         return errorAt(
                 at,
                 found == END
-                        ? "a byte 0 is no text: the file is damaged, or in an encoding other than UTF-8"
-                        : String.format(Locale.ROOT, "the byte 0x%02X is no UTF-8: save the file as UTF-8", found));
+                        ? "unexpected NUL byte: the file is corrupt, or in an encoding other than UTF-8"
+                        : String.format(
+                                Locale.ROOT, "the byte 0x%02X is not valid UTF-8: save the file as UTF-8", found));
     }
 
-    /** An error at a byte of the text, which counts lines and characters from 1, as editors do. */
+    /** An error at a byte offset, reported with 1-based line and character numbers, as in editors. */
     private ConfigException errorAt(int at, String reason) {
         int errorLine = 1;
         int errorLineStart = 0;
@@ -127,7 +129,7 @@ final class Source {
         return ConfigException.at(new ConfigPosition(file, errorLine, column), reason);
     }
 
-    /** Fails if the item so far, which stands outside of quotes, holds a character that is easily taken for another one. */
+    /** Fails if the current unquoted item contains a confusable character. */
     void requirePlain() {
         for (int at = start; hasSeenUnicode && at < offset; ) {
             int character = decode(text, at, text.length);
@@ -138,14 +140,14 @@ final class Source {
         }
     }
 
-    /** An error about a character that cannot stand here, which names it if it is easily taken for another one. */
+    /** An error for an unexpected character, which names the character if it is confusable. */
     ConfigException unexpected(int character, String reason) {
         return ConfusableCharacters.isLikely(character)
                 ? errorAt(offset - width, ConfusableCharacters.outsideQuotes(character))
                 : error(reason);
     }
 
-    /** Fails if the item so far, which began with a plain quote, has a line that ends with a curly one. */
+    /** Fails if the current item, opened by a straight quote, has a line that ends with a curly quote. */
     void requirePlainEnd() {
         if (!hasSeenUnicode) {
             return;
@@ -165,7 +167,7 @@ final class Source {
         }
     }
 
-    /** Bytes in the item so far, without what was set aside. */
+    /** The length of the current item in bytes, excluding the buffered parts. */
     int length() {
         return offset - start;
     }
@@ -174,14 +176,14 @@ final class Source {
         return start < text.length && text[start] == first;
     }
 
-    /** Sets the item aside as the first part of a text with escapes, without its last bytes. */
+    /** Buffers the item, without its last bytes, as the first part of a string with escapes. */
     void setAside(int withoutLast) {
         hasParts = true;
         parts.write(text, start, offset - withoutLast - start);
         start = offset;
     }
 
-    /** Sets the bytes that an escape stands for aside. */
+    /** Buffers the decoded bytes of an escape. */
     void setAside(byte[] bytes) {
         parts.writeBytes(bytes);
         start = offset;
@@ -197,7 +199,7 @@ final class Source {
         return Arrays.copyOfRange(text, from, offset);
     }
 
-    /** Ends the item, parts that were set aside included; the next one starts here. */
+    /** Completes the item, including its buffered parts, and starts the next item here. */
     Item item() {
         Item item = hasParts ? itemOfParts() : new Item(current(), line, start - itemLineStart);
         start = offset;
@@ -213,14 +215,14 @@ final class Source {
         return new Item(text(whole), line, offset - itemLineStart - whole.length);
     }
 
-    /** The item so far as text. */
+    /** The current item as a string. */
     String current() {
         return hasSeenUnicode
                 ? text(Arrays.copyOfRange(text, start, offset))
                 : new String(text, start, offset - start, StandardCharsets.ISO_8859_1);
     }
 
-    /** Bytes as text; each byte of a broken sequence becomes the replacement character. */
+    /** Decodes bytes; each byte of a malformed sequence becomes the replacement character. */
     static String text(byte[] bytes) {
         String quick = new String(bytes, StandardCharsets.UTF_8);
         if (quick.indexOf(BROKEN) < 0) {

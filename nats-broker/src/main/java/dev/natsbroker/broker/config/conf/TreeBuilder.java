@@ -12,10 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the tree of values from what the lexer finds in one file.
+ * Builds the tree of values from the tokens of one file.
  *
- * <p>Keys wait on a stack of their own: a map that ends right after a key takes that key's place instead of its own, as
- * in nats-server.
+ * <p>Keys are kept on a separate stack: as in nats-server, a map that ends right after a key takes the place of that key instead of its own.
  */
 final class TreeBuilder implements ConfigEvents {
     private static final int MAX_DEPTH = 500;
@@ -39,12 +38,12 @@ final class TreeBuilder implements ConfigEvents {
         containers.push(root);
     }
 
-    /** What lies outside of the file. */
+    /** Resolves includes and environment variables. */
     interface References {
         /** The top-level values of an included file, by its path as written. */
         Map<String, ConfigValue> include(String path);
 
-        /** A value of the environment, at the given place; null if there is none. */
+        /** The value of an environment variable, with the given position; null if it is not set. */
         @Nullable
         ConfigValue environment(String name, ConfigPosition position);
     }
@@ -164,7 +163,7 @@ final class TreeBuilder implements ConfigEvents {
 
     @Override
     public void end(Item item) {
-        // A lone closing brace at the end is left over from JSON and does no harm.
+        // A stray closing brace at the end is left over from JSON and is harmless.
         if (lastKey != null && !lastKey.equals("}")) {
             throw new ConfigException("config is invalid (" + file + ":" + item.line() + ":" + item.column() + ")");
         }

@@ -101,7 +101,7 @@ final class ValueLexer {
         return false;
     }
 
-    /** A text without quotes, or the rest of one that began like a number. */
+    /** Reads an unquoted string, or the rest of one that began like a number. */
     private void word() {
         while (true) {
             int c = source.next();
@@ -172,7 +172,7 @@ final class ValueLexer {
         source.setAside(new byte[] {(byte) (high << 4 | low)});
     }
 
-    /** A text in parentheses, which ends with a closing one alone on its line. */
+    /** Reads a block string in parentheses, which ends with a closing parenthesis on its own line. */
     private void block() {
         while (true) {
             int c = source.next();

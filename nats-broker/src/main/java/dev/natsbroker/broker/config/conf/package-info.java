@@ -1,4 +1,4 @@
-/** The language of nats.conf files: text in, a tree of values with their positions out. */
+/** The nats.conf parser, which turns text into a tree of values with their positions. */
 @API(status = API.Status.STABLE)
 @NullMarked
 package dev.natsbroker.broker.config.conf;

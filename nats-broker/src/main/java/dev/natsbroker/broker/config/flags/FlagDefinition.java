@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The flags of the command line, by all their names. */
+/** The command-line flags with their aliases. */
 public enum FlagDefinition {
     HOST(Kind.TEXT, "addr", "a", "net"),
     PORT(Kind.NUMBER, "port", "p"),
@@ -56,13 +56,13 @@ public enum FlagDefinition {
     private final Kind kind;
     private final String[] names;
 
-    /** What a flag takes. */
+    /** The argument type of a flag. */
     public enum Kind {
         /** Nothing, or {@code =true} and the like. */
         SWITCH,
-        /** A whole number. */
+        /** An integer. */
         NUMBER,
-        /** Any text. */
+        /** Any string. */
         TEXT
     }
 

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The flags that were given, with their values.
  *
- * <p>One or two dashes; {@code -f value} or {@code -f=value}, for switches only {@code -f} and {@code -f=false}. Flags end
- * at the first word that is none. An argument {@code --some.property=value}, which nats-server does not have, is passed on.
+ * <p>One or two dashes; {@code -f value} or {@code -f=value}, for switches only {@code -f} and {@code -f=false}. Parsing stops at the first
+ * argument that is not a flag. An argument {@code --some.property=value}, which nats-server does not have, is passed through.
  */
 public final class Flags {
     private final Map<FlagDefinition, Object> values = new EnumMap<>(FlagDefinition.class);
@@ -20,7 +20,7 @@ public final class Flags {
 
     private Flags() {}
 
-    /** A flag that is unknown or has a wrong value. */
+    /** A flag that is unknown or has an invalid value. */
     public static final class FlagException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -154,19 +154,19 @@ public final class Flags {
         return (String) values.get(flag);
     }
 
-    /** The text of a flag; null if it is not given or empty. */
+    /** The value of a flag; null if it is not given or empty. */
     @Nullable
     public String nonEmpty(FlagDefinition flag) {
         String text = text(flag);
         return text == null || text.isEmpty() ? null : text;
     }
 
-    /** The words after the flags. */
+    /** The positional arguments after the flags. */
     public List<String> words() {
         return List.copyOf(words);
     }
 
-    /** Arguments for others. */
+    /** The arguments that are passed through. */
     public List<String> passedOn() {
         return List.copyOf(passedOn);
     }

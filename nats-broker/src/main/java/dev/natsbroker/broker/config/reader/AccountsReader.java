@@ -113,7 +113,7 @@ final class AccountsReader {
             case "limits" -> draft.limits = limits(value);
             case "nkey" -> {
                 requireAccountKey(value);
-                problems.withoutEffect(key, value, "a configured account is known by its name");
+                problems.withoutEffect(key, value, "a configured account is identified by its name");
             }
             case "exports" -> draft.exports = sharing.exports(value);
             case "imports" -> draft.imports = sharing.imports(value);
@@ -154,7 +154,7 @@ final class AccountsReader {
         return new AccountLimits(limits[0], limits[1], limits[2], limits[3]);
     }
 
-    /** An account while it is read. */
+    /** Mutable state of the account being parsed. */
     private static final class Draft {
         private @Nullable ConfigValue usersValue;
         private List<UserOptions> users = List.of();

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the {@code authorization} block of the top level. */
+/** Reads the top-level {@code authorization} block. */
 final class AuthorizationReader {
     private static final Duration HIGH_TIMEOUT = Duration.ofSeconds(60);
 
@@ -27,7 +27,7 @@ final class AuthorizationReader {
         this.names = names;
     }
 
-    /** The options of the block, without those that stand elsewhere. */
+    /** Reads the options of the block, excluding those that are configured elsewhere. */
     AuthorizationOptions read(ConfigValue block) {
         Draft draft = new Draft();
         block.map().forEach((key, value) -> field(draft, key, value));
@@ -69,7 +69,7 @@ final class AuthorizationReader {
         return timeout.isZero() ? null : timeout;
     }
 
-    /** The block while it is read. */
+    /** Mutable state of the block being parsed. */
     private static final class Draft {
         private final AuthorizationOptions.Builder options = AuthorizationOptions.builder();
         private boolean usersGiven;

@@ -30,7 +30,7 @@ final class ClusterReader {
         this.tls = tls;
     }
 
-    /** The options of the block. */
+    /** Reads the options of the block. */
     ClusterOptions read(ConfigValue block) {
         Map<String, ConfigValue> fields = block.mapOrNull();
         if (fields == null) {

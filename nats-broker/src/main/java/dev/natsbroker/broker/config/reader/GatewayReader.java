@@ -23,7 +23,7 @@ final class GatewayReader {
         this.tls = tls;
     }
 
-    /** The options of the block. */
+    /** Reads the options of the block. */
     GatewayOptions read(ConfigValue block) {
         Map<String, ConfigValue> fields = block.mapOrNull();
         if (fields == null) {
@@ -58,7 +58,7 @@ final class GatewayReader {
 
     private void connectRetries(String key, ConfigValue value) {
         value.integer();
-        problems.withoutEffect(key, value, "every known cluster is tried until it answers");
+        problems.withoutEffect(key, value, "every known cluster is retried until it responds");
     }
 
     private static String name(ConfigValue value) {

@@ -20,7 +20,7 @@ final class JetStreamLimitsReader {
         this.problems = problems;
     }
 
-    /** Hands each limit of the block to the target. */
+    /** Passes each limit of the block to the target. */
     void read(ConfigValue block, Consumer<UnaryOperator<JetStreamLimitOptions.Builder>> target) {
         Map<String, ConfigValue> fields = block.mapOrNull();
         if (fields == null) {
@@ -67,7 +67,7 @@ final class JetStreamLimitsReader {
         return ConfigScalars.parseDuration(value, value.string(), "");
     }
 
-    /** What the block does not set has its default, as in each other block. */
+    /** Unset keys get their defaults, as in any other block. */
     private JetStreamBatchOptions batch(ConfigValue block) {
         Map<String, ConfigValue> fields = block.mapOrNull();
         if (fields == null) {

@@ -16,10 +16,10 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Reads {@code jetstream} of the server, and the keys of the top level that belong to it. */
+/** Reads the server's {@code jetstream} block and the related top-level keys. */
 final class JetStreamReader {
     private static final String NO_ENCRYPTION =
-            "encryption of the store is not built yet; use an encrypted file system";
+            "encryption of the store is not implemented yet; use an encrypted file system";
     private static final int LEAST_CONCURRENT_IO = 4;
     private static final int MOST_CONCURRENT_IO = 8_192;
 
@@ -42,7 +42,7 @@ final class JetStreamReader {
         addNeedless();
     }
 
-    /** Adds the keys of the top level. */
+    /** Adds the top-level keys. */
     static void addTo(Keys keys, BrokerOptionsBuilder options, Problems problems) {
         JetStreamReader reader = new JetStreamReader(options, problems);
         keys.add((key, value) -> reader.read(value), "jetstream")
@@ -83,7 +83,7 @@ final class JetStreamReader {
                 .add((key, value) -> limits(value), "limits");
     }
 
-    /** The folder may be set once, at the top level or in the block. */
+    /** The directory may be set once, at the top level or in the block. */
     private void storeDirectory(ConfigValue value) {
         String text = value.string();
         if (storeDirectorySet) {
@@ -113,7 +113,7 @@ final class JetStreamReader {
         options.jetStream(js -> js.strict(strict));
     }
 
-    /** {@code always}, or an interval, which switches the waiting for the disk off. */
+    /** Reads {@code always}, or an interval, which disables syncing before each acknowledgement. */
     private void sync(String key, ConfigValue value) {
         if ("always".equalsIgnoreCase(value.stringOrNull())) {
             options.jetStream(js -> js.syncAlways(true));
@@ -189,7 +189,7 @@ final class JetStreamReader {
                 .add(JetStreamReader::requireNoTpm, "tpm");
     }
 
-    /** To store in plain text what somebody wants encrypted would expose it. */
+    /** Ignoring an encryption key would expose the data in plain text. */
     private static void requireNoKey(String key, ConfigValue value) {
         if (!value.string().isEmpty()) {
             UnsupportedParts.requireOff(key, value, NO_ENCRYPTION);
@@ -209,13 +209,13 @@ final class JetStreamReader {
                 .add((key, value) -> extensionHint(value), "extension_hint");
     }
 
-    /** Keys for nats-server's own way to replicate and to write files: checked, and named in the log. */
+    /** Keys that tune nats-server's own replication and file storage: validated and logged. */
     private void addNeedless() {
-        String compaction = "the log of the meta group is compacted by itself";
+        String compaction = "the log of the meta group is compacted automatically";
         needless(
                 "max_outstanding_catchup",
                 JetStreamSizes::storage,
-                "a replica that catches up asks for one part at a time");
+                "a replica that catches up requests one chunk at a time");
         needless("meta_compact", JetStreamSizes::absolute, compaction);
         needless("meta_compact_size", JetStreamSizes::absoluteStorage, compaction);
         needless("meta_compact_sync", (key, value) -> value.bool(), compaction);

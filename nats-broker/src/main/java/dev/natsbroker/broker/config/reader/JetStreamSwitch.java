@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 final class JetStreamSwitch {
     private JetStreamSwitch() {}
 
-    /** Whether a value that is no map switches JetStream on; null if the value is neither a text nor a truth value. */
+    /** Whether a value other than a map enables JetStream; null if the value is neither a string nor a boolean. */
     static @Nullable Boolean read(ConfigValue value) {
         String text = value.stringOrNull();
         if (text == null) {

@@ -40,7 +40,7 @@ final class LeafNodesReader {
         this.remotes = new LeafRemoteReader(problems, tls);
     }
 
-    /** The options of the block. */
+    /** Reads the options of the block. */
     LeafNodeOptions read(ConfigValue block) {
         Map<String, ConfigValue> fields = block.mapOrNull();
         if (fields == null) {
@@ -60,7 +60,10 @@ final class LeafNodesReader {
         }
     }
 
-    /** As with nats-server, certificates are mapped to a list of users. A single user is known by its secret, and its certificate is only verified. */
+    /**
+     * As in nats-server, certificates are only mapped to a list of users. A single user authenticates with its credentials, and its
+     * certificate is only verified.
+     */
     private static LeafNodeOptions withoutMapping(LeafNodeOptions options) {
         TlsOptions tls = options.tls();
         return tls == null || !tls.verifyAndMap()
@@ -87,7 +90,7 @@ final class LeafNodesReader {
             case "write_deadline" -> options.writeDeadline(ConfigScalars.positiveDuration(key, value, problems));
             case "write_timeout" -> LinkKeys.writeTimeout(key, value, problems);
             case "compression" -> LinkKeys.compression(key, value, problems);
-            case "dial_timeout" -> {} // read before
+            case "dial_timeout" -> {} // already read
             default -> problems.unknownField(key, value);
         }
     }
@@ -167,7 +170,7 @@ final class LeafNodesReader {
         }
     }
 
-    /** A user while it is read. */
+    /** Mutable state of the user being parsed. */
     private static final class Draft {
         private @Nullable String user;
         private @Nullable String password;

@@ -35,9 +35,9 @@ final class LeafRemoteReader {
     }
 
     /**
-     * The remotes that are in use; a disabled one is checked and left out.
+     * Reads the enabled remotes; a disabled remote is validated and omitted.
      *
-     * @param dialTimeout of those that name none
+     * @param dialTimeout the default for remotes that set none
      */
     List<LeafRemoteOptions> readAll(ConfigValue list, @Nullable Duration dialTimeout) {
         List<ConfigValue> entries = list.arrayOrNull();
@@ -86,7 +86,7 @@ final class LeafRemoteReader {
             boolean isGiven = fields.keySet().stream()
                     .anyMatch(key -> key.toLowerCase(Locale.ROOT).startsWith("url"));
             if (isGiven) {
-                return draft; // what is wrong with them was said
+                return draft; // their errors are already reported
             }
             throw entry.error("a leaf node remote needs a url: use nats-leaf://host:port");
         }
@@ -107,7 +107,7 @@ final class LeafRemoteReader {
 
     private void field(Draft draft, LeafRemoteOptions.Builder options, String key, ConfigValue value) {
         switch (key.toLowerCase(Locale.ROOT)) {
-            case "url", "urls" -> {} // read before
+            case "url", "urls" -> {} // already read
             case "account", "local" -> options.account(emptyToNull(value.string()));
             case "creds", "credentials" -> options.credentials(ConfigScalars.path(value));
             case "nkey", "seed" -> options.seed(seed(value));
@@ -139,7 +139,7 @@ final class LeafRemoteReader {
         return value.string();
     }
 
-    /** A remote while it is read. */
+    /** Mutable state of the remote being parsed. */
     private static final class Draft {
         private LeafRemoteOptions.@Nullable Builder options;
         private boolean isDisabled;

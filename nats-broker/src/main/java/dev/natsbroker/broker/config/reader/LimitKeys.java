@@ -13,7 +13,7 @@ import dev.natsbroker.broker.config.value.Keys;
 import dev.natsbroker.broker.config.value.Problems;
 import java.time.Duration;
 
-/** The top-level keys for limits, intervals and deadlines; zero stands for the default of most of them. */
+/** The top-level keys for limits, intervals and timeouts; for most of them zero selects the default. */
 final class LimitKeys {
     private static final LimitOptions LIMITS = LimitOptions.defaults();
     private static final TimingOptions TIMING = TimingOptions.defaults();
@@ -35,7 +35,7 @@ final class LimitKeys {
     }
 
     private void addSizes(Keys keys) {
-        // No connection at all is written as -1 from here on, as in nats-server.
+        // From here on, -1 means that no connections are allowed, as in nats-server.
         keys.number(max -> options.limits(l -> l.maxConnections(orDefault(max, -1))), "max_connections", "max_conn")
                 .add(
                         (key, value) -> {
@@ -108,7 +108,7 @@ final class LimitKeys {
                 .add((key, value) -> lameDuckGracePeriod(value), "lame_duck_grace_period");
     }
 
-    /** What happens to a connection that misses its write deadline. */
+    /** Reads the policy for a connection that exceeds its write deadline. */
     static WriteTimeoutPolicy writeTimeout(ConfigValue value) {
         return switch (value.string()) {
             case "default" -> WriteTimeoutPolicy.DEFAULT;

@@ -5,7 +5,7 @@ import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.value.Problems;
 import dev.natsbroker.broker.config.value.UnsupportedParts;
 
-/** The keys that routes, gateways and leaf nodes have in common with nats-server, and that leave nothing to choose here. */
+/** The nats-server keys that are common to routes, gateways and leaf nodes, and whose behavior is fixed here. */
 final class LinkKeys {
 
     private LinkKeys() {}
@@ -14,7 +14,7 @@ final class LinkKeys {
         problems.withoutEffect(key, value, "connections between servers are not compressed");
     }
 
-    /** What is done here is what nats-server calls retry, its default between servers. */
+    /** This server always behaves like {@code retry}, nats-server's default between servers. */
     static void writeTimeout(String key, ConfigValue value, Problems problems) {
         if (LimitKeys.writeTimeout(value) == WriteTimeoutPolicy.CLOSE) {
             problems.withoutEffect(key, value, UnsupportedParts.ONE_WRITE_POLICY);

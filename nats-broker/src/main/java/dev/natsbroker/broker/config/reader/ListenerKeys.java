@@ -10,15 +10,15 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the keys that the block of every port has: {@code listen}, {@code host}, {@code port} and {@code advertise}.
+ * Reads the keys common to all listener blocks: {@code listen}, {@code host}, {@code port} and {@code advertise}.
  *
- * @param host takes the address to bind to
- * @param port takes the port
- * @param advertise takes the address that others are told; null for the one that is listened on
+ * @param host receives the address to bind to
+ * @param port receives the port
+ * @param advertise receives the advertised address; null for the listen address
  */
 record ListenerKeys(Consumer<String> host, IntConsumer port, Consumer<@Nullable String> advertise) {
 
-    /** Reads a key if it is one of these; returns whether it is. */
+    /** Reads the key if it is a listener key; returns whether it is. */
     boolean read(String key, ConfigValue value) {
         switch (key.toLowerCase(Locale.ROOT)) {
             case "listen" -> listen(ConfigScalars.listen(value));

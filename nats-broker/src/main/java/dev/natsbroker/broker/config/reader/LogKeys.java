@@ -13,7 +13,7 @@ final class LogKeys {
     static void addTo(Keys keys, BrokerOptionsBuilder options, Problems problems) {
         keys.bool(on -> options.log(log -> log.debug(on)), "debug")
                 .bool(on -> options.log(log -> log.trace(on)), "trace")
-                // Both also switch the trace on; switched off they leave it as it is.
+                // Enabling either key also enables tracing; disabling it leaves tracing unchanged.
                 .bool(
                         on -> options.log(log -> on ? log.traceVerbose(true).trace(true) : log.traceVerbose(false)),
                         "trace_verbose")

@@ -5,14 +5,14 @@ import dev.natsbroker.broker.config.conf.ConfigValue;
 import java.util.Locale;
 import java.util.Set;
 
-/** Tells from the keys of an {@code authorization} block whether it closes its port. */
+/** Determines from the keys of an {@code authorization} block whether its listener requires authentication. */
 final class LoginKeys {
     private static final Set<String> OF_CREDENTIALS =
             Set.of("user", "username", "pass", "password", "token", "nkey", "users");
 
     private LoginKeys() {}
 
-    /** The options that were read from {@code block}; {@code required} if it asks for a login and names nobody. */
+    /** Returns the options read from {@code block}, with {@code required} set if the block requires authentication but defines no credentials. */
     static AuthorizationOptions close(ConfigValue block, AuthorizationOptions.Builder read) {
         AuthorizationOptions options = read.build();
         boolean namesNobody = options.user() == null
@@ -22,8 +22,8 @@ final class LoginKeys {
     }
 
     /**
-     * Whether the block is empty or has a key for credentials, whatever its value: the last user was removed, or a variable is not set, and
-     * neither may open the port. A block that only has a timeout, say, leaves it open.
+     * Whether the block is empty or has a credentials key, whatever its value. Removing the last user or leaving a variable unset must not
+     * disable authentication. A block with only a timeout, for example, does not require authentication.
      */
     static boolean requireLogin(ConfigValue block) {
         Set<String> keys = block.map().keySet();

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Who can log in, over {@code authorization} and all {@code accounts} of one configuration: each user once, and users
- * never beside a single user or token.
+ * Tracks the users of {@code authorization} and all {@code accounts} of one configuration: each user must be unique, and a list of users
+ * cannot be combined with a single user or token.
  */
 final class LoginNames {
     private final Problems problems;
@@ -23,7 +23,7 @@ final class LoginNames {
         this.problems = problems;
     }
 
-    /** Takes the single user, the single token or the users of the {@code authorization} block. */
+    /** Adds the single user, the single token or the users of the {@code authorization} block. */
     boolean addAuthorization(ConfigValue block, AuthorizationOptions authorization, boolean usersGiven) {
         boolean user = authorization.user() != null;
         boolean token = authorization.token() != null;
@@ -46,7 +46,7 @@ final class LoginNames {
         return addUsers(block, authorization.users());
     }
 
-    /** Takes the users of one account. */
+    /** Adds the users of one account. */
     boolean addAccount(ConfigValue usersValue, List<UserOptions> users) {
         if (!users.isEmpty() && (singleUser || singleToken)) {
             String what = singleUser ? "single user/pass" : "token";

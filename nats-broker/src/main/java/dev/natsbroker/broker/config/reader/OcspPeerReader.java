@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code ocsp_peer} of a {@code tls} block: a truth value, or a map in which {@code verify} turns the check on. */
+/** Reads {@code ocsp_peer} of a {@code tls} block: a boolean, or a map in which {@code verify} turns the check on. */
 final class OcspPeerReader {
     private static final double MAX_SECONDS = 1e9;
 
@@ -24,7 +24,7 @@ final class OcspPeerReader {
 
     private OcspPeerReader() {}
 
-    /** Null if the check is off. */
+    /** Returns null if the check is disabled. */
     static @Nullable OcspPeerOptions read(ConfigValue value) {
         Boolean flag = value.booleanOrNull();
         if (flag != null) {
@@ -69,7 +69,7 @@ final class OcspPeerReader {
         return value.error("error parsing tls peer config, unknown field [" + GoFormat.quote(key) + "]");
     }
 
-    /** Seconds or a duration; what is negative stands for the default. */
+    /** Reads seconds or a duration; a negative value selects the default. */
     private static Duration duration(ConfigValue value, Duration otherwise) {
         String prefix = "error parsing tls peer config, conversion error: ";
         String text = value.stringOrNull();

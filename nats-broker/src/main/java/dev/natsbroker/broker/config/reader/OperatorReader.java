@@ -30,9 +30,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the keys of operator mode, which stand at the top level. */
+/** Reads the top-level keys of operator mode. */
 final class OperatorReader {
-    /** What every token begins with: the encoded first characters of a JSON object. */
+    /** The prefix of every JWT: the encoded first characters of a JSON object. */
     private static final String TOKEN_PREFIX = "eyJ";
 
     private static final Pattern URL = Pattern.compile("URL\\(\\s*\"?([^\\s\"]*)\"?\\s*\\)", Pattern.CASE_INSENSITIVE);
@@ -84,7 +84,7 @@ final class OperatorReader {
                         "default_sentinel");
     }
 
-    /** What the file says, and of {@code base} what it does not speak of. */
+    /** Returns the options from the file, with the values of {@code base} for those that the file does not set. */
     OperatorOptions options(OperatorOptions base) {
         boolean keepsTrust = operators.isEmpty() && trustedKeys.isEmpty();
         boolean keepsResolver =
@@ -104,7 +104,7 @@ final class OperatorReader {
                 keepsResolver ? base.resolverLimits() : resolverLimits);
     }
 
-    /** The account server that the only operator names, which stands in for a resolver. The JWT is verified when the server starts. */
+    /** The account server URL of the only operator, used in place of a resolver. The JWT is verified at startup. */
     private @Nullable URI accountServer() {
         String[] parts = operators.size() == 1 ? operators.get(0).split("\\.", -1) : new String[0];
         try {
@@ -114,7 +114,7 @@ final class OperatorReader {
                             : new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8));
             return url.find() ? URI.create(url.group(1) + "/accounts/") : null;
         } catch (IllegalArgumentException e) {
-            return null; // the start says what is wrong with the JWT, or that accounts are missing
+            return null; // startup reports the invalid JWT or the missing accounts
         }
     }
 
@@ -134,7 +134,7 @@ final class OperatorReader {
         return list == null ? List.of(value) : list;
     }
 
-    /** A token stands in the configuration itself or in a file of its own. */
+    /** Reads a JWT that is given inline or as a file path. */
     private String token(ConfigValue value) {
         String text = value.string();
         if (text.startsWith(TOKEN_PREFIX)) {
@@ -184,7 +184,7 @@ final class OperatorReader {
                 return url;
             }
         } catch (URISyntaxException e) {
-            // below, with what is no address of a web server
+            // reported below, like any other invalid HTTP URL
         }
         throw value.error("a resolver of type URL needs an address such as URL(https://host/jwt/v1/accounts/), not "
                 + GoFormat.quote(text));
@@ -228,7 +228,7 @@ final class OperatorReader {
             throw value.error(NO_RESOLVER);
         }
         if (directory.isEmpty()) {
-            throw value.error("a resolver needs type: full and dir, the folder for the JWTs of accounts");
+            throw value.error("a resolver needs type: full and dir, the directory for account JWTs");
         }
         return new ResolverOptions(
                 Path.of(directory),

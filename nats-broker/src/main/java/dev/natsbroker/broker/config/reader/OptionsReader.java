@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the values of one configuration file into options; each area of keys has its own reader. */
+/** Converts the values of one configuration file into options; each group of keys has its own reader. */
 public final class OptionsReader {
     private final ConfigDocument document;
     private final BrokerOptions base;
@@ -72,7 +72,7 @@ public final class OptionsReader {
                 .add((key, value) -> {}, "system_account", "system");
     }
 
-    /** Takes a block over in place of what was there, but for the user without credentials, who has a key of its own. */
+    /** Replaces the authorization options with those of the block, except {@code no_auth_user}, which has its own key. */
     private void authorization(AuthorizationOptions block) {
         hasAuthorizationBlock = true;
         options.authorization(
@@ -126,7 +126,7 @@ public final class OptionsReader {
         }
     }
 
-    /** Beside the system account alone, any {@code authorization} block keeps anonymous clients out, as with nats-server. */
+    /** If only the system account is defined, any {@code authorization} block rejects anonymous clients, as in nats-server. */
     private BrokerOptions build() {
         BrokerOptions built = options.build();
         return hasAuthorizationBlock
@@ -137,7 +137,7 @@ public final class OptionsReader {
                 : built;
     }
 
-    /** This key, unlike the others, only counts in lower case. */
+    /** Unlike the other keys, this key is only recognized in lower case. */
     private void systemAccount() {
         ConfigValue value = document.values().get("system_account");
         if (value == null) {

@@ -128,7 +128,7 @@ final class PermissionsReader {
         return ConfigScalars.parseDuration(value, text, "error parsing expires: ");
     }
 
-    /** What has been read so far. */
+    /** The rules parsed so far. */
     private static final class Rules {
         private SubjectRules publish = SubjectRules.allowAll();
         private SubjectRules subscribe = SubjectRules.allowAll();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Reads the {@code proxies} block: whose signature vouches for a connection. */
+/** Reads the {@code proxies} block, which lists the trusted proxies. */
 final class ProxiesReader {
     private final Problems problems;
 

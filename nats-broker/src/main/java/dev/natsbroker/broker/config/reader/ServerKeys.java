@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The top-level keys for identity, listeners, monitoring and the files around the process. */
+/** The top-level keys for identity, listeners, monitoring and process files. */
 final class ServerKeys {
     private final BrokerOptionsBuilder options;
 

@@ -239,7 +239,7 @@ final class SharingReader {
         }
     }
 
-    /** An export while it is read. */
+    /** Mutable state of the export being parsed. */
     private static final class ExportDraft {
         private @Nullable SharedKind kind;
         private String subject = "";
@@ -263,7 +263,7 @@ final class SharingReader {
         }
     }
 
-    /** An import while it is read. */
+    /** Mutable state of the import being parsed. */
     private static final class ImportDraft {
         private @Nullable SharedKind kind;
         private String account = "";

@@ -7,7 +7,7 @@ import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.util.Map;
 
-/** Reads {@code ocsp}: a truth value, or a map with the {@code mode}. */
+/** Reads {@code ocsp}: a boolean, or a map with the {@code mode}. */
 final class StaplingReader {
     private StaplingReader() {}
 
@@ -45,13 +45,13 @@ final class StaplingReader {
         };
     }
 
-    /** The mode of options that a file is read over. */
+    /** The stapling mode of the base options on top of which a file is loaded. */
     static StaplingMode modeOf(BrokerOptions options) {
         TlsOptions tls = options.tls() == null ? options.webSocket().tls() : options.tls();
         return tls == null ? StaplingMode.OFF : tls.stapling();
     }
 
-    /** The same mode for all ports that have TLS. */
+    /** Applies the mode to all listeners that have TLS. */
     static BrokerOptions apply(StaplingMode mode, BrokerOptions options) {
         TlsOptions tls = options.tls();
         TlsOptions webSocketTls = options.webSocket().tls();

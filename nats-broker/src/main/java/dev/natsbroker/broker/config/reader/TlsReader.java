@@ -31,7 +31,7 @@ final class TlsReader {
         this.files = files;
     }
 
-    /** The options; fails at the first error. */
+    /** Reads the options; fails at the first error. */
     TlsOptions read(ConfigValue block) {
         Draft draft = new Draft();
         Map<String, ConfigValue> fields = block.map();
@@ -54,7 +54,7 @@ final class TlsReader {
         return tls;
     }
 
-    /** The same for a port of other servers: all of them have to show a certificate. */
+    /** Reads the options of a listener for other servers, which must all present a certificate. */
     TlsOptions readForServers(ConfigValue block) {
         block.map().forEach((key, value) -> {
             if (key.equalsIgnoreCase("verify_cert_and_check_known_urls") && flag(key, value)) {
@@ -65,12 +65,12 @@ final class TlsReader {
         return read(block).toBuilder().verify(true).build();
     }
 
-    /** The same for a server that this one connects to. */
+    /** Reads the options of an outbound connection to another server. */
     TlsOptions readForRemote(ConfigValue block) {
         TlsOptions tls = read(block);
         if (tls.ocspPeer() != null) {
             throw block.error(
-                    "\"ocsp_peer\" is not supported here by this version: only those who connect to this server are checked; remove it");
+                    "\"ocsp_peer\" is not supported here by this version: only inbound connections are checked; remove it");
         }
         return tls;
     }
@@ -126,7 +126,7 @@ final class TlsReader {
             case "ocsp_peer" -> options.ocspPeer(OcspPeerReader.read(value));
             case "cert_store", "cert_match_by", "cert_match", "ca_certs_match", "cert_match_skip_invalid" ->
                 UnsupportedParts.requireOff(
-                        key, value, "certificate stores of Windows are not built in; use PEM files");
+                        key, value, "Windows certificate stores are not implemented; use PEM files");
             default -> throw value.error("error parsing tls config, unknown field " + GoFormat.quote(key));
         }
     }
@@ -274,7 +274,7 @@ final class TlsReader {
         return new TlsCertificate(certFile, keyFile);
     }
 
-    /** The options while they are read; mapping users implies verification wherever it stands. */
+    /** Mutable state of the options being parsed; {@code verify_and_map} implies verification regardless of key order. */
     private static final class Draft {
         private final TlsOptions.Builder options = TlsOptions.builder();
         private boolean verify;

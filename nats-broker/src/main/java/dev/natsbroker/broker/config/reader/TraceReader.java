@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class TraceReader {
     private TraceReader() {}
 
-    /** The options; null if they name no destination. */
+    /** Reads the options; returns null if they have no destination. */
     static @Nullable TraceOptions read(String key, ConfigValue value, Problems problems) {
         if (value.data().equals(false) || value.data().equals("")) {
             return null;

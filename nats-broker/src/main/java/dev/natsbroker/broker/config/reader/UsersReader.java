@@ -99,7 +99,7 @@ final class UsersReader {
         return types;
     }
 
-    /** A user while it is read. */
+    /** Mutable state of the user being parsed. */
     private static final class Draft {
         private String nkey = "";
         private String user = "";
@@ -109,7 +109,7 @@ final class UsersReader {
         private boolean proxyRequired;
     }
 
-    /** A text may be "user:password". */
+    /** A string entry may contain "user:password". */
     private static String shown(ConfigValue entry) {
         return entry.stringOrNull() == null ? GoFormat.text(entry) : entry.typeName();
     }

@@ -24,7 +24,7 @@ final class WebSocketReader {
         this.tls = tls;
     }
 
-    /** The options of the block. */
+    /** Reads the options of the block. */
     WebSocketOptions read(ConfigValue block) {
         Map<String, ConfigValue> fields = block.mapOrNull();
         if (fields == null) {
@@ -63,7 +63,7 @@ final class WebSocketReader {
         }
     }
 
-    /** Fields that say who may connect. */
+    /** Reads the authentication fields. */
     private void login(Draft draft, String key, ConfigValue value) {
         switch (key.toLowerCase(Locale.ROOT)) {
             case "authorization", "authentication" -> {
@@ -120,7 +120,7 @@ final class WebSocketReader {
         return duration.isZero() ? null : duration;
     }
 
-    /** The block while it is read. */
+    /** Mutable state of the block being parsed. */
     private static final class Draft {
         private final WebSocketOptions.Builder options = WebSocketOptions.builder();
         private AuthorizationOptions.Builder authorization = AuthorizationOptions.builder();

@@ -3,12 +3,12 @@ package dev.natsbroker.broker.config.value;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** The path in front of the monitoring endpoints. */
+/** The path prefix of the monitoring endpoints. */
 public final class BasePath {
 
     private BasePath() {}
 
-    /** The path with one slash in front, none after, and without empty, {@code .} and {@code ..} parts. */
+    /** Returns the path with one leading slash, no trailing slash, and no empty, {@code .} or {@code ..} segments. */
     public static String normalize(String path) {
         Deque<String> parts = new ArrayDeque<>();
         for (String part : path.split("/", -1)) {

@@ -11,13 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Single values as several blocks have them: durations, addresses, paths, lists of texts. */
+/** Parses values that are common to several blocks: durations, addresses, paths and lists of strings. */
 public final class ConfigScalars {
     private static final long MAX_SECONDS = Duration.ofNanos(Long.MAX_VALUE).toSeconds();
 
     private ConfigScalars() {}
 
-    /** A host and a port; an empty host stands for the default one. */
+    /** A host and a port; an empty host means the default host. */
     public record HostPort(String host, int port) {}
 
     /** A duration; a plain number is taken as seconds with a warning. */
@@ -109,13 +109,13 @@ public final class ConfigScalars {
         }
     }
 
-    /** A path; null for an empty text. */
+    /** A path; null for an empty string. */
     public static @Nullable Path path(ConfigValue value) {
         String text = value.string();
         return text.isEmpty() ? null : path(value, text);
     }
 
-    /** A text or a list of texts. */
+    /** A string or a list of strings. */
     public static List<String> strings(String field, ConfigValue value, Problems problems) {
         String single = value.stringOrNull();
         if (single != null) {
@@ -137,7 +137,7 @@ public final class ConfigScalars {
         return texts;
     }
 
-    /** The value, or the default if it is zero, which nats-server takes as not set. */
+    /** The value, or the default if it is zero, which nats-server treats as unset. */
     public static Duration orDefault(Duration value, Duration ifZero) {
         return value.isZero() ? ifZero : value;
     }
@@ -155,13 +155,13 @@ public final class ConfigScalars {
         }
     }
 
-    /** A duration; null if it is not positive, which stands for the default. */
+    /** A duration; null if it is not positive, which selects the default. */
     public static @Nullable Duration positiveDuration(String key, ConfigValue value, Problems problems) {
         Duration given = duration(key, value, problems);
         return given.isZero() || given.isNegative() ? null : given;
     }
 
-    /** An empty text counts as a value that is not set. */
+    /** An empty string counts as unset. */
     public static @Nullable String emptyToNull(String text) {
         return text.isEmpty() ? null : text;
     }

@@ -3,19 +3,19 @@ package dev.natsbroker.broker.config.value;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The two sides of {@code host:port}; the host may be an IPv6 address in brackets, which are left out.
+ * The two parts of {@code host:port}; the host may be an IPv6 address in brackets, which are stripped.
  *
  * @param host may be empty
  * @param port may be empty
  */
 public record HostAndPortText(String host, String port) {
 
-    /** An address for a message, without a user and a password that somebody has put in front of it. */
+    /** Formats an address for an error message, omitting any leading user and password. */
     public static String shown(String address) {
         return address.contains("://") ? address : address.substring(address.lastIndexOf('@') + 1);
     }
 
-    /** Splits a text; null if it has not this form. */
+    /** Splits a string; returns null if it does not have this form. */
     public static @Nullable HostAndPortText split(String text) {
         int colon = text.lastIndexOf(':');
         if (colon < 0) {

@@ -6,7 +6,7 @@ import dev.natsbroker.broker.config.conf.GoFormat;
 import java.math.BigInteger;
 import java.util.regex.Pattern;
 
-/** Numbers and sizes in the forms and with the texts of the block {@code jetstream}. */
+/** Parses the numbers and sizes of the {@code jetstream} block, with that block's formats and error messages. */
 public final class JetStreamSizes {
     private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]+");
     private static final String UNITS = "KMGT";
@@ -14,7 +14,7 @@ public final class JetStreamSizes {
 
     private JetStreamSizes() {}
 
-    /** Bytes: a number, or a text such as {@code "10G"}; 0 for an empty text. */
+    /** Bytes: a number, or a string such as {@code "10G"}; 0 for an empty string. */
     public static long storage(String name, ConfigValue value) {
         Long number = value.integerOrNull();
         if (number != null) {
@@ -56,7 +56,7 @@ public final class JetStreamSizes {
         return bytes;
     }
 
-    /** A count, kept within the range of an int. */
+    /** A count, clamped to the range of an int. */
     public static int count(String key, ConfigValue value) {
         Long number = value.integerOrNull();
         if (number == null) {

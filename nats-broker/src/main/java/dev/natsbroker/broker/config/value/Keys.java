@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of one block, in any case, with what reads their values. */
+/** The case-insensitive keys of one block, each with the reader of its value. */
 public final class Keys {
     private final Map<String, Reader> readers = new HashMap<>();
 
@@ -35,7 +35,7 @@ public final class Keys {
         return add((key, value) -> target.accept(value.bool()), names);
     }
 
-    /** A number that is kept within the range of an int. */
+    /** Adds a numeric key whose value is clamped to the range of an int. */
     public Keys number(Consumer<Integer> target, String... names) {
         return add((key, value) -> target.accept(toInt(value.integer())), names);
     }

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.config.value;
 
 import java.util.stream.IntStream;
 
-/** The form of public NKeys: base 32 of a prefix, 32 bytes of key and a checksum. */
+/** The format of public NKeys: the Base32 encoding of a prefix, a 32-byte key and a checksum. */
 public final class NkeyText {
     public static final int ACCOUNT = 0;
     public static final int OPERATOR = 14 << 3;
@@ -18,12 +18,12 @@ public final class NkeyText {
 
     private NkeyText() {}
 
-    /** Whether the text is a public key of a kind that signs. */
+    /** Whether the string is a public key of a type that can sign. */
     public static boolean isSigningKey(String text) {
         return IntStream.of(OPERATOR, ACCOUNT, USER, SERVER, CLUSTER).anyMatch(prefix -> isPublic(text, prefix));
     }
 
-    /** Whether the text is a public key of the kind with this prefix byte. */
+    /** Whether the string is a public key of the type with this prefix byte. */
     public static boolean isPublic(String text, int prefix) {
         if (text.length() != TEXT_LENGTH) {
             return false;

@@ -16,7 +16,7 @@ public final class Problems {
         errors.add(value.position() + ": " + reason);
     }
 
-    /** Runs a step; what it throws becomes an error. */
+    /** Runs a step and records its exception as an error. */
     public void guard(Runnable step) {
         try {
             step.run();
@@ -26,7 +26,7 @@ public final class Problems {
         }
     }
 
-    /** Reports a key that nobody knows, unless it is a variable. */
+    /** Reports an unknown key, unless it is used as a variable. */
     public void unknownField(String key, ConfigValue value) {
         if (!value.referenced()) {
             error(value, "unknown field " + GoFormat.quote(key));
@@ -41,7 +41,7 @@ public final class Problems {
         warnings.add(value.position() + ": invalid use of field " + GoFormat.quote(key) + ": " + reason);
     }
 
-    /** The name or the secret of a login. Warns of characters that nobody sees, or takes for others. */
+    /** Reads a user name or secret. Warns about invisible or confusable characters. */
     public String login(String key, ConfigValue value) {
         String text = value.string();
         String misread = value.misreadInLogin();
@@ -51,14 +51,14 @@ public final class Problems {
         return text;
     }
 
-    /** Notes what is right, but may not be what somebody expects. */
+    /** Adds a note about a setting that is valid but may be surprising. */
     public void note(ConfigValue value, String text) {
         notes.add(value.position() + ": " + text);
     }
 
     /**
-     * Says that a key of nats-server does nothing here, unless its value asks for nothing. Unlike a warning that does not fail a test of the file,
-     * which may serve both servers.
+     * Notes that a nats-server key has no effect here, unless its value disables the feature anyway. Unlike a warning, this does not fail a
+     * configuration test, since the file may be used with both servers.
      */
     public void withoutEffect(String key, ConfigValue value, String reason) {
         if (!UnsupportedParts.isOff(value) && !"off".equalsIgnoreCase(value.stringOrNull())) {

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.config.conf.GoFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The form of subjects in permissions and mappings. */
+/** The syntax of subjects in permissions and mappings. */
 public final class SubjectSyntax {
     private static final String SPACES = "\t\n\f\r ";
 
@@ -23,7 +23,7 @@ public final class SubjectSyntax {
         return true;
     }
 
-    /** What is wrong with a list of permission subjects; null if nothing is. */
+    /** Returns why a list of permission subjects is invalid; null if it is valid. */
     public static @Nullable String problem(List<String> subjects, boolean queuesAllowed) {
         for (String subject : subjects) {
             String problem = isValid(subject) ? null : problemOfEntry(subject, queuesAllowed);
@@ -34,7 +34,7 @@ public final class SubjectSyntax {
         return null;
     }
 
-    /** Looks at an entry that is no subject; for subscriptions it may be a subject with a queue. */
+    /** Checks an entry that is not a plain subject; subscribe permissions also allow a subject with a queue group. */
     private static @Nullable String problemOfEntry(String entry, boolean queuesAllowed) {
         String[] parts = entry.strip().split("\\s+");
         if (!queuesAllowed || parts.length != 2) {

@@ -7,23 +7,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The keys of nats-server's parts that this broker does not have yet.
+ * The keys of nats-server features that this broker does not support yet.
  *
- * <p>To start without a part that somebody relies on would lose or expose data, so such a key is an error; it is fine
- * where it only says that the part is off.
+ * <p>Starting without a feature that the user relies on would lose or expose data, so such a key is an error unless it disables the feature.
  */
 public final class UnsupportedParts {
     /** Why {@code write_timeout} has no effect between servers. */
     public static final String ONE_WRITE_POLICY =
-            "a connection to another server ends when that takes nothing at all for write_deadline";
+            "a connection to another server is closed when writing makes no progress for write_deadline";
 
     private UnsupportedParts() {}
 
-    /** Adds the keys of the top level. */
+    /** Adds the top-level keys. */
     public static void addTo(Keys keys) {
-        add(keys, "MQTT clients are not built yet", "mqtt");
+        add(keys, "MQTT is not implemented yet", "mqtt");
 
-        add(keys, "answers of OCSP responders are kept in memory only", "ocsp_cache");
+        add(keys, "OCSP responses are cached in memory only", "ocsp_cache");
         add(keys, "Go profiles do not exist in a JVM; use its own tools", "prof_port", "prof_block_rate");
     }
 
@@ -31,7 +30,7 @@ public final class UnsupportedParts {
         keys.add((key, value) -> requireOff(key, value, reason), names);
     }
 
-    /** Fails unless the value switches the part off: false, 0, or nothing in it. */
+    /** Fails unless the value disables the feature: false, 0, or empty. */
     public static void requireOff(String key, ConfigValue value, String reason) {
         if (!isOff(value)) {
             throw unsupported(key, value, reason);

@@ -1,4 +1,4 @@
-/** Keys and single values as several blocks of the configuration have them, and what is wrong with them. */
+/** Keys and value types that are common to several configuration blocks, and the collection of their errors. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.config.value;

@@ -66,9 +66,9 @@ class SavedFilesTest {
     void shouldNameAByteThatIsNoUtf8() {
         assertThatThrownBy(() -> parse("port: 1\nauthorization { user: ä, password: \"grün\" }\n", WINDOWS))
                 .isInstanceOf(ConfigException.class)
-                .hasMessage("nats.conf:2:23: the byte 0xE4 is no UTF-8: save the file as UTF-8");
+                .hasMessage("nats.conf:2:23: the byte 0xE4 is not valid UTF-8: save the file as UTF-8");
         assertThatThrownBy(() -> parse("authorization { user: a, password: \"grün\" }\n", WINDOWS))
-                .hasMessage("nats.conf:1:39: the byte 0xFC is no UTF-8: save the file as UTF-8");
+                .hasMessage("nats.conf:1:39: the byte 0xFC is not valid UTF-8: save the file as UTF-8");
     }
 
     @Test
@@ -76,13 +76,13 @@ class SavedFilesTest {
         files.put("users.conf", "\n\n'grün': 1".getBytes(WINDOWS));
 
         assertThatThrownBy(() -> parse("include users.conf\n", StandardCharsets.UTF_8))
-                .hasMessageContaining("users.conf:3:4: the byte 0xFC is no UTF-8");
+                .hasMessageContaining("users.conf:3:4: the byte 0xFC is not valid UTF-8");
     }
 
     @Test
     void shouldNotTakeZerosForTheEndOfTheFile() {
         assertThatThrownBy(() -> parse("port: 1\n\0\0\0\0", StandardCharsets.UTF_8))
-                .hasMessageContaining("nats.conf:2:1: a byte 0 is no text");
+                .hasMessageContaining("nats.conf:2:1: unexpected NUL byte");
     }
 
     @Test
@@ -108,7 +108,7 @@ class SavedFilesTest {
                 "a { “password”: secret }|1:5: unexpected U+201C",
                 "a: [ “b”, “c” ]|1:6: unexpected U+201C",
                 "include “users.conf”|1:9: unexpected U+201C",
-                "port: 4222\u00a0|1:11: unexpected U+00A0 (no-break space): type a plain blank or nothing",
+                "port: 4222\u00a0|1:11: unexpected U+00A0 (no-break space): type a plain space or nothing",
                 "port:\u00a04222|1:6: unexpected U+00A0",
                 "user: anna\u00a0maria|1:11: unexpected U+00A0",
                 "user: \"anna\"\u00a0|1:13: unexpected U+00A0",
