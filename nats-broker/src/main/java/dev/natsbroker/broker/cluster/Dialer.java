@@ -10,8 +10,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects to one other server, and again whenever that fails or ends, until it is stopped. The delay between two attempts is constant, or
- * doubles up to a limit; random jitter is added. Owned by the event loop that it was made for.
+ * Connects to one remote server, and reconnects whenever an attempt fails or the connection closes, until it is stopped. The delay between
+ * attempts is constant, or doubles up to a limit; random jitter is added. Owned by the event loop that it was created for.
  */
 public final class Dialer {
     private static final long BACKOFF_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -20,7 +20,7 @@ public final class Dialer {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** Supplies the address and receives the result. Called on the dialer's loop, but for {@link #connected}. */
+    /** Supplies the address and receives the result. Called on the dialer's loop, except for {@link #connected}. */
     public interface Target {
         /** The host of the next attempt. */
         String host();
@@ -28,15 +28,15 @@ public final class Dialer {
         /** The port of the next attempt. */
         int port();
 
-        /** How long one attempt may take. */
+        /** The timeout of one attempt. */
         default Duration dialTimeout() {
             return TIMEOUT;
         }
 
-        /** Whether the other server is connected already, so that there is nothing to do. */
+        /** Whether the remote server is already connected, so that no attempt is needed. */
         boolean isConnected();
 
-        /** Takes over a socket, on its event loop. */
+        /** Receives the connected socket, on the socket's event loop. */
         void connected(PeerSocket socket);
 
         /** Attempt number {@code attempts} has failed; returns whether to try again. */
@@ -52,7 +52,7 @@ public final class Dialer {
     private final boolean hasBackoff;
     private int attempts;
     private boolean isBusy;
-    /** The pause before the next attempt, if there is one. */
+    /** The timer of the next attempt, if one is scheduled. */
     private Timers.@Nullable Timer pause;
 
     private boolean isStopped;
@@ -82,7 +82,7 @@ public final class Dialer {
         this.target = target;
     }
 
-    /** Connects after {@code delayNanos}, unless it is about to do so or there is a connection. */
+    /** Connects after {@code delayNanos}, unless an attempt is pending or a connection exists. */
     public void start(long delayNanos) {
         if (!isBusy && !isStopped) {
             isBusy = true;
@@ -98,7 +98,7 @@ public final class Dialer {
         }
     }
 
-    /** The connection has ended: connects again after the delay. */
+    /** Reconnects after the delay, once the connection has closed. */
     public void restart() {
         start(reconnectNanos + random.nextLong(JITTER_NANOS));
     }
@@ -112,7 +112,7 @@ public final class Dialer {
         network.dial(connections, target.host(), target.port(), target.dialTimeout(), new Network.Caller() {
             @Override
             public void connected(Channel channel, LoopContext loop) {
-                // First: the connection may end at once, and has to be made again then.
+                // Must come first: the connection may close immediately, and then has to be redialed.
                 owner.run(Dialer.this::succeeded);
                 target.connected(new PeerSocket(channel, loop, network));
             }
@@ -140,7 +140,7 @@ public final class Dialer {
         }
     }
 
-    /** Stops dialing for good. */
+    /** Stops dialing permanently. */
     public void stop() {
         isStopped = true;
     }

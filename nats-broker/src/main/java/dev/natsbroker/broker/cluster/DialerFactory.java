@@ -20,7 +20,7 @@ public final class DialerFactory {
     }
 
     /**
-     * A dialer that has not started.
+     * Creates a dialer without starting it.
      *
      * @param delayNanos the reconnect delay
      * @param hasBackoff whether the delay doubles with each failed attempt

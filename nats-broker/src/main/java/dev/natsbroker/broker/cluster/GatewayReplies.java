@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Replies to requests that have crossed from one cluster to another. A requester may listen to its reply subject for so short a time that the other
- * cluster does not know of it yet. Then the request carries {@code _GR_.<cluster>.<server>.} before its reply subject, and the reply finds its way
+ * Routes replies to requests that crossed a gateway. A requester may have subscribed to its reply subject so recently that the remote cluster
+ * does not know of the subscription yet. The reply subject is then prefixed with {@code _GR_.<cluster>.<server>.}, and the reply is routed
  * back by these two names.
  */
 public final class GatewayReplies {
@@ -20,21 +20,21 @@ public final class GatewayReplies {
 
     private GatewayReplies() {}
 
-    /** Learns of requests whose replies have to go to another cluster. Thread-safe. */
+    /** Is notified of requests whose replies have to go to another cluster. Thread-safe. */
     public interface Listener {
-        /** Nobody wants to know. */
+        /** A listener that does nothing. */
         Listener NONE = (account, cluster, mapped) -> {};
 
         /**
          * A reply in {@code account} has to go to {@code cluster}.
          *
          * @param cluster the short name
-         * @param mapped the whole reply subject, with the names before it
+         * @param mapped the full reply subject, including the prefix
          */
         void expect(Account account, String cluster, byte[] mapped);
     }
 
-    /** What stands before the reply subjects of requests of this server. */
+    /** The prefix for the reply subjects of this server's requests. */
     public static byte[] prefix(String cluster, String serverId) {
         return (new String(MARK, StandardCharsets.US_ASCII)
                         + Hashes.shortName(cluster, NAME_LENGTH)
@@ -44,34 +44,34 @@ public final class GatewayReplies {
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The reply subject without the names before it. */
+    /** Returns the reply subject without the prefix. */
     public static byte[] plain(byte[] mapped) {
         byte[] plain = new byte[mapped.length - PREFIX_LENGTH];
         System.arraycopy(mapped, PREFIX_LENGTH, plain, 0, plain.length);
         return plain;
     }
 
-    /** Whether a message is such a reply. */
+    /** Whether the subject of a message has the gateway reply prefix. */
     public static boolean isReply(Message message) {
         return begins(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
     }
 
-    /** Whether such a reply is for the server with this short name. */
+    /** Whether a prefixed reply is addressed to the server with this short name. */
     public static boolean isFor(Message reply, byte[] server) {
         int from = reply.subjectOffset() + MARK.length + NAME_LENGTH + 1;
         return Arrays.equals(reply.subjectBuffer(), from, from + NAME_LENGTH, server, 0, server.length);
     }
 
-    /** Takes the names away from the subject of a reply that has arrived in its cluster. */
+    /** Strips the prefix from the subject of a reply that has arrived in its destination cluster. */
     public static void arrive(Message reply) {
         reply.reroute(
                 reply.subjectBuffer(), reply.subjectOffset() + PREFIX_LENGTH, reply.subjectLength() - PREFIX_LENGTH);
     }
 
     /**
-     * Takes the names away from the reply subject of a request, so that receivers see what the requester wrote.
+     * Strips the prefix from the reply subject of a request, so that receivers see the original reply subject.
      *
-     * @return whether there were any; then {@link #restore} gives them back for other servers
+     * @return whether there was a prefix; if so, {@link #restore} puts it back for other servers
      */
     public static boolean hide(Message request, Account account, Listener listener) {
         if (!begins(request.buffer(), request.replyOffset(), request.replyLength())) {
@@ -85,12 +85,12 @@ public final class GatewayReplies {
         return true;
     }
 
-    /** Shows the names again that {@link #hide} has taken away. */
+    /** Restores the prefix that {@link #hide} stripped. */
     public static void restore(Message request) {
         request.moveReply(-PREFIX_LENGTH);
     }
 
-    /** Hides them again after {@link #restore}. */
+    /** Strips the prefix again after {@link #restore}. */
     public static void hideAgain(Message request) {
         request.moveReply(PREFIX_LENGTH);
     }

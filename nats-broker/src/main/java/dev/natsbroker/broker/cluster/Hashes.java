@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Short names and numbers that all servers derive from the same texts in the same way. */
+/** Hashes that all servers must compute identically: short names and pool indexes. */
 public final class Hashes {
     private static final int FNV_OFFSET = 0x811c9dc5;
     private static final int FNV_PRIME = 0x01000193;
@@ -28,7 +28,7 @@ public final class Hashes {
         return name.toString();
     }
 
-    /** Which of {@code poolSize} connections carries an account. */
+    /** The index of the route, in a pool of {@code poolSize}, that carries an account. */
     public static int poolIndex(String account, int poolSize) {
         if (poolSize <= 1) {
             return 0;

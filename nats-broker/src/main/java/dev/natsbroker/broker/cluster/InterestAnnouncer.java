@@ -11,13 +11,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Tells another server who listens here. Changes are collected on the threads that make them and leave on the connection's event loop, before any
- * message that was published later.
+ * Propagates local subscription interest to another server. Changes are queued on the threads that make them and sent on the connection's
+ * event loop, ahead of any message that was published later.
  */
 public final class InterestAnnouncer implements Announcements {
-    /** Writes the lines about one account. */
+    /** Writes the protocol lines for one account. */
     public interface Writer {
-        /** Adds the line that tells of {@code count} subscriptions with {@code key}, 0 if there are none any more. */
+        /** Appends the line that announces {@code count} subscriptions with {@code key}; 0 if none remain. */
         void write(InterestKey key, int count, Staging target);
     }
 
@@ -28,19 +28,23 @@ public final class InterestAnnouncer implements Announcements {
     private final Queue<Change> changes = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isWoken = new AtomicBoolean();
 
-    /** @param link the way to the other server */
+    /**
+     * Creates an announcer for one connection.
+     *
+     * @param link the outbound link to the remote server
+     */
     public InterestAnnouncer(OutboundLink link) {
         this.link = link;
         this.lines = link.newStaging();
         link.announce(this);
     }
 
-    /** Follows the interest of one account for {@code writer}. */
+    /** Returns a listener that passes the interest changes of one account to {@code writer}. */
     public InterestListener listener(Writer writer) {
         return listener(writer, true);
     }
 
-    /** The same where it does not matter how many members a queue group has. */
+    /** Returns a listener that ignores changes in the size of queue groups. */
     public InterestListener listenerForAny(Writer writer) {
         return listener(writer, false);
     }
@@ -55,7 +59,7 @@ public final class InterestAnnouncer implements Announcements {
 
             @Override
             public void changed(InterestKey key, int before, int count) {
-                // Of plain subscriptions only matters whether there is one.
+                // For plain subscriptions, only their existence matters.
                 if (countsMembers && key.queue() != null || before == 0 || count == 0) {
                     changes.add(new Change(writer, key, count));
                     wake();
@@ -73,7 +77,7 @@ public final class InterestAnnouncer implements Announcements {
     @Override
     public Staging take() {
         if (isWoken.get()) {
-            isWoken.set(false); // first: what is added from now on wakes again
+            isWoken.set(false); // reset first, so that later additions trigger another wakeup
             for (Change change = changes.poll(); change != null; change = changes.poll()) {
                 change.writer().write(change.key(), change.count(), lines);
             }

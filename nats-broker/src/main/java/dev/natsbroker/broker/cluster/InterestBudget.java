@@ -5,12 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts the subscriptions that another server announces over one connection against the server's {@link InterestMemory}. Thread-safe. */
 public final class InterestBudget {
-    /** About what the objects and index entries of one subscription take. */
+    /** The approximate size of the objects and index entries of one subscription. */
     private static final int ENTRY_BYTES = 400;
 
     /** The index has a node for each token of a subject with wildcards. */
     private static final int TOKEN_BYTES = 200;
-    /** So many of them are shared with other subjects as a rule, or are part of {@link #ENTRY_BYTES}. */
+    /** This many tokens are usually shared with other subjects, or are included in {@link #ENTRY_BYTES}. */
     private static final int FREE_TOKENS = 4;
 
     private final InterestMemory.Share share;
@@ -19,7 +19,7 @@ public final class InterestBudget {
         this.share = share;
     }
 
-    /** Counts a new subscription; returns false if there is no room, and the connection ends. */
+    /** Accounts for a new subscription; returns false if the memory is exhausted and the connection is closed. */
     boolean reserve(InterestKey key) {
         return share.reserve(bytesOf(key));
     }
@@ -28,7 +28,7 @@ public final class InterestBudget {
         share.release(bytesOf(key));
     }
 
-    /** The connection has ended. */
+    /** Releases the budget after the connection has closed. */
     void close() {
         share.close();
     }

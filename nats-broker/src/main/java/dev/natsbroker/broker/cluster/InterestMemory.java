@@ -8,8 +8,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
- * Bounds the memory for the subscriptions that all other servers announce. When it is full, the connection that holds the most ends: ignoring
- * some subscriptions would lose messages silently, and the one that asks last is seldom the one that has filled it. Thread-safe.
+ * Limits the memory for the subscriptions that all other servers announce. At the limit, the connection that uses the most is closed: ignoring
+ * subscriptions would lose messages silently, and the last connection to allocate is rarely the one that exhausted the memory. Thread-safe.
  */
 final class InterestMemory {
     private final long bytesMax;
@@ -21,12 +21,12 @@ final class InterestMemory {
         this.bytesMax = bytesMax;
     }
 
-    /** @param refusal ends the connection with this error; called on any thread */
+    /** @param refusal closes the connection with this error; called on any thread */
     Share newShare(Consumer<String> refusal) {
         return new Share(refusal);
     }
 
-    /** What one connection holds. */
+    /** The memory that one connection uses. */
     final class Share {
         private final Consumer<String> refusal;
         private long held;
@@ -36,7 +36,7 @@ final class InterestMemory {
             this.refusal = refusal;
         }
 
-        /** Takes {@code bytes} more; returns false if this connection ends instead. */
+        /** Reserves {@code bytes} more; returns false if this connection is closed instead. */
         boolean reserve(int bytes) {
             Share largest;
             lock.lock();
@@ -50,16 +50,16 @@ final class InterestMemory {
                 if (total <= bytesMax) {
                     return true;
                 }
-                // It holds at least the new bytes, so one is enough. They count as free at once, or a second one would
-                // end meanwhile.
+                // The largest share holds at least the new bytes, so closing one is enough. They are freed
+                // immediately, or a second one would be closed meanwhile.
                 largest = Collections.max(holders, Comparator.comparingLong(share -> share.held));
                 largest.close();
             } finally {
                 lock.unlock();
             }
-            largest.refusal.accept("Maximum Subscriptions Exceeded: those of all other servers may take "
-                    + (bytesMax >> 20) + " MB, half of the heap, and this connection has the most."
-                    + " Subscribe to fewer subjects, or give the server that refuses them a larger heap (-Xmx)");
+            largest.refusal.accept("Maximum Subscriptions Exceeded: remote subscriptions are limited to "
+                    + (bytesMax >> 20) + " MB, half of the heap, and this connection uses the most."
+                    + " Subscribe to fewer subjects, or give the server that rejects them a larger heap (-Xmx)");
             return largest != this;
         }
 
@@ -75,7 +75,7 @@ final class InterestMemory {
             }
         }
 
-        /** Gives everything back, and takes nothing any more. */
+        /** Releases all memory, and rejects further reservations. */
         void close() {
             lock.lock();
             try {

@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection to another server, be it a route, a gateway or a leaf node: its {@link PeerSession} interprets what is received, and its
+ * A route, gateway or leaf node connection to another server: its {@link PeerSession} interprets what is received, and its
  * {@link OutboundLink} sends. Owned by its event loop.
  */
 public final class PeerConnection extends LinkHandler implements Inbound.Reader, Liveness.Target, FramePeer {
@@ -56,7 +56,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     private long inMessages;
     private long inBytes;
 
-    /** Makes the session of a connection. */
+    /** Creates the session of a connection. */
     @FunctionalInterface
     public interface SessionMaker {
         /** The session of {@code connection}, whose socket is not open yet. */
@@ -64,10 +64,10 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     }
 
     /**
-     * A connection.
+     * Creates a connection.
      *
-     * @param kind what the log calls it, for example {@code Router}
-     * @param address the other end
+     * @param kind the connection type in log lines, for example {@code Router}
+     * @param address the remote address
      */
     public PeerConnection(
             PeerHost host,
@@ -98,7 +98,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         open();
     }
 
-    /** Begins, with no TLS handshake to wait for. */
+    /** Starts the connection, with no TLS handshake pending. */
     public void open() {
         openBeforeTls(true);
         stayPlain();
@@ -121,7 +121,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     @Override
     public void stayPlain() {
-        loop.timers().cancel(handshakeTimer); // a leaf node that connects comes here before TLS and after it
+        loop.timers().cancel(handshakeTimer); // an inbound leaf node gets here both before and after TLS
         handshakeTimer = loop.timers().after(limits.handshakeNanos(), this::handshakeTimeout);
         flush();
     }
@@ -156,15 +156,15 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     }
 
     /**
-     * Begins a TLS handshake with the server that this one has connected to; {@link PeerSession#secured} follows.
+     * Starts the TLS handshake of an outbound connection; {@link PeerSession#secured} is called when it completes.
      *
-     * @param name the name or address that the other server's certificate has to hold
+     * @param name the host name or address that the remote certificate must contain
      */
     public void startTls(TlsDialer dialer, String name, int port) {
         dialer.connect(link.context().channel(), name, port, false, this);
     }
 
-    /** Asks the server that this one has connected to for a WebSocket at {@code uri}; the session reads the contents of its frames. */
+    /** Upgrades an outbound connection to a WebSocket at {@code uri}; the session reads the payload of its frames. */
     public void startWebSocket(URI uri) {
         WebSocketUpgrade.begin(link.context().channel(), PeerSocket.HANDLER, uri, this, why -> {
             host.log().error(label() + why);
@@ -177,7 +177,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         return !session.connectRequired();
     }
 
-    /** What the TLS handshake agreed on; null without TLS. */
+    /** The negotiated TLS parameters; null without TLS. */
     public @Nullable TlsInfo tls() {
         return tls;
     }
@@ -188,7 +188,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         }
     }
 
-    /** The handshake is complete. */
+    /** Marks the handshake as complete. */
     public void established() {
         loop.timers().cancel(handshakeTimer);
         liveness.pingSoon(FIRST_PING_NANOS, host.random());
@@ -219,7 +219,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     @Override
     public void stalled(long nanos) {
-        // A pause lets the socket fill up, so that those who publish on the other server are slowed down there.
+        // Pausing lets the socket buffer fill up, which applies backpressure to the publishers on the remote server.
     }
 
     @Override
@@ -236,7 +236,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     // ---- writing ----
 
-    /** What is sent to the other server. */
+    /** The outbound link to the remote server. */
     public OutboundLink link() {
         return link;
     }
@@ -249,7 +249,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         send(ControlLines.PING);
     }
 
-    /** The other server has answered a PING. */
+    /** Handles a PONG from the remote server. */
     public void pong() {
         liveness.pong();
     }
@@ -277,13 +277,13 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     // ---- closing ----
 
-    /** Sends the error, and ends the connection. */
+    /** Sends the error and closes the connection. */
     public void fail(ProtocolError error) {
         CloseReason reason = error.closeReason();
         fail(error.text(), reason == null ? CloseReason.PROTOCOL_VIOLATION : reason);
     }
 
-    /** Sends the error {@code text}, and ends the connection. */
+    /** Sends the error {@code text} and closes the connection. */
     public void fail(String text, CloseReason reason) {
         if (!isClosing()) {
             host.log().error(label() + text);
@@ -325,17 +325,17 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         return host.log();
     }
 
-    /** The memory for the other server's subscriptions. */
+    /** The memory budget for the remote server's subscriptions. */
     public InterestBudget interestBudget() {
         return interestBudget;
     }
 
-    /** The connection's number. */
+    /** The connection ID. */
     public long id() {
         return id;
     }
 
-    /** The other end. */
+    /** The remote address. */
     public InetSocketAddress address() {
         return address;
     }
@@ -352,12 +352,12 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         shownName = name.isEmpty() ? "" : Subjects.quote(shortened) + " - ";
     }
 
-    /** Logs a detail for debugging. */
+    /** Writes a debug line about this connection. */
     public void debug(String text) {
         host.log().debug(label() + text);
     }
 
-    /** The last measured round trip, 0 if there is none. Any thread. */
+    /** The last measured round-trip time, 0 if there is none. Any thread. */
     public long rttNanos() {
         return liveness.rttNanos();
     }
@@ -368,11 +368,11 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     }
 
     /**
-     * What monitoring shows. Any thread.
+     * Returns the statistics for monitoring. Any thread.
      *
      * @param peer the other server's INFO
      * @param subscriptionCount how many subscriptions it has announced
-     * @param subscriptions these, if they are wanted
+     * @param subscriptions the subscriptions, if requested
      */
     public PeerFigures figures(PeerHandshake peer, int subscriptionCount, List<PeerSubscription> subscriptions) {
         Moment now = Moment.now(host.clock());
@@ -392,7 +392,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
                 tls);
     }
 
-    /** How traces show the connection; {@code peer} is the other server's INFO, if it has arrived. Any thread. */
+    /** Describes the connection for message traces; {@code peer} is the other server's INFO, if it has arrived. Any thread. */
     public TracedConnection traced(ConnectionKind shown, @Nullable PeerHandshake peer) {
         return new TracedConnection(
                 shown, id(), peer == null ? "" : peer.serverName(), peer != null && peer.takesTraces());

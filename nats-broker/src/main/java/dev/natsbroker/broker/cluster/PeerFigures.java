@@ -6,15 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to another server as monitoring shows it.
+ * The monitoring statistics of a connection to another server.
  *
- * @param id the number of the connection
+ * @param id the connection ID
  * @param lastActivity when the other server last sent something
- * @param rttNanos the last measured round trip, 0 if there is none
- * @param pendingBytes what waits for the other server's reads
- * @param subscriptionCount how many subscriptions the other server has told of
- * @param subscriptions these, if they were asked for
- * @param tls what the TLS handshake agreed on; null without TLS
+ * @param rttNanos the last measured round-trip time, 0 if there is none
+ * @param pendingBytes the bytes queued for the remote server
+ * @param subscriptionCount how many subscriptions the remote server has announced
+ * @param subscriptions the subscriptions, if requested
+ * @param tls the negotiated TLS parameters; null without TLS
  */
 public record PeerFigures(
         long id,

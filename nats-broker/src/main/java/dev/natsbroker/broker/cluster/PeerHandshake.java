@@ -13,11 +13,11 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a server says of itself to another one: the JSON of INFO and CONNECT. Fields that this server does not know are kept, because it
- * passes on what others say. Immutable.
+ * The JSON of an INFO or CONNECT exchanged between servers. Unknown fields are retained, because this server forwards the INFO of others.
+ * Immutable.
  */
 public final class PeerHandshake {
-    /** The level of the protocol from which servers go on with the traces of messages. */
+    /** The lowest protocol level that supports message tracing. */
     private static final int TRACING_LEVEL = 3;
 
     private final ObjectNode fields;
@@ -26,12 +26,12 @@ public final class PeerHandshake {
         this.fields = fields;
     }
 
-    /** Without any fields. */
+    /** Returns a handshake without fields. */
     public static PeerHandshake empty() {
         return new PeerHandshake(JsonNodeFactory.instance.objectNode());
     }
 
-    /** Reads the JSON; null if it is no object. */
+    /** Parses the JSON; returns null if it is not an object. */
     public static @Nullable PeerHandshake read(byte[] bytes, int offset, int length) {
         try {
             JsonNode tree = GoJson.tree(
@@ -42,7 +42,7 @@ public final class PeerHandshake {
         }
     }
 
-    /** The text of a field, empty if there is none. */
+    /** The value of a string field; empty if it is absent. */
     public String text(String name) {
         JsonNode value = fields.get(name);
         return value == null || !value.isString() ? "" : value.asString();
@@ -54,13 +54,13 @@ public final class PeerHandshake {
         return value != null && value.isBoolean() && value.asBoolean();
     }
 
-    /** The number of a field, 0 if there is none. */
+    /** The value of a numeric field; 0 if it is absent. */
     public int number(String name) {
         JsonNode value = fields.get(name);
         return value == null || !value.isInt() ? 0 : value.asInt();
     }
 
-    /** The texts of a list, empty if there is none. */
+    /** The strings of a list field; empty if it is absent. */
     public List<String> texts(String name) {
         List<String> texts = new ArrayList<>();
         if (fields.get(name) instanceof ArrayNode list) {
@@ -69,7 +69,7 @@ public final class PeerHandshake {
         return texts;
     }
 
-    /** The subjects that a field allows and denies; all are allowed if there is none. */
+    /** The subjects that a field allows and denies; all are allowed if it is absent. */
     public SubjectRules rules(String name) {
         return fields.get(name) instanceof ObjectNode rules
                 ? new SubjectRules(new PeerHandshake(rules).texts("allow"), new PeerHandshake(rules).texts("deny"))
@@ -91,17 +91,17 @@ public final class PeerHandshake {
         return text("cluster");
     }
 
-    /** Whether the server goes on with the traces of messages. A leaf node says so in CONNECT, all others in INFO. */
+    /** Whether the server supports message tracing. A leaf node reports this in CONNECT, all other servers in INFO. */
     public boolean takesTraces() {
         return Math.max(number("proto"), number("protocol")) >= TRACING_LEVEL && is("headers");
     }
 
-    /** The same of a server that goes on with the traces of messages. */
+    /** Returns a copy that advertises support for message tracing. */
     public PeerHandshake withTraces() {
         return with("proto", TRACING_LEVEL);
     }
 
-    /** The same with one more field; an empty text, list, false or 0 takes it away. */
+    /** Returns a copy with the field set; an empty string or list, false or 0 removes the field. */
     public PeerHandshake with(String name, Object value) {
         ObjectNode changed = fields.deepCopy();
         if (value instanceof String text && !text.isEmpty()) {
@@ -119,7 +119,7 @@ public final class PeerHandshake {
         return new PeerHandshake(changed);
     }
 
-    /** The same with a field that says which subjects are allowed; left out if all are. */
+    /** Returns a copy with a permissions field, which is omitted if all subjects are allowed. */
     public PeerHandshake with(String name, SubjectRules rules) {
         if (rules.equals(SubjectRules.allowAll())) {
             return this;
@@ -136,7 +136,7 @@ public final class PeerHandshake {
         return new PeerHandshake(changed);
     }
 
-    /** The same, with the fields that {@code after} has changed against {@code before}. */
+    /** Returns a copy updated with the fields that differ between {@code before} and {@code after}. */
     public PeerHandshake withChangesOf(PeerHandshake before, PeerHandshake after) {
         ObjectNode changed = fields.deepCopy();
         before.fields.propertyNames().forEach(name -> {
@@ -152,7 +152,7 @@ public final class PeerHandshake {
         return new PeerHandshake(changed);
     }
 
-    /** The same with a field that is there even if it says nothing. */
+    /** Returns a copy with a field that is written even if it is false. */
     public PeerHandshake withAlways(String name, boolean value) {
         ObjectNode changed = fields.deepCopy();
         changed.put(name, value);

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What all connections to other servers share. Thread-safe. */
+/** The services that all connections to other servers share. Thread-safe. */
 public final class PeerHost {
     private final BrokerClock clock;
     private final ServerLog log;
@@ -28,11 +28,11 @@ public final class PeerHost {
     private final Map<LoopContext, PeerDecoder> decoders = new ConcurrentHashMap<>();
 
     /**
-     * What they share.
+     * Creates the shared services.
      *
-     * @param random a source that may be used from several threads
-     * @param ids gives numbers to connections, clients included
-     * @param slowLogins checks passwords that take long
+     * @param random a thread-safe random generator
+     * @param ids generates connection IDs, shared with clients
+     * @param slowLogins runs expensive password checks
      */
     public PeerHost(BrokerClock clock, ServerLog log, RandomGenerator random, LongSupplier ids, Executor slowLogins) {
         this.clock = clock;
@@ -60,7 +60,7 @@ public final class PeerHost {
         return statistics;
     }
 
-    /** Where passwords are checked that take long. */
+    /** The executor for expensive password checks. */
     public Executor slowLogins() {
         return slowLogins;
     }
@@ -75,16 +75,16 @@ public final class PeerHost {
         return log;
     }
 
-    /** Chance, for several threads. */
+    /** A thread-safe random generator. */
     public RandomGenerator random() {
         return random;
     }
 
     /**
-     * After a reload of TLS: ends the connections whose keys are no longer pinned. A handshake that is under way goes by the old pins, so it is
-     * ended, too.
+     * After a TLS reload, closes the connections whose keys are no longer pinned. Connections with a handshake in progress use the old pins,
+     * so they are closed too.
      *
-     * @param kind as the connections were made with
+     * @param kind the kind that the connections were created with
      */
     public void closeUnpinned(String kind, @Nullable TlsOptions before, @Nullable TlsOptions now) {
         PinnedKeys pinned = PinnedKeys.of(now);

@@ -8,7 +8,7 @@ import dev.natsbroker.broker.link.TlsInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How other servers sign in at the port for routes or gateways: by password, or with {@code verify_and_map} by a certificate that names the user.
+ * Authenticates servers on the route or gateway listener: by password, or with {@code verify_and_map} by a certificate that names the user.
  *
  * @param wanted the configured user; null if there is none
  * @param tls the TLS of the port; null for plain text
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record PeerLogin(
         @Nullable ServerLogin wanted, @Nullable TlsOptions tls) {
 
-    /** Whether a server may sign in that has sent {@code connect}, after {@code handshake} if there was one. */
+    /** Whether the server that sent {@code connect} is authenticated; {@code handshake} is its TLS handshake, if any. */
     public boolean admits(PeerHandshake connect, @Nullable TlsInfo handshake) {
         if (isByCertificate()) {
             return wanted != null
@@ -29,7 +29,7 @@ public record PeerLogin(
                         && new Password(wanted.password()).matches(connect.text("pass"));
     }
 
-    /** Whether {@link #admits} takes so long that it must be kept off the event loops. */
+    /** Whether {@link #admits} is so expensive that it must be kept off the event loops. */
     public boolean isSlow() {
         return !isByCertificate() && wanted != null && new Password(wanted.password()).isExpensive();
     }

@@ -7,11 +7,11 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.QueueNames;
 
 /**
- * Messages in the form in which other servers get them; the grammar is that of {@link dev.natsbroker.broker.protocol.PeerMessage}. One object
- * stands for what is the same for all messages of an account on one connection. Immutable.
+ * Encodes messages for other servers; the grammar is that of {@link dev.natsbroker.broker.protocol.PeerMessage}. An instance holds the parts
+ * that are common to all messages of an account on one connection. Immutable.
  *
- * <p>A message that JetStream delivers under another subject than its own carries its own subject after an {@code @} in the reply subject,
- * which is then an acknowledgement's.
+ * <p>If JetStream delivers a message under a subject other than its own, the original subject is appended to the ack reply subject after an
+ * {@code @}.
  */
 public final class PeerMessages {
     private static final int RMSG = 'R' << 24 | 'M' << 16 | 'S' << 8 | 'G';
@@ -22,11 +22,11 @@ public final class PeerMessages {
 
     /** The verb of messages without headers, its first letter in the highest byte. */
     private final int verb;
-    /** What stands before the subject. */
+    /** The fields that precede the subject. */
     private final byte[] fields;
-    /** What stands before a reply subject. */
+    /** The prefix of reply subjects. */
     private final byte[] replyPrefix;
-    /** Whether the verb stays, and the length of the headers is always there. */
+    /** Whether the verb is the same with and without headers, and the header length is always present. */
     private final boolean isOfLeafOnRoute;
 
     private PeerMessages(int verb, byte[] fields, byte[] replyPrefix, boolean isOfLeafOnRoute) {
@@ -36,17 +36,21 @@ public final class PeerMessages {
         this.isOfLeafOnRoute = isOfLeafOnRoute;
     }
 
-    /** @param account the account with a blank after it; empty on a connection that belongs to one account */
+    /**
+     * The encoder for a route or gateway.
+     *
+     * @param account the account name followed by a space; empty on a connection dedicated to one account
+     */
     public static PeerMessages ofRoute(byte[] account) {
         return new PeerMessages(RMSG, account, NOTHING, false);
     }
 
-    /** For a leaf node connection. */
+    /** The encoder for a leaf node connection. */
     public static PeerMessages ofLeafNode() {
         return new PeerMessages(LMSG, NOTHING, NOTHING, false);
     }
 
-    /** The same for messages that come from leaf nodes of the cluster {@code origin}. */
+    /** Returns a copy for messages that come from leaf nodes of the cluster {@code origin}. */
     public PeerMessages from(byte[] origin) {
         byte[] all = new byte[origin.length + 1 + fields.length];
         System.arraycopy(origin, 0, all, 0, origin.length);
@@ -55,15 +59,15 @@ public final class PeerMessages {
         return new PeerMessages(LMSG, all, replyPrefix, true);
     }
 
-    /** The same for messages whose reply subjects begin with {@code prefix} for the other server. */
+    /** Returns a copy that prepends {@code prefix} to reply subjects. */
     public PeerMessages withReplyPrefix(byte[] prefix) {
         return new PeerMessages(verb, fields, prefix, isOfLeafOnRoute);
     }
 
     /**
-     * Adds {@code message}.
+     * Appends {@code message}.
      *
-     * @param queues the queue groups that the other server has to serve
+     * @param queues the queue groups that the remote server must deliver to
      */
     public void append(Staging target, Message message, QueueNames queues) {
         boolean isAsIs = queues.count() == 0
@@ -82,7 +86,7 @@ public final class PeerMessages {
         }
     }
 
-    /** The same for a server that does not understand headers: it gets the payload alone. */
+    /** Appends only the payload, for a server that does not support headers. */
     public void appendWithoutHeaders(Staging target, Message message, QueueNames queues) {
         if (message.headersLength() == 0) {
             append(target, message, queues);
@@ -99,7 +103,7 @@ public final class PeerMessages {
         chunk.put(' ');
     }
 
-    /** @param headers the length of the headers that are sent, 0 to leave them out */
+    /** @param headers the length of the headers that are sent, 0 to omit them */
     private void appendInParts(Staging target, Message message, QueueNames queues, int headers) {
         boolean showsHeaders = headers > 0 || isOfLeafOnRoute;
         int body = message.bodyLength() - (message.headersLength() - headers);
@@ -156,7 +160,7 @@ public final class PeerMessages {
         chunk.put(' ');
     }
 
-    /** The bytes that the names take, with the sign before them. */
+    /** The encoded length of the queue names, including the marker before them. */
     private static int lengthOf(QueueNames queues) {
         int length = queues.count() > 0 ? 2 : 0;
         for (int i = 0; i < queues.count(); i++) {

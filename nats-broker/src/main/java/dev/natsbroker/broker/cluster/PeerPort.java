@@ -6,7 +6,7 @@ import dev.natsbroker.broker.transport.SocketListener;
 import java.net.InetSocketAddress;
 import java.util.function.Consumer;
 
-/** A port for other servers. */
+/** A listener for connections from other servers. */
 public final class PeerPort implements AutoCloseable {
     private final SocketListener listener;
     private Consumer<PeerSocket> acceptor = socket -> {};
@@ -24,7 +24,7 @@ public final class PeerPort implements AutoCloseable {
     }
 
     /**
-     * Opens {@code port} of {@code host}, -1 for a free one; sockets are accepted from {@link #accept} on.
+     * Binds {@code port} on {@code host}, or a random free port for -1; sockets are accepted once {@link #accept} is called.
      *
      * @throws BindFailedException if the address cannot be listened on
      */
@@ -32,18 +32,18 @@ public final class PeerPort implements AutoCloseable {
         return new PeerPort(host, port, network);
     }
 
-    /** The address that is listened on. */
+    /** The listen address. */
     public InetSocketAddress address() {
         return listener.address();
     }
 
-    /** Begins to accept sockets; {@code taker} gets each of them on its event loop. */
+    /** Begins to accept sockets; {@code taker} receives each socket on its event loop. */
     public void accept(Consumer<PeerSocket> taker) {
         acceptor = taker;
         listener.accept();
     }
 
-    /** Stops listening; open connections stay. */
+    /** Stops listening; existing connections stay open. */
     @Override
     public void close() {
         listener.close();

@@ -5,20 +5,20 @@ import dev.natsbroker.broker.protocol.ControlLines;
 import dev.natsbroker.broker.protocol.PeerOperations;
 import dev.natsbroker.broker.protocol.ProtocolError;
 
-/** What the operations of another server mean: this depends on how the servers are connected. Called on the connection's event loop. */
+/** Handles the protocol operations of another server, depending on the connection type. Called on the connection's event loop. */
 public interface PeerSession extends PeerOperations {
     /** The connection that the operations come from. */
     PeerConnection connection();
 
-    /** The socket is open, and TLS is established where it is in use: the first lines may leave. */
+    /** The socket is open and TLS, if used, is established, so the first lines may be sent. */
     void opened();
 
     /** TLS is established, after the first lines were exchanged in plain text. */
     default void secured() {
-        // Only who has connected goes on by itself.
+        // Only the soliciting server has to act on this.
     }
 
-    /** The servers have not got to know each other in time. */
+    /** The handshake did not complete in time. */
     default void handshakeTimedOut() {
         connection().fail(ProtocolError.AUTHENTICATION_TIMEOUT);
     }
@@ -43,6 +43,6 @@ public interface PeerSession extends PeerOperations {
         connection().endMalformed(problem);
     }
 
-    /** The connection has ended. Called once. */
+    /** The connection has closed. Called once. */
     void ended(CloseReason reason);
 }

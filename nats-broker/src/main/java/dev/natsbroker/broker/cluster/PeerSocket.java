@@ -10,9 +10,9 @@ import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** An open socket to another server, over which nothing was said yet. Used on its event loop. */
+/** An open socket to another server on which nothing has been sent yet. Used on its event loop. */
 public final class PeerSocket {
-    /** The name of the connection in its pipeline. */
+    /** The name of the connection's handler in the pipeline. */
     static final String HANDLER = "nats";
 
     private final Channel channel;
@@ -31,12 +31,12 @@ public final class PeerSocket {
         return loop;
     }
 
-    /** The other end. */
+    /** The remote address. */
     public InetSocketAddress address() {
         return (InetSocketAddress) channel.remoteAddress();
     }
 
-    /** Begins, where the other server has connected; with the handshake if there is TLS. */
+    /** Starts an inbound connection, with the TLS handshake if TLS is configured. */
     public void accept(PeerConnection connection, @Nullable PeerTls tls) {
         attach(connection);
         if (tls == null) {
@@ -46,7 +46,7 @@ public final class PeerSocket {
         }
     }
 
-    /** The same where INFO comes before the handshake. */
+    /** Starts an inbound connection that sends INFO before the TLS handshake. */
     public void acceptWithInfo(PeerConnection connection, @Nullable TlsSetup tls) {
         attach(connection);
         if (tls == null) {
@@ -57,9 +57,9 @@ public final class PeerSocket {
     }
 
     /**
-     * Begins, where this server has connected; with the handshake if there is TLS.
+     * Starts an outbound connection, with the TLS handshake if TLS is configured.
      *
-     * @param host the name or address that the other server's certificate has to hold
+     * @param host the host name or address that the remote certificate must contain
      */
     public void connect(PeerConnection connection, @Nullable PeerTls tls, String host, int port) {
         attach(connection);

@@ -9,9 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what came from other servers and went there, over connections that have ended as well. Thread-safe. */
+/** Counts the traffic to and from other servers, including that of closed connections. Thread-safe. */
 public final class PeerStatistics {
-    /** The kinds of connections, as {@link PeerConnection#kindName} has them. */
+    /** The connection kinds, as in {@link PeerConnection#kindName}. */
     private static final String ROUTE = "Router";
 
     private static final String GATEWAY = "Gateway";
@@ -23,7 +23,7 @@ public final class PeerStatistics {
     private final Map<String, Long> slow = new ConcurrentHashMap<>();
     private final Map<String, Long> stale = new ConcurrentHashMap<>();
 
-    /** Without any connections yet. */
+    /** Creates empty statistics. */
     public PeerStatistics() {}
 
     void opened(PeerConnection connection) {
@@ -52,7 +52,7 @@ public final class PeerStatistics {
         }
     }
 
-    /** The open connections of a kind, also those that have not logged in. */
+    /** The open connections of a kind, including unauthenticated ones. */
     List<PeerConnection> open(String kind) {
         lock.lock();
         try {
@@ -62,7 +62,7 @@ public final class PeerStatistics {
         }
     }
 
-    /** All messages since the start. */
+    /** The total traffic since startup. */
     public PeerTraffic traffic() {
         lock.lock();
         try {
@@ -76,7 +76,7 @@ public final class PeerStatistics {
         }
     }
 
-    /** The open leaf node connection with this number, or null. */
+    /** The open leaf node connection with this ID, or null. */
     public @Nullable PeerConnection leafNode(long id) {
         return open(LEAF_NODE).stream()
                 .filter(each -> each.id() == id)
@@ -84,17 +84,17 @@ public final class PeerStatistics {
                 .orElse(null);
     }
 
-    /** How many connections were cut off because the other server did not take its messages. */
+    /** The number of connections closed as slow consumers. */
     public ByKind slow() {
         return ByKind.of(slow);
     }
 
-    /** How many connections were given up because the other server did not answer. */
+    /** The number of connections closed as stale. */
     public ByKind stale() {
         return ByKind.of(stale);
     }
 
-    /** Numbers of connections. */
+    /** Connection counts by kind. */
     public record ByKind(long routes, long gateways, long leafNodes) {
         private static ByKind of(Map<String, Long> counts) {
             return new ByKind(
@@ -103,7 +103,7 @@ public final class PeerStatistics {
                     counts.getOrDefault(LEAF_NODE, 0L));
         }
 
-        /** All of them. */
+        /** The sum over all kinds. */
         public long total() {
             return routes + gateways + leafNodes;
         }

@@ -15,12 +15,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who listens to what on another server, in one account, as it has said over one connection. Each entry is a subscription in the account here.
- * Owned by the connection's event loop; monitoring reads it as well.
+ * The subscription interest of another server in one account, as announced over one connection. Each entry is a subscription in the local
+ * account. Owned by the connection's event loop; also read by monitoring.
  */
 public final class RemoteInterest {
     private static final byte[] NO_SID = {};
-    /** So many subscriptions are removed before the loop looks at its sockets. */
+    /** The number of subscriptions that are removed before yielding to the event loop. */
     private static final int REMOVED_AT_ONCE = 1_000;
 
     private final Interest interest;
@@ -29,7 +29,11 @@ public final class RemoteInterest {
     private final InterestBudget budget;
     private final Map<InterestKey, Subscription> subscriptions = new ConcurrentHashMap<>();
 
-    /** @param link takes the messages for those who listen there */
+    /**
+     * Creates an empty set of remote subscriptions.
+     *
+     * @param link forwards the messages for the remote subscribers
+     */
     public RemoteInterest(Interest interest, LinkSink link, PeerConnection connection) {
         this.interest = interest;
         this.link = link;
@@ -37,7 +41,7 @@ public final class RemoteInterest {
         this.budget = connection.interestBudget();
     }
 
-    /** So many listen there. */
+    /** Adds or updates a remote subscription. */
     public void set(PeerInterest said) {
         InterestKey key = new InterestKey(said.subject(), said.queue(), said.origin());
         Subscription present = subscriptions.get(key);
@@ -47,14 +51,14 @@ public final class RemoteInterest {
             }
             Subscription added = new Subscription(link, said.subject(), said.queue(), NO_SID, said.origin());
             added.weight(said.members());
-            interest.add(added); // first: what monitoring shows is in force
+            interest.add(added); // added first, so that monitoring only shows subscriptions that are in effect
             subscriptions.put(key, added);
         } else if (present.weight() != said.members()) {
             interest.weigh(present, said.members());
         }
     }
 
-    /** Nobody listens there any more. */
+    /** Removes a remote subscription. */
     public void remove(PeerInterest said) {
         InterestKey key = new InterestKey(said.subject(), said.queue(), said.origin());
         Subscription gone = subscriptions.remove(key);
@@ -64,12 +68,12 @@ public final class RemoteInterest {
         }
     }
 
-    /** Nobody listens there any more but members of queue groups. */
+    /** Removes all remote subscriptions except those of queue groups. */
     public void clearPlain() {
         clear(key -> key.queue() == null);
     }
 
-    /** Whether this is one of the subscriptions. */
+    /** Whether a subscription with this key exists. */
     public boolean has(InterestKey key) {
         return subscriptions.containsKey(key);
     }
@@ -95,7 +99,7 @@ public final class RemoteInterest {
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** Hands everything to {@code successor}: the account here is another one now, and the other server will not say it again. */
+    /** Moves all subscriptions to {@code successor}: the local account was replaced, and the remote server will not announce them again. */
     public void moveTo(RemoteInterest successor) {
         List<Subscription> moving = List.copyOf(subscriptions.values());
         clear();
@@ -103,7 +107,7 @@ public final class RemoteInterest {
                 successor.set(new PeerInterest(each.origin(), null, each.subject(), each.queue(), each.weight())));
     }
 
-    /** The connection has ended: forgets everything, many subscriptions in steps. */
+    /** Removes all subscriptions after the connection has closed, in batches if there are many. */
     public void clear() {
         clear(key -> true);
     }
@@ -116,7 +120,7 @@ public final class RemoteInterest {
                 gone.add(subscriptions.remove(key));
             }
         }
-        gone.forEach(Subscription::close); // publishers pass over them from now on
+        gone.forEach(Subscription::close); // publishers skip them from now on
         removeFrom(gone, 0);
     }
 

@@ -33,7 +33,7 @@ public abstract class ServerPool implements Dialer.Target {
         return dialer;
     }
 
-    /** The server of the present connection or attempt. Any thread. */
+    /** The server of the current connection or attempt. Any thread. */
     public final ServerUrl url() {
         return current;
     }
@@ -66,7 +66,7 @@ public abstract class ServerPool implements Dialer.Target {
         postponedNanos = nanos;
     }
 
-    /** The socket is open. */
+    /** Called when the socket is open. */
     public final void opened() {
         isConnected = true;
     }

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Who listens on the other server in accounts that this one does not have. The other server says it once, while the account may be added to the
- * configuration, or be found when its first client signs in. Owned by the loop of the connection.
+ * Retains a remote server's interest in accounts that do not exist locally. Interest is announced only once, but the account may later be
+ * added to the configuration, or be resolved when its first client authenticates. Owned by the connection's event loop.
  */
 public final class UnknownAccounts {
 
     private final Map<String, Map<InterestKey, PeerInterest>> accounts = new HashMap<>();
     private final InterestBudget budget;
 
-    /** Those of {@code connection}. */
+    /** Creates an empty table for {@code connection}. */
     public UnknownAccounts(PeerConnection connection) {
         this.budget = connection.interestBudget();
     }
@@ -25,7 +25,7 @@ public final class UnknownAccounts {
         return new InterestKey(interest.subject(), interest.queue(), interest.origin());
     }
 
-    /** Somebody listens there. */
+    /** Adds or updates a remote subscription. */
     public void set(String account, PeerInterest interest) {
         InterestKey key = keyOf(interest);
         if (accounts.getOrDefault(account, Map.of()).containsKey(key) || budget.reserve(key)) {
@@ -33,7 +33,7 @@ public final class UnknownAccounts {
         }
     }
 
-    /** Nobody listens there any more. */
+    /** Removes a remote subscription. */
     public void remove(String account, PeerInterest interest) {
         Map<InterestKey, PeerInterest> known = accounts.get(account);
         if (known != null && known.remove(keyOf(interest)) != null) {
@@ -44,7 +44,7 @@ public final class UnknownAccounts {
         }
     }
 
-    /** The account is there now, or nobody listens in it any more: returns what was said, and forgets it. */
+    /** Removes and returns the interest in an account that now exists, or that has no remote subscribers left. */
     public Collection<PeerInterest> take(String account) {
         Map<InterestKey, PeerInterest> known = accounts.remove(account);
         if (known == null) {

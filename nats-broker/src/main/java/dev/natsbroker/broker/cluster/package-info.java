@@ -1,4 +1,4 @@
-/** What routes, gateways and leaf nodes have in common: connections to other servers, how they begin, and who listens there. */
+/** The code that routes, gateways and leaf nodes share: server connections, their handshake, and remote interest. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.cluster;

@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to a server of another cluster. Messages go from the server that has connected to the one that was connected to, and what is wanted
- * is said the other way. Owned by the connection's event loop.
+ * A connection to a server of another cluster. Messages flow from the soliciting server to the accepting server, and interest flows in the
+ * opposite direction. Owned by the connection's event loop.
  */
 abstract class Gateway implements PeerSession {
     private final PeerConnection connection;
@@ -37,22 +37,22 @@ abstract class Gateway implements PeerSession {
         return connection.isClosing();
     }
 
-    /** Waits for a decision; the other server's further lines have to wait, too. */
+    /** Suspends decoding of the remote server's input while a decision is pending. */
     void decide() {
         isDeciding = true;
     }
 
-    /** The decision was made. */
+    /** Resumes decoding after the decision. */
     void decided() {
         isDeciding = false;
     }
 
-    /** Reads the JSON of INFO or CONNECT; ends the connection and returns null if it is none. */
+    /** Parses the JSON of INFO or CONNECT; if it is invalid, closes the connection and returns null. */
     @Nullable
     PeerHandshake read(String verb, byte[] bytes, int offset, int length) {
         PeerHandshake said = PeerHandshake.read(bytes, offset, length);
         if (said == null) {
-            onMalformed(verb + " that is no JSON object");
+            onMalformed(verb + " that is not a JSON object");
         }
         return said;
     }
@@ -79,22 +79,22 @@ abstract class Gateway implements PeerSession {
 
     @Override
     public void onInterest(PeerInterest interest) {
-        onMalformed("interest from a server that has connected");
+        onMalformed("unexpected interest on an inbound gateway connection");
     }
 
     @Override
     public void onInterestEnded(PeerInterest interest) {
-        onMalformed("interest from a server that has connected");
+        onMalformed("unexpected interest on an inbound gateway connection");
     }
 
     @Override
     public void onAccountInterest(byte[] account, boolean isWanted) {
-        onMalformed("interest from a server that has connected");
+        onMalformed("unexpected interest on an inbound gateway connection");
     }
 
     @Override
     public void onMessage(PeerMessage message) {
-        onMalformed("message from a server that was connected to");
+        onMalformed("unexpected message on an outbound gateway connection");
     }
 
     @Override

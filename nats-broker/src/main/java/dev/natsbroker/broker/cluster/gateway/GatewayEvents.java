@@ -6,18 +6,18 @@ import dev.natsbroker.broker.routing.MatchCache;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What gateways and the other servers of the cluster have to know of each other. Must not wait. */
+/** The interface between the gateways and the routes of the cluster. Must not block. */
 public interface GatewayEvents {
-    /** Where other clusters reach the servers of this one, this server first, as {@code host:port}. Any thread. */
+    /** The gateway addresses of this cluster's servers, this server first, as {@code host:port}. Any thread. */
     List<String> gatewayUrls();
 
-    /** There is another cluster that nobody has configured here. Called on one event loop. */
+    /** A cluster was discovered that is not configured here. Called on one event loop. */
     void clusterFound(String name, List<String> urls);
 
     /**
-     * The route to the server that {@code reply} names, unless that server's interest in it is known already. Any thread.
+     * The route to the server that {@code reply} names, unless that server's interest in it is already known. Any thread.
      *
-     * @param reply from another cluster, with the names still before its subject
+     * @param reply a reply from another cluster, whose subject still has the gateway prefix
      */
     @Nullable
     LinkSink missingWayOf(Message reply, MatchCache receivers);

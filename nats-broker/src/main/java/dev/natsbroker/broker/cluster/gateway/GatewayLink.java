@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** One account on the way to another cluster: takes messages for those who listen there. Owned by the connection's event loop, but for {@link #forward}. */
+/**
+ * The outbound link of one account to another cluster, which forwards messages for the subscribers there. Owned by the connection's event
+ * loop, except for {@link #forward}.
+ */
 final class GatewayLink implements LinkedSink {
     private static final long REPLY_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final byte[] SID = {'g'};
@@ -31,10 +34,10 @@ final class GatewayLink implements LinkedSink {
     private final RecentInterest recent;
     private final PeerMessages messages;
     private final PeerMessages requests;
-    /** Replies that the other cluster has asked for by name, with the subjects under which they have to go there. */
+    /** The replies that the remote cluster expects, with the prefixed subjects under which they must be sent. */
     private final Map<String, byte[]> replies = new ConcurrentHashMap<>();
 
-    /** @param replyPrefix what stands before the reply subjects of requests of this server */
+    /** @param replyPrefix the prefix for the reply subjects of this server's requests */
     GatewayLink(
             OutboundGateway gateway, OutboundLink link, Account account, RecentInterest recent, byte[] replyPrefix) {
         this.gateway = gateway;
@@ -50,7 +53,7 @@ final class GatewayLink implements LinkedSink {
         return account;
     }
 
-    /** Who listens in the other cluster. */
+    /** The interest of the remote cluster. */
     RemoteInterest remote() {
         return remote;
     }
@@ -109,7 +112,7 @@ final class GatewayLink implements LinkedSink {
             int length = message.subjectLength();
             message.reroute(reply, 0, reply.length);
             append(messages, target, message, queues);
-            message.reroute(buffer, offset, length); // for the next receiver
+            message.reroute(buffer, offset, length); // restored for the next receiver
         } else {
             append(message.hasReply() && recent.hasReplyOf(message) ? requests : messages, target, message, queues);
         }
@@ -128,7 +131,7 @@ final class GatewayLink implements LinkedSink {
                 message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), StandardCharsets.ISO_8859_1);
     }
 
-    /** A reply to the subject {@code mapped} will have to go to the other cluster, whether it is known there already that somebody listens or not. */
+    /** Registers that a reply to {@code mapped} must be sent to the remote cluster, even if its interest has not been announced yet. */
     void expect(byte[] mapped) {
         byte[] plain = GatewayReplies.plain(mapped);
         String subject = new String(plain, StandardCharsets.ISO_8859_1);

@@ -15,7 +15,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Objects;
 
-/** The port for the servers of other clusters, and the connections to them. */
+/** The gateway listener and the connections to other clusters. */
 public final class GatewayService implements AutoCloseable {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration PING_INTERVAL_MAX = Duration.ofSeconds(15);
@@ -33,9 +33,9 @@ public final class GatewayService implements AutoCloseable {
     }
 
     /**
-     * Opens the port; others are served, and connected to, from {@link #start} on.
+     * Binds the listener; connections are accepted and solicited once {@link #start} is called.
      *
-     * @param self what the server says of itself to all other servers
+     * @param self the INFO fields that this server sends to all other servers
      * @throws BindFailedException if the address cannot be listened on
      */
     public static GatewayService open(
@@ -65,9 +65,9 @@ public final class GatewayService implements AutoCloseable {
     }
 
     /**
-     * Loads what a reload may change: the certificates.
+     * Loads the reloadable settings: the certificates.
      *
-     * @return takes it over
+     * @return the action that applies them
      */
     public Runnable prepare(BrokerOptions options) {
         GatewaySettings changed = settings(options, self, port.address(), host);
@@ -91,7 +91,7 @@ public final class GatewayService implements AutoCloseable {
                         .toNanos());
     }
 
-    /** Serves the servers of other clusters, and connects to the clusters that the configuration names. */
+    /** Starts accepting gateway connections, and connects to the configured clusters. */
     public void start() {
         port.accept(socket -> gateways.opened(socket, null));
         gateways.start();
@@ -102,7 +102,7 @@ public final class GatewayService implements AutoCloseable {
         return gateways;
     }
 
-    /** The address that is listened on. */
+    /** The listen address. */
     public InetSocketAddress address() {
         return port.address();
     }

@@ -8,12 +8,12 @@ import dev.natsbroker.broker.transport.PeerTls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the gateways of this server go by. Immutable.
+ * The settings of this server's gateways. Immutable.
  *
  * @param options the configuration
  * @param name the name of this server's cluster
- * @param info what the server says of itself to all other servers
- * @param limits how long a connection may take for what it does
+ * @param info the INFO fields that this server sends to all other servers
+ * @param limits the timeouts and limits of a connection
  * @param maxControlLine the limit for control lines of clients, in bytes
  * @param tls the TLS of all gateways, or null for plain text
  */
@@ -25,7 +25,7 @@ record GatewaySettings(
         int maxControlLine,
         @Nullable PeerTls tls) {
 
-    /** How other servers sign in. */
+    /** The authentication of inbound gateway connections. */
     PeerLogin login() {
         return new PeerLogin(options.login(), options.tls());
     }

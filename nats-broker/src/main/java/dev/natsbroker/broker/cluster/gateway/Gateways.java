@@ -35,9 +35,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of this server to other clusters: one to each of them, and those that their servers have opened.
+ * Maintains this server's gateway connections: one outbound connection to each remote cluster, and the inbound connections from their servers.
  *
- * <p>Which clusters there are belongs to one event loop; the rest may be asked by any thread.
+ * <p>The set of clusters is owned by one event loop; everything else may be queried from any thread.
  */
 public final class Gateways {
     /** The commands in the field {@code gateway_cmd} of INFO. */
@@ -46,7 +46,7 @@ public final class Gateways {
     static final int ALL_INTEREST_BEGINS = 2;
     static final int ALL_INTEREST_ENDS = 3;
 
-    /** Control lines between servers may be so many times longer than those of clients. */
+    /** The limit for control lines between servers, as a multiple of the limit for clients. */
     private static final int LINE_FACTOR = 16;
 
     private static final String KIND = "Gateway";
@@ -66,7 +66,7 @@ public final class Gateways {
     /**
      * The gateways of one server.
      *
-     * @param loops serve the connections; the first one owns this
+     * @param loops serve the connections; the first loop owns this object
      */
     Gateways(
             PeerHost host,
@@ -85,14 +85,14 @@ public final class Gateways {
                 GatewayReplies.prefix(settings.name(), settings.info().serverId());
     }
 
-    /** Takes over other settings, for the connections from now on. */
+    /** Applies new settings to future connections. */
     void apply(GatewaySettings changed) {
         GatewaySettings before = settings;
         settings = changed;
         host.closeUnpinned(KIND, before.options().tls(), changed.options().tls());
     }
 
-    // ---- what connections ask ----
+    // ---- queries of connections ----
 
     ServerLog log() {
         return host.log();
@@ -128,12 +128,12 @@ public final class Gateways {
         return accounts.find(name);
     }
 
-    /** Where the decoder of {@code loop} shows the queue groups that a message is for. */
+    /** The queue names of the current message in the decoder of {@code loop}. */
     QueueNames queuesOf(LoopContext loop) {
         return host.decoderOf(loop).queues();
     }
 
-    /** What stands before the reply subjects of requests of this server. */
+    /** The prefix for the reply subjects of this server's requests. */
     byte[] replyPrefix() {
         return replyPrefix;
     }
@@ -142,7 +142,7 @@ public final class Gateways {
         return recent.computeIfAbsent(account, each -> RecentInterest.of(each, host.clock()));
     }
 
-    /** What this server says of itself. */
+    /** This server's INFO. */
     PeerHandshake introduction() {
         List<String> urls = events.gatewayUrls();
         return settings.info()
@@ -156,7 +156,7 @@ public final class Gateways {
                 .with("gateway_iom", true);
     }
 
-    /** What this server says first when it connects to another cluster. */
+    /** This server's CONNECT for an outbound gateway connection. */
     PeerHandshake credentials(@Nullable ServerLogin login) {
         return PeerHandshake.empty()
                 .withAlways("echo", false)
@@ -169,7 +169,7 @@ public final class Gateways {
                 .with("gateway", name());
     }
 
-    /** An INFO that tells something about {@code account}. */
+    /** An INFO with a gateway command for {@code account}. */
     PeerHandshake command(int command, Account account) {
         byte[] name = account.name().getBytes(StandardCharsets.UTF_8);
         return settings.info()
@@ -185,7 +185,7 @@ public final class Gateways {
                 .with("gateway_cmd", GOSSIP);
     }
 
-    /** Finds out what speaks against a server that has sent CONNECT, and tells {@code answer}, with null if nothing does; maybe on another thread. */
+    /** Checks a remote server's CONNECT. Calls {@code answer} with the reason for rejection or null, possibly on another thread. */
     void check(PeerHandshake connect, @Nullable TlsInfo tls, Consumer<@Nullable String> answer) {
         if (settings.login().isSlow()) {
             host.slowLogins().execute(() -> answer.accept(refusalOf(connect, tls)));
@@ -208,9 +208,9 @@ public final class Gateways {
                 || options().remotes().stream().anyMatch(remote -> remote.name().equals(name));
     }
 
-    // ---- connections that come and go ----
+    // ---- connection lifecycle ----
 
-    /** A socket is open, to {@code cluster} unless it is null; on its loop. */
+    /** Handles a new socket, on its loop: outbound to {@code cluster}, or inbound if that is null. */
     void opened(PeerSocket socket, @Nullable RemoteCluster cluster) {
         PeerConnection connection = new PeerConnection(
                 host,
@@ -231,7 +231,7 @@ public final class Gateways {
         }
     }
 
-    /** A server of the cluster {@code name} has connected: connects to its cluster as well, and tells it of all others. */
+    /** Handles an inbound connection from the cluster {@code name}: connects back to that cluster, and gossips all other clusters to it. */
     void joined(InboundGateway gateway, String name, List<String> urls) {
         inbound.add(gateway);
         heard(name, urls);
@@ -245,7 +245,7 @@ public final class Gateways {
         }
     }
 
-    /** There is a cluster {@code name} with these servers. Any thread. */
+    /** Registers the discovered cluster {@code name} with these servers. Any thread. */
     public void heard(String name, List<String> addresses) {
         List<String> urls = addresses.stream().filter(RemoteCluster::isAddress).toList();
         if (name.isEmpty() || name.equals(name()) || urls.isEmpty() || !isWelcome(name)) {
@@ -288,7 +288,7 @@ public final class Gateways {
         inbound.remove(gateway);
     }
 
-    /** Orders the clusters by the time that a message takes to them and back: queue groups are served by the nearest one. */
+    /** Ranks the clusters by round-trip time, so that queue groups are served by the nearest cluster. */
     void ranksChanged() {
         List<OutboundGateway> all = new ArrayList<>();
         for (RemoteCluster remote : remotes.values()) {
@@ -303,9 +303,9 @@ public final class Gateways {
         }
     }
 
-    // ---- changes from outside ----
+    // ---- external changes ----
 
-    /** There is one more account. Any thread. */
+    /** Handles a new account. Any thread. */
     public void accountAdded(Account account) {
         inbound.forEach(gateway -> gateway.connection().loop().run(() -> gateway.announce(account)));
         remotes.values().stream()
@@ -314,21 +314,21 @@ public final class Gateways {
                 .forEach(gateway -> gateway.connection().loop().run(() -> gateway.renew(account)));
     }
 
-    /** A server has joined or left this cluster: tells the others where they can connect when this one is gone. Any thread. */
+    /** Sends the updated gateway URLs to the other clusters after a server joined or left this one, so that they can fail over. Any thread. */
     public void urlsChanged() {
         for (InboundGateway gateway : inbound) {
             gateway.connection().loop().run(gateway::introduceAgain);
         }
     }
 
-    /** The other clusters by their names, with the addresses of their servers. Any thread. */
+    /** The known remote clusters by name, with the addresses of their servers. Any thread. */
     public Map<String, List<String>> known() {
         Map<String, List<String>> known = new TreeMap<>();
         remotes.forEach((name, remote) -> known.put(name, remote.addresses()));
         return known;
     }
 
-    /** Learns of requests from other clusters, whose replies have to go there. */
+    /** The listener for requests from other clusters, whose replies must be routed back. */
     public GatewayReplies.Listener replies() {
         return this::expectReply;
     }
@@ -342,7 +342,7 @@ public final class Gateways {
         }
     }
 
-    /** Connects to the clusters that the configuration names. */
+    /** Connects to the configured clusters. */
     void start() {
         owner.run(() -> options().remotes().forEach(remote -> {
             if (!remote.name().equals(name())) {
@@ -351,7 +351,7 @@ public final class Gateways {
         }));
     }
 
-    /** Connects to nobody any more, and ends all connections. */
+    /** Stops dialing, and closes all connections. */
     void stop() {
         isStopped = true;
         owner.run(() -> remotes.values().forEach(remote -> {

@@ -30,9 +30,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The connection by which messages of another cluster come in. It tells the other server what this whole cluster wants. */
+/** An inbound gateway connection, which receives messages from another cluster and announces the interest of this whole cluster to it. */
 final class InboundGateway extends Gateway {
-    /** All who listen in this cluster. */
+    /** Selects the subscriptions of this cluster. */
     private static final Predicate<Subscription> OF_CLUSTER =
             subscription -> subscription.sink().isAnnounced()
                     || subscription.sink() instanceof LinkSink link && link.kind() == ConnectionKind.ROUTE;
@@ -72,7 +72,7 @@ final class InboundGateway extends Gateway {
         connection().send(introduction.line("INFO"));
     }
 
-    /** Tells the other server if this cluster has other servers than it was told. */
+    /** Resends INFO if the servers of this cluster have changed since it was last sent. */
     void introduceAgain() {
         if (!isClosing() && !toldUrls.equals(gateways().events().gatewayUrls())) {
             introduce();
@@ -141,16 +141,16 @@ final class InboundGateway extends Gateway {
                         + said.serverId() + ") registered");
     }
 
-    /** Tells the other server what is wanted in {@code account}, and of all changes from now on. */
+    /** Announces the current interest in {@code account}, and all later changes. */
     void announce(Account account) {
         Followed before = followed.get(account.name());
         if (isClosing() || peer == null || before != null && before.account() == account) {
             return;
         }
-        if (before != null) { // the account was taken out of the configuration, and came back as another one
+        if (before != null) { // the account was removed from the configuration and added again as a new instance
             before.account().interest().unfollow(before.listener());
         }
-        latestName = null; // it may have been unknown, or the one before
+        latestName = null; // the cached account may be unknown or the old instance
         unwanted.welcome(account.name());
         connection()
                 .send(gateways().command(Gateways.ALL_INTEREST_BEGINS, account).line("INFO"));
@@ -168,7 +168,7 @@ final class InboundGateway extends Gateway {
     private static void write(String account, InterestKey key, int count, Staging target) {
         byte[] queue = key.queue();
         String group = queue == null ? "" : " " + new String(queue, StandardCharsets.UTF_8);
-        // How many members a group has does not matter to others: they have their own ones, or none.
+        // The size of a queue group is irrelevant to other clusters: they either have local members or none.
         String members = queue == null || count == 0 ? "" : " 1";
         target.append(("RS" + (count > 0 ? "+ " : "- ") + account + " "
                         + new String(key.subject(), StandardCharsets.UTF_8) + group + members + "\r\n")
@@ -194,7 +194,7 @@ final class InboundGateway extends Gateway {
         }
     }
 
-    /** The way through the other cluster may have been faster than the route on which the requester's server tells that it listens. */
+    /** A reply via the other cluster may overtake the requester's subscription, which is propagated over a route. */
     private void publishReply(Message reply, MatchCache receivers) {
         LinkSink trace = gateways().events().missingWayOf(reply, receivers);
         GatewayReplies.arrive(reply);
@@ -202,7 +202,8 @@ final class InboundGateway extends Gateway {
             publish(reply, receivers);
             return;
         }
-        // As a subscription, so that the route takes the reply once even if the real one arrives meanwhile.
+        // Added as a subscription, so that the route gets the reply only once even if the real subscription arrives
+        // meanwhile.
         int offset = reply.subjectOffset();
         byte[] subject = Arrays.copyOfRange(reply.subjectBuffer(), offset, offset + reply.subjectLength());
         Subscription standIn = new Subscription(trace, subject, null, STAND_IN_SID);
@@ -247,13 +248,13 @@ final class InboundGateway extends Gateway {
 
     // ---- any thread ----
 
-    /** The name of the other cluster; empty before both servers know each other. */
+    /** The name of the remote cluster; empty before the handshake is complete. */
     String clusterName() {
         PeerHandshake said = peer;
         return said == null ? "" : said.text("gateway");
     }
 
-    /** What monitoring shows; null before both servers know each other. */
+    /** The statistics for monitoring; null before the handshake is complete. */
     @Nullable
     PeerFigures figures() {
         PeerHandshake said = peer;

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The connection by which messages of this server's clients go to another cluster. */
+/** An outbound gateway connection, which sends the messages of this server's clients to another cluster. */
 final class OutboundGateway extends Gateway {
     private final RemoteCluster cluster;
     private final Map<String, GatewayLink> links = new ConcurrentHashMap<>();
@@ -39,7 +39,7 @@ final class OutboundGateway extends Gateway {
 
     @Override
     public void opened() {
-        // The other server says who it is first.
+        // The remote server sends its INFO first.
     }
 
     @Override
@@ -49,7 +49,7 @@ final class OutboundGateway extends Gateway {
 
     @Override
     public void onConnect(byte[] bytes, int offset, int length) {
-        onMalformed("CONNECT from a server that was connected to");
+        onMalformed("unexpected CONNECT on an outbound gateway connection");
     }
 
     @Override
@@ -83,7 +83,7 @@ final class OutboundGateway extends Gateway {
                     .log()
                     .warn(
                             connection().label() + "gateway " + Subjects.quote(name)
-                                    + " does not offer gateway_iom, and gets only the subjects that it names: update its servers");
+                                    + " does not offer gateway_iom, and receives only the subjects that it announces: update its servers");
         }
         takesHeaders = said.is("headers");
         peer = said;
@@ -110,7 +110,7 @@ final class OutboundGateway extends Gateway {
         gateways().ranksChanged();
     }
 
-    // ---- what the other cluster wants ----
+    // ---- interest of the remote cluster ----
 
     @Override
     public void onInterest(PeerInterest interest) {
@@ -136,7 +136,7 @@ final class OutboundGateway extends Gateway {
     public void onAccountInterest(byte[] account, boolean isWanted) {
         String name = new String(account, StandardCharsets.UTF_8);
         GatewayLink link = links.get(name);
-        if (!isWanted) { // queue groups are always named one by one, also when they end
+        if (!isWanted) { // queue groups are always announced and withdrawn individually
             unknown.take(name).stream().filter(kept -> kept.queue() != null).forEach(this::onInterest);
             if (link != null) {
                 link.remote().clearPlain();
@@ -154,7 +154,7 @@ final class OutboundGateway extends Gateway {
         return name == null ? "" : new String(name, StandardCharsets.UTF_8);
     }
 
-    /** The way of the account's messages. Any thread. */
+    /** The outbound link of an account. Any thread. */
     GatewayLink linkOf(Account account) {
         return links.computeIfAbsent(account.name(), missing -> newLink(account));
     }
@@ -168,7 +168,7 @@ final class OutboundGateway extends Gateway {
                 gateways().replyPrefix());
     }
 
-    /** There is one more account, or one that was taken out of the configuration is back as another one. */
+    /** Handles a new account, or one that was removed from the configuration and added again as a new instance. */
     void renew(Account account) {
         GatewayLink known = links.get(account.name());
         if (known != null && known.account() != account) {
@@ -188,7 +188,7 @@ final class OutboundGateway extends Gateway {
 
     // ---- any thread ----
 
-    /** Whether the other server understands messages with headers. */
+    /** Whether the remote server supports headers. */
     boolean takesHeaders() {
         return takesHeaders;
     }
@@ -197,7 +197,7 @@ final class OutboundGateway extends Gateway {
         return connection().traced(ConnectionKind.GATEWAY, peer);
     }
 
-    /** How many other clusters are nearer. */
+    /** The number of remote clusters that are nearer than this one. */
     int rank() {
         return rank;
     }
@@ -206,7 +206,7 @@ final class OutboundGateway extends Gateway {
         rank = nearer;
     }
 
-    /** What monitoring shows; null before both servers know each other. */
+    /** The statistics for monitoring; null before the handshake is complete. */
     @Nullable
     PeerFigures figures(boolean withSubscriptions) {
         PeerHandshake said = peer;

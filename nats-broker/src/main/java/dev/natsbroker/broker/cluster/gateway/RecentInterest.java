@@ -14,15 +14,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/**
- * Remembers for a moment what clients and leaf nodes of one account have subscribed to lately: other clusters may not know of it yet. Thread-safe.
- */
+/** Briefly remembers the recent subscriptions of one account's clients and leaf nodes, which other clusters may not know of yet. Thread-safe. */
 final class RecentInterest implements InterestListener {
     private static final long MEMORY_NANOS = TimeUnit.SECONDS.toNanos(2);
-    /** With so many, those that are too old are forgotten. */
+    /** The number of entries at which expired ones are evicted. */
     private static final int CROWDED = 1_024;
 
-    /** Leaf nodes send their requests by this server, too. */
+    /** Leaf nodes send their requests through this server, too. */
     private static final Predicate<Subscription> OF_CLIENTS = subscription -> subscription.isOfReceiver()
             || subscription.sink() instanceof LinkSink link && link.kind() == ConnectionKind.LEAF;
 
@@ -35,7 +33,7 @@ final class RecentInterest implements InterestListener {
         this.latestNanos = clock.nanoTime() - MEMORY_NANOS - 1;
     }
 
-    /** Follows the clients of {@code account} from now on. */
+    /** Starts tracking the subscriptions of {@code account}. */
     static RecentInterest of(Account account, BrokerClock clock) {
         RecentInterest recent = new RecentInterest(clock);
         account.interest().follow(OF_CLIENTS, recent);
@@ -44,7 +42,7 @@ final class RecentInterest implements InterestListener {
 
     @Override
     public void begin(Map<InterestKey, Integer> present) {
-        // Others know of these.
+        // Other clusters already know the existing subscriptions.
     }
 
     @Override
@@ -59,7 +57,7 @@ final class RecentInterest implements InterestListener {
         }
     }
 
-    /** Whether the reply subject of {@code message} was subscribed to a moment ago, by itself or as one of those that begin alike. */
+    /** Whether the reply subject of {@code message} was subscribed to recently, either literally or by its prefix. */
     boolean hasReplyOf(Message message) {
         long now = clock.nanoTime();
         if (now - latestNanos > MEMORY_NANOS) {

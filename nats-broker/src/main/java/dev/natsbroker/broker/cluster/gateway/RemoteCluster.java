@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Another cluster, and the connection by which messages go there. Owned by the loop of {@link Gateways}, but for what says otherwise. */
+/** A remote cluster and the outbound connection to it. Owned by the loop of {@link Gateways}, unless a method says otherwise. */
 final class RemoteCluster extends ServerPool {
-    /** The attempts to reach a cluster that is not configured; as many as for a discovered route. */
+    /** The number of attempts to reach a cluster that is not configured; the same as for a discovered route. */
     private static final int IMPLICIT_ATTEMPTS = 3600;
 
     private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -26,10 +26,10 @@ final class RemoteCluster extends ServerPool {
     private volatile @Nullable OutboundGateway connection;
 
     /**
-     * Another cluster.
+     * Creates a remote cluster.
      *
      * @param urls some of its servers
-     * @param isConfigured whether the configuration names it; if not, it was discovered by gossip, or has connected
+     * @param isConfigured whether it is in the configuration; if not, it was discovered by gossip or by an inbound connection
      */
     RemoteCluster(Gateways gateways, DialerFactory dialers, String name, List<ServerUrl> urls, boolean isConfigured) {
         super(urls, dialers, RECONNECT_NANOS, gateways.options().connectBackoff());
@@ -45,7 +45,7 @@ final class RemoteCluster extends ServerPool {
         return name;
     }
 
-    /** The name of the cluster within reply subjects. */
+    /** The short name of the cluster in reply subjects. */
     String shortName() {
         return shortName;
     }

@@ -5,9 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Asks another cluster to stop sending messages of accounts that this server does not have. Owned by the connection's event loop. */
+/** Signals another cluster to stop sending messages of accounts that this server does not have. Owned by the connection's event loop. */
 final class UnwantedAccounts {
-    /** Bounds the memory for names that the other server makes up. Messages of further accounts are dropped without a word. */
+    /** Limits the memory for account names, which the remote server controls. Messages of further accounts are dropped silently. */
     private static final int CHARACTERS_MAX = 64 << 10;
 
     private final PeerConnection connection;
@@ -18,7 +18,7 @@ final class UnwantedAccounts {
         this.connection = connection;
     }
 
-    /** A message of this unknown account has come. */
+    /** Handles a message for this unknown account. */
     void refuse(String account) {
         if (characters + account.length() <= CHARACTERS_MAX && told.add(account)) {
             characters += account.length();
@@ -26,7 +26,7 @@ final class UnwantedAccounts {
         }
     }
 
-    /** The account is there now. */
+    /** Handles the creation of the account. */
     void welcome(String account) {
         if (told.remove(account)) {
             characters -= account.length();

@@ -1,4 +1,4 @@
-/** Clusters that are connected to each other, and pass on only what the other one wants. */
+/** Gateways, which connect clusters into a super-cluster and forward only messages that the remote cluster has interest in. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.cluster.gateway;

@@ -24,15 +24,15 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A server that has connected to this one. It logs in as a client does, and gets the account, permissions and limits of its user. */
+/** An inbound leaf node connection. It authenticates like a client, and gets the account, permissions and limits of its user. */
 final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     private final String nonce;
     private final ConnectionType type;
     private final Authentication authentication;
     private final LeafEvents events;
-    /** Its CONNECT; empty until that has come. */
+    /** The leaf node's CONNECT; empty until it has arrived. */
     private PeerHandshake said = PeerHandshake.empty();
-    /** The permissions that it was told of, and keeps to by itself. */
+    /** The permissions that were sent to the leaf node, which enforces them itself. */
     private @Nullable Permissions announced;
 
     private int maxPayload;
@@ -58,7 +58,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         connection().send(introduction().with("nonce", nonce).line("INFO"));
     }
 
-    /** What this server says of itself has changed. */
+    /** Sends this server's INFO after it has changed. */
     void sendInfo() {
         if (!isClosing()) {
             connection().send(introduction().line("INFO"));
@@ -98,13 +98,13 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
 
     @Override
     public void onInfo(byte[] bytes, int offset, int length) {
-        // A leaf node has nothing to tell that matters here.
+        // A leaf node's INFO contains nothing that matters here.
     }
 
     @Override
     public void onConnect(byte[] bytes, int offset, int length) {
         if (!connectRequired()) {
-            onMalformed("CONNECT from a leaf node that has signed in already");
+            onMalformed("CONNECT from a leaf node that is already authenticated");
             return;
         }
         PeerHandshake read = read("CONNECT", bytes, offset, length);
@@ -203,7 +203,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
                         account.isSystem(),
                         said.is("is_hub"))));
         events.loggedIn(said, user);
-        refresh(); // a change before it was among the established connections has not reached it
+        refresh(); // it missed any change made before it was registered as established
     }
 
     private void useLimits(UserIdentity user, Account account) {
@@ -222,14 +222,14 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         super.refresh();
     }
 
-    /** A leaf node learns its permissions at the login only, so it has to log in again to get others. */
+    /** A leaf node receives its permissions only when it authenticates, so it must reconnect to get new ones. */
     @Override
     public void readmitted(UserIdentity user) {
         useLimits(user, Objects.requireNonNull(peer()).account());
         if (!Permissions.areSame(announced, user.permissions())) {
             nodes().log()
                     .info(connection().label() + "The permissions of " + user.logName()
-                            + " have changed: the leaf node has to log in again");
+                            + " have changed: the leaf node must reconnect");
             connection().close(CloseReason.AUTHENTICATION_FAILURE);
         } else if (maxSubscriptions >= 0 && subscriptionCount() > maxSubscriptions) {
             connection().fail(ProtocolError.MAX_SUBSCRIPTIONS.text(), CloseReason.MAX_SUBSCRIPTIONS_EXCEEDED);

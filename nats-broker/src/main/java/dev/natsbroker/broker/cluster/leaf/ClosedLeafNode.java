@@ -3,5 +3,5 @@ package dev.natsbroker.broker.cluster.leaf;
 import dev.natsbroker.broker.protocol.CloseReason;
 import java.time.Instant;
 
-/** A leaf node connection that has ended, as monitoring shows it. */
+/** A closed leaf node connection, retained for monitoring. */
 public record ClosedLeafNode(LeafFigures figures, CloseReason reason, Instant stop) {}

@@ -12,12 +12,12 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * Whether the two ends of a leaf node connection have one JetStream. A leaf node asks for that in its CONNECT, for the system account and
- * for each other account that it binds at the same hub; the hub decides. If they have not, JetStream's subjects do not cross, and the other
- * side is reached by its domain. Thread-safe.
+ * Negotiates whether a leaf node extends the JetStream of its hub. The leaf node requests this in its CONNECT, for the system account and for
+ * each other account that it binds to the same hub, and the hub decides. Without the extension, JetStream subjects do not cross the
+ * connection, and the other side is addressed by its domain. Thread-safe.
  */
 public final class JetStreamExtension {
-    /** In CONNECT: {@value #OF_SYSTEM} or {@value #OF_ACCOUNT}. A nats-server ignores it, and never agrees. */
+    /** The CONNECT field of the request: {@value #OF_SYSTEM} or {@value #OF_ACCOUNT}. A nats-server ignores it, and never accepts. */
     private static final String ASKED = "jvm_extends";
 
     private static final String AGREED = "jvm_extended";
@@ -27,12 +27,12 @@ public final class JetStreamExtension {
     private static final List<String> OF_SERVERS =
             List.of("$JSC.>", "$NRG.>", "$JS.API.>", "$BROKER.API.>", "$KV.>", "$OBJ.>");
 
-    /** What the store of a leaf node and the other servers of its cluster allow. */
+    /** Whether the store of a leaf node and the other servers of its cluster allow the extension. */
     public enum Standing {
         MAY_JOIN,
-        /** Too few routes are up to tell. */
+        /** Too few routes are up to decide. */
         UNKNOWN,
-        /** It or a server next to it has a JetStream cluster that is not the hub's. */
+        /** This server or one of its peers belongs to a JetStream cluster other than the hub's. */
         APART
     }
 
@@ -46,17 +46,17 @@ public final class JetStreamExtension {
     private final Supplier<BrokerOptions> options;
     private final Supplier<Standing> standing;
     private final ServerLog log;
-    /** The latest one for the system account. */
+    /** The hub's latest response for the system account. */
     private volatile Answer answer = Answer.NONE;
 
-    /** Both are asked whenever they matter. */
+    /** Both suppliers are queried on each use. */
     public JetStreamExtension(Supplier<BrokerOptions> options, Supplier<Standing> standing, ServerLog log) {
         this.options = options;
         this.standing = standing;
         this.log = log;
     }
 
-    /** Whether this server must not found a JetStream cluster, because it may still join that of its hub. */
+    /** Whether this server must not bootstrap a JetStream cluster, because it may still join that of its hub. */
     public boolean awaitsHub() {
         if (!isWanted() || standing.get() == Standing.APART) {
             return false;
@@ -76,7 +76,7 @@ public final class JetStreamExtension {
         return options.get().extendsJetStream();
     }
 
-    /** Whether a connection to {@code remote} would ask now. */
+    /** Whether a new connection to {@code remote} would request the extension. */
     boolean asks(LeafRemote remote) {
         BrokerOptions now = options.get();
         boolean hasJetStream = now.jetStream().enabled();
@@ -91,7 +91,7 @@ public final class JetStreamExtension {
         return isUsed && (answer == Answer.NONE || answer == Answer.AGREED) && isAtHubOfSystem(remote);
     }
 
-    /** Adds the wish to a CONNECT. */
+    /** Adds the extension request to a CONNECT. */
     static PeerHandshake ask(PeerHandshake connect, Account account) {
         return connect.with(ASKED, account.isSystem() ? OF_SYSTEM : OF_ACCOUNT);
     }
@@ -104,7 +104,7 @@ public final class JetStreamExtension {
                 .anyMatch(url -> remote.options().urls().stream().anyMatch(url::isAt));
     }
 
-    /** Notes what the hub has said; returns whether the connection is within one JetStream. */
+    /** Records the hub's response; returns whether the connection extends JetStream. */
     boolean answered(PeerHandshake hub, Account account, boolean hasAsked) {
         boolean isExtended = hasAsked && hub.is(AGREED);
         if (!account.isSystem() || !isWanted()) {
@@ -123,11 +123,11 @@ public final class JetStreamExtension {
             log.warn(
                     "JetStream not extended: hub " + name
                             + " has no JetStream cluster that this server may join, or does not"
-                            + " bind this connection to its system account. Set extension_hint: no_extend to run JetStream apart");
+                            + " bind this connection to its system account. Set extension_hint: no_extend to run a separate JetStream");
         } else if (standing.get() == Standing.APART) {
             log.warn(
                     "JetStream not extended: this server belongs to a cluster of its own. Set extension_hint: no_extend to"
-                            + " keep it so, or start all servers of this cluster with empty stores to extend hub "
+                            + " keep it separate, or start all servers of this cluster with empty stores to extend hub "
                             + name);
         }
         return isExtended;
@@ -135,7 +135,7 @@ public final class JetStreamExtension {
 
     // ---- the hub ----
 
-    /** Whether the connection of a leaf node that has sent {@code connect} is within one JetStream. */
+    /** Whether the hub accepts the extension for a leaf node that sent {@code connect}. */
     boolean agrees(PeerHandshake connect, Account account) {
         boolean isSameAccount = account.isSystem()
                 ? connect.text(ASKED).equals(OF_SYSTEM)
@@ -162,7 +162,7 @@ public final class JetStreamExtension {
 
     // ---- both ----
 
-    /** The subjects of JetStream that do not cross a connection of {@code account}. */
+    /** The JetStream subjects that do not cross a connection of {@code account}. */
     List<String> keptApart(Account account, boolean isExtended) {
         if (isExtended || "".equals(options.get().jetStream().defaultDomains().get(account.name()))) {
             return List.of();

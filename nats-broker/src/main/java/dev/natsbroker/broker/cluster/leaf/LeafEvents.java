@@ -12,11 +12,11 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the {@link LeafWatcher} of one leaf node connection. Owned by the connection's event loop. */
+/** Reports the events of one leaf node connection to the {@link LeafWatcher}. Owned by the connection's event loop. */
 final class LeafEvents {
     private final PeerConnection connection;
     private final LeafNodes nodes;
-    /** The leaf node as events show it; null until its login is decided. */
+    /** The description of the leaf node in events; null until authentication has completed. */
     private @Nullable SenderInfo origin;
 
     LeafEvents(PeerConnection connection, LeafNodes nodes) {
@@ -29,13 +29,13 @@ final class LeafEvents {
         nodes.watcher().loggedIn(origin);
     }
 
-    /** This server has logged in at the other one, for its own {@code account}. */
+    /** This server has authenticated with the remote server, for its local {@code account}. */
     void bound(Account account) {
         origin = describe(PeerHandshake.empty(), account.name(), null, null);
         nodes.watcher().loggedIn(origin);
     }
 
-    /** @param user the name that it has said */
+    /** @param user the user name that the leaf node sent */
     void rejected(PeerHandshake said, @Nullable String user, AuthResult.Rejected rejection) {
         AuthResult.ByCallout callout = rejection.callout();
         UserIdentity entry = callout == null ? null : callout.entry();

@@ -5,14 +5,14 @@ import dev.natsbroker.broker.cluster.PeerFigures;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leaf node connection as monitoring shows it.
+ * The monitoring statistics of a leaf node connection.
  *
  * @param name the name of the other server
- * @param account the account here that it belongs to
+ * @param account the local account that the connection is bound to
  * @param isSpoke whether this server is the leaf node
- * @param isIsolated whether the other server is not told of other leaf nodes
+ * @param isIsolated whether the interest of other leaf nodes is withheld from the remote server
  * @param version the version of the other server
- * @param user as whom it has logged in here; null if this server has connected
+ * @param user the user that the remote server authenticated as; null for a solicited connection
  */
 public record LeafFigures(
         PeerFigures connection,

@@ -35,8 +35,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The account of a leaf node connection: takes messages for those who listen at the other end, brings those that come from there to their
- * receivers here, and tells the other server who listens here. Owned by the connection's event loop, but for {@link #forward}.
+ * The account of a leaf node connection: forwards messages to remote subscribers, delivers inbound messages to local receivers, and announces
+ * local interest. Owned by the connection's event loop, except for {@link #forward}.
  */
 final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
     private static final PeerMessages MESSAGES = PeerMessages.ofLeafNode();
@@ -48,22 +48,22 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
     private final RemoteInterest remote;
     private final MessageSource source;
     private final QueueNames arrivedQueues;
-    /** For messages whose subject is another one here: the other server could not choose members of its queue groups. */
+    /** The source of messages whose subject is mapped here, for which the remote server could not choose queue groups. */
     private final MessageSource mappedSource;
 
     private final MatchCache receivers;
     /** The cluster of the leaf node; null if the other server is the hub. */
     private final byte @Nullable [] origin;
 
-    /** Null unless the other server is the hub: only that one has gateways to pass requests on from. */
+    /** Null unless the remote server is the hub, since only a hub forwards requests from gateways. */
     private final @Nullable MappedReplies replies;
 
     private final boolean takesHeaders;
     private @Nullable InterestListener listener;
-    /** The sources of the account's mappings that the other server was told of. */
+    /** The sources of the account's mappings that were announced to the remote server. */
     private Set<String> mapped = Set.of();
 
-    /** @param queues where the decoder shows the queue groups that a message is for */
+    /** @param queues the decoder's queue names of the current message */
     LeafLink(LeafNode node, LeafPeer peer, OutboundLink link, QueueNames queues) {
         this.node = node;
         this.peer = peer;
@@ -90,19 +90,19 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
         return peer;
     }
 
-    /** Who listens at the other end. */
+    /** The interest of the remote server. */
     RemoteInterest remote() {
         return remote;
     }
 
-    // ---- from here to there ----
+    // ---- outbound ----
 
     @Override
     public ConnectionKind kind() {
         return ConnectionKind.LEAF;
     }
 
-    /** {@inheritDoc} Those who listen at a leaf node listen in this cluster; a hub is announced separately. */
+    /** {@inheritDoc} A leaf node's subscribers count as subscribers of this cluster; a hub is announced separately. */
     @Override
     public boolean isAnnounced() {
         return !peer.isHub();
@@ -114,7 +114,7 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
             byte[] cluster = from.origin();
             return cluster == null || !Arrays.equals(cluster, origin);
         }
-        // What comes from elsewhere in this cluster goes to the hub by the server that it comes from.
+        // A message from another server of this cluster is sent to the hub by that server.
         return from.kind() != ConnectionKind.ROUTE && from.kind() != ConnectionKind.GATEWAY && !from.isHub();
     }
 
@@ -128,7 +128,7 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
         if (!peer.isHub()) {
             return true;
         }
-        // What a hub shares between two of its accounts is its own matter.
+        // Sharing between two of the hub's accounts is left to the hub.
         boolean isOfSameHub = from.isHub()
                 && from.skipped() instanceof LeafLink other
                 && other.peer.cluster().equals(peer.cluster());
@@ -149,7 +149,7 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
         if (!peer.rules().maySend(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())) {
             return peer.isHub() ? DeliveryDenial.PUBLISH_DENIED : DeliveryDenial.SUBSCRIPTION_DENIES;
         }
-        // The headers of a trace make a message longer, and one that is too long would end the connection.
+        // Trace headers enlarge a message, and an oversized message would close the connection.
         return message.bodyLength() > node.nodes().maxPayload() ? DeliveryDenial.TOO_LARGE : null;
     }
 
@@ -197,7 +197,7 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
         try {
             append(target, message, queues);
         } finally {
-            message.reroute(buffer, offset, length); // for the next receiver
+            message.reroute(buffer, offset, length); // restored for the next receiver
         }
     }
 
@@ -209,7 +209,7 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
         }
     }
 
-    // ---- from there to here ----
+    // ---- inbound ----
 
     void receive(PeerMessage received, Router router) {
         peer.account().traffic().countReceived(ConnectionKind.LEAF, 1, received.size(), router.batch());
@@ -231,7 +231,7 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
         }
     }
 
-    /** A trace must not publish for a leaf node what it may not publish itself. Only a hub that this server has chosen is trusted. */
+    /** A trace must not publish to a subject that the leaf node itself may not publish to. Only a hub that this server solicited is trusted. */
     private boolean mayHaveReports(Trace trace) {
         byte[] subject = trace.destination();
         return peer.isHub() && node.isSolicited()
@@ -251,22 +251,22 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
         }
     }
 
-    /** Whether the other server has said before that somebody listens to this. */
+    /** Whether the remote server has already announced this subscription. */
     boolean has(PeerInterest said) {
         return remote.has(new InterestKey(said.subject(), said.queue(), origin));
     }
 
-    /** So many listen there. */
+    /** Adds or updates a remote subscription. */
     void set(PeerInterest said) {
         remote.set(new PeerInterest(origin, null, said.subject(), said.queue(), said.members()));
     }
 
-    /** Nobody listens there any more. */
+    /** Removes a remote subscription. */
     void remove(PeerInterest said) {
         remote.remove(new PeerInterest(origin, null, said.subject(), said.queue(), said.members()));
     }
 
-    // ---- who listens here ----
+    // ---- local interest ----
 
     void announceTo(InterestAnnouncer announcer) {
         InterestListener added = announcer.listener(this);
@@ -275,7 +275,7 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
         announceMappings();
     }
 
-    /** Messages are mapped where they arrive, so whoever listens to the result listens to the sources, too. */
+    /** Messages are mapped on arrival, so interest in a mapping's destination is also interest in its source. */
     void announceMappings() {
         MappingTable mappings = peer.account().mappings();
         Set<String> before = mapped;
@@ -297,7 +297,7 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
         write(new InterestKey(subject.getBytes(StandardCharsets.UTF_8), null, null), count, link.staged());
     }
 
-    /** Whether the other server learns of a subscription. */
+    /** Whether a subscription is announced to the remote server. */
     private boolean counts(Subscription subscription) {
         if (subscription.sink() == this || subscription.sink().isObserver()) {
             return false;
@@ -315,7 +315,7 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
         return subscription.origin() == null || !Arrays.equals(subscription.origin(), origin);
     }
 
-    /** Whether it has come over a leaf node connection, of this server or of another one in the cluster. */
+    /** Whether the subscription came from a leaf node connection, of this server or of another one in the cluster. */
     private static boolean isOfLeafNode(Subscription subscription) {
         return subscription.origin() != null
                 || (subscription.sink() instanceof LinkSink other && other.kind() == ConnectionKind.LEAF);

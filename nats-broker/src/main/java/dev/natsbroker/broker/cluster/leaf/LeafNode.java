@@ -18,8 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leaf node connection, of which one end is the hub. It belongs to one account on each side. How the two get to know each other depends on
- * who has connected; from then on both ends are alike. Owned by the connection's event loop.
+ * A leaf node connection, of which one end is the hub. It is bound to one account on each side. The handshake depends on which side solicited
+ * the connection; after it, both ends behave the same. Owned by the connection's event loop.
  */
 abstract class LeafNode implements PeerSession {
     private static final String LOOP_DETECTION = "$LDS.";
@@ -43,34 +43,34 @@ abstract class LeafNode implements PeerSession {
         return nodes;
     }
 
-    /** Whether this server has connected to the other one. */
+    /** Whether this server initiated the connection. */
     abstract boolean isSolicited();
 
-    /** Waits for a decision; the other server's further lines have to wait, too. */
+    /** Suspends decoding of the remote server's input while a decision is pending. */
     void decide() {
         isDeciding = true;
     }
 
-    /** The decision was made. */
+    /** Resumes decoding after the decision. */
     void decided() {
         isDeciding = false;
     }
 
-    /** Both know each other now: tells the other server who listens here. */
+    /** Completes the handshake, and announces the local interest to the remote server. */
     void establish(LeafPeer peer) {
         connection.named(peer.name());
         LeafLink made = new LeafLink(this, peer, connection.link(), nodes.queuesOf(connection.loop()));
         link = made;
         nodes.established(this);
         connection.established();
-        connection.flush(); // what was said before leaves first
+        connection.flush(); // flush the earlier lines first
         connection.send(("LS+ " + nodes.loopDetection(peer.account()) + "\r\n").getBytes(StandardCharsets.US_ASCII));
         made.announceTo(new InterestAnnouncer(connection.link()));
         connection.ping();
         connection.flush();
     }
 
-    /** The configuration or an account has changed. */
+    /** Applies a change of the configuration or of an account. */
     void refresh() {
         LeafLink established = link;
         if (established != null && !isClosing()) {
@@ -133,18 +133,18 @@ abstract class LeafNode implements PeerSession {
         }
     }
 
-    /** How many subscriptions the other server may have here; negative for no limit. */
+    /** The subscription limit of the remote server; negative for no limit. */
     int maxSubscriptions() {
         return AccountLimits.UNLIMITED;
     }
 
-    /** How many it has. */
+    /** The number of the remote server's subscriptions. */
     int subscriptionCount() {
         LeafLink established = link;
         return established == null ? 0 : established.remote().size();
     }
 
-    /** A leaf node must not ask for a subject that it may not have; what it has of a wildcard is looked at message by message. */
+    /** A leaf node must not subscribe to a denied subject; wildcard subscriptions are filtered per message. */
     private static boolean isRefused(LeafPeer peer, byte[] bytes) {
         return Subjects.isLiteral(bytes, 0, bytes.length) && !peer.rules().maySend(bytes, 0, bytes.length);
     }
@@ -156,15 +156,15 @@ abstract class LeafNode implements PeerSession {
                 CloseReason.DUPLICATE_ROUTE);
     }
 
-    /** Ends the connection for a reason that would end the next one, too. */
+    /** Closes the connection for a reason that would also close the next one. */
     private void refuse(String error, CloseReason reason) {
-        postpone(LeafNodes.LONG_PAUSE_NANOS); // first: the end plans the next attempt
+        postpone(LeafNodes.LONG_PAUSE_NANOS); // must come first: closing schedules the next attempt
         connection.fail(error, reason);
     }
 
-    /** This server shall not connect again before {@code nanos} have passed. */
+    /** Delays the next reconnect by {@code nanos}. */
     void postpone(long nanos) {
-        // The other server connects.
+        // The remote server is the one that reconnects.
     }
 
     @Override
@@ -209,7 +209,7 @@ abstract class LeafNode implements PeerSession {
         return peer.rules().mayReceive(buffer, offset, length) || isReply(buffer, offset, length);
     }
 
-    /** Replies to services of other accounts, and acknowledgements, go their way whatever the rules say. */
+    /** Replies to services of other accounts, and acknowledgements, bypass the permissions. */
     private static boolean isReply(byte[] buffer, int offset, int length) {
         return isBegunBy("_R_.", buffer, offset, length) || isBegunBy("$JS.ACK.", buffer, offset, length);
     }
@@ -233,12 +233,12 @@ abstract class LeafNode implements PeerSession {
                         + new String(bytes, offset, length, StandardCharsets.UTF_8));
     }
 
-    /** Reads the JSON of INFO or CONNECT; ends the connection and returns null if it is none. */
+    /** Parses the JSON of INFO or CONNECT; if it is invalid, closes the connection and returns null. */
     @Nullable
     PeerHandshake read(String verb, byte[] bytes, int offset, int length) {
         PeerHandshake said = PeerHandshake.read(bytes, offset, length);
         if (said == null) {
-            onMalformed(verb + " that is no JSON object");
+            onMalformed(verb + " that is not a JSON object");
         }
         return said;
     }
@@ -252,20 +252,20 @@ abstract class LeafNode implements PeerSession {
         nodes.ended(this, reason);
     }
 
-    // ---- what others ask; any thread ----
+    // ---- queries; any thread ----
 
     boolean isClosing() {
         return connection.isClosing();
     }
 
-    /** The other server; null before both know each other. */
+    /** The remote server; null before the handshake is complete. */
     @Nullable
     LeafPeer peer() {
         LeafLink established = link;
         return established == null ? null : established.peer();
     }
 
-    /** What monitoring shows; null before both know each other. */
+    /** The statistics for monitoring; null before the handshake is complete. */
     @Nullable
     LeafFigures figures(boolean withSubscriptions) {
         LeafLink established = link;
@@ -288,7 +288,7 @@ abstract class LeafNode implements PeerSession {
                 user());
     }
 
-    /** As whom the other server has logged in here; null if this one has connected. */
+    /** The user that the remote server authenticated as; null for a solicited connection. */
     @Nullable
     UserIdentity user() {
         return null;

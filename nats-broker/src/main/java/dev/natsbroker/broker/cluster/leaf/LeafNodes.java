@@ -36,15 +36,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leaf node connections of this server.
  *
- * <p>What is about connecting belongs to one event loop; the rest may be asked by any thread.
+ * <p>Dialing is owned by one event loop; everything else may be queried from any thread.
  */
 public final class LeafNodes {
-    /** So long nobody connects again after an error that only another configuration mends, such as a loop. */
+    /** The reconnect delay after an error that only a configuration change can fix, such as a loop. */
     static final long LONG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long REVIEW_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** Control lines between servers may be so many times longer than those of clients. */
+    /** The limit for control lines between servers, as a multiple of the limit for clients. */
     private static final int LINE_FACTOR = 16;
 
     private static final String CHARACTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
@@ -71,7 +71,7 @@ public final class LeafNodes {
     /**
      * The leaf nodes of one server.
      *
-     * @param loops serve the connections; the first one owns this
+     * @param loops serve the connections; the first loop owns this object
      * @param tls the TLS of the port; null for plain text
      */
     LeafNodes(
@@ -89,17 +89,17 @@ public final class LeafNodes {
         this.tls = tls;
     }
 
-    /** Takes over other certificates, for the connections from now on. */
+    /** Applies new certificates to future connections. */
     void use(@Nullable TlsSetup changed) {
         tls = changed;
     }
 
-    /** Notifies {@code newWatcher}, and nobody else, of leaf nodes that come and go from now on. */
+    /** Replaces the watcher that is notified when leaf nodes connect and disconnect. */
     public void watch(LeafWatcher newWatcher) {
         watcher = newWatcher;
     }
 
-    /** The configuration or an account has changed: logins are checked again, and other servers are told of other mappings. */
+    /** Applies a change of the configuration or of an account: reauthenticates the leaf nodes, and announces changed mappings. */
     void refresh() {
         open.forEach(node -> node.connection().loop().run(() -> {
             node.refresh();
@@ -115,7 +115,7 @@ public final class LeafNodes {
         }
     }
 
-    // ---- what connections ask ----
+    // ---- queries of connections ----
 
     BrokerClock clock() {
         return host.clock();
@@ -150,7 +150,7 @@ public final class LeafNodes {
         return cluster.equals(settings.cluster().get());
     }
 
-    /** What this server says of its cluster: its own name if it stands alone. */
+    /** The cluster name that this server reports; its own name if it is standalone. */
     private String clusterOrServer() {
         return Objects.requireNonNullElse(
                 settings.cluster().get(), settings.info().serverName());
@@ -173,7 +173,7 @@ public final class LeafNodes {
         return settings.maxSubscriptions();
     }
 
-    /** Where the decoder of {@code loop} shows the queue groups that a message is for. */
+    /** The queue names of the current message in the decoder of {@code loop}. */
     QueueNames queuesOf(LoopContext loop) {
         return host.decoderOf(loop).queues();
     }
@@ -190,12 +190,12 @@ public final class LeafNodes {
         return text.toString();
     }
 
-    /** A subject that only this server listens to: who hears of it from another one has found a loop. */
+    /** A subject that only this server subscribes to; if another server announces interest in it, there is a loop. */
     String loopDetection(Account account) {
         return loopDetection.computeIfAbsent(account, each -> "$LDS." + randomText(LOOP_ID_LENGTH));
     }
 
-    /** What this server says to those who connect. */
+    /** The INFO for inbound connections. */
     PeerHandshake introduction() {
         return settings.info()
                 .with("auth_required", true)
@@ -210,7 +210,7 @@ public final class LeafNodes {
                                 .toList());
     }
 
-    /** What this server says of itself where it connects. */
+    /** The fields that describe this server on solicited connections. */
     PeerHandshake self() {
         return PeerHandshake.empty()
                 .with("version", settings.info().text("version"))
@@ -224,18 +224,18 @@ public final class LeafNodes {
     }
 
     /**
-     * Counts one more connection of {@code account}, which has to be established then.
+     * Counts a new connection of {@code account}, which the caller must then establish.
      *
-     * @param max how many all servers together may have; negative for no limit
-     * @return whether there was room
+     * @param max the limit across all servers; negative for no limit
+     * @return whether the connection is within the limit
      */
     boolean tryCount(Account account, int max) {
         return account.leafNodes().tryAdd(max, clock().nanoTime());
     }
 
-    // ---- connections that come and go ----
+    // ---- connection lifecycle ----
 
-    /** The connection of a leaf node that has connected by WebSocket; on its loop. */
+    /** Creates the connection of an inbound WebSocket leaf node; on its loop. */
     public PeerConnection accept(InetSocketAddress address, LoopContext loop) {
         return connection(address, loop, null, ConnectionType.LEAFNODE_WS);
     }
@@ -253,7 +253,7 @@ public final class LeafNodes {
                         : new SolicitedLeafNode(made, this, remote));
     }
 
-    /** A socket is open, to {@code remote} unless it is null; on its loop. */
+    /** Handles a new socket, on its loop: outbound to {@code remote}, or inbound if that is null. */
     void opened(PeerSocket socket, @Nullable LeafRemote remote) {
         PeerConnection connection = connection(socket.address(), socket.loop(), remote, ConnectionType.LEAFNODE);
         if (remote == null) {
@@ -264,7 +264,7 @@ public final class LeafNodes {
         }
     }
 
-    /** Both servers know each other. An older connection of the same server has ended without a word, and goes. */
+    /** Registers a connection after its handshake. An older connection of the same server is stale, and is closed. */
     void established(LeafNode node) {
         LeafPeer peer = Objects.requireNonNull(node.peer());
         if (!node.isSolicited()) {
@@ -311,7 +311,7 @@ public final class LeafNodes {
         }
     }
 
-    /** The connections that have ended last, oldest first. Any thread. */
+    /** The most recently closed connections, oldest first. Any thread. */
     public List<ClosedLeafNode> closed() {
         return List.copyOf(closed);
     }
@@ -320,9 +320,9 @@ public final class LeafNodes {
         return dialers;
     }
 
-    // ---- changes from outside ----
+    // ---- external changes ----
 
-    /** Connects to the servers that the configuration names, and tells those who connect of {@code addresses}. */
+    /** Connects to the configured remotes, and advertises {@code addresses} to inbound leaf nodes. */
     void start(List<LeafRemote> configured, List<String> addresses) {
         urls = addresses;
         remotes = configured;
@@ -344,8 +344,8 @@ public final class LeafNodes {
     }
 
     /**
-     * Tells leaf nodes where the other servers of the cluster accept them. On the owner. A server that stops loses its routes, and keeps that
-     * to itself: a leaf node that is just signing in needs those addresses next.
+     * Advertises the leaf node addresses of the other servers of the cluster. On the owner. A stopping server does not advertise the loss of
+     * its routes, because a leaf node that is just connecting needs those addresses to fail over.
      */
     public void advertise(List<String> addresses) {
         if (!isStopped && !addresses.equals(urlsOfOthers)) {
@@ -354,7 +354,7 @@ public final class LeafNodes {
         }
     }
 
-    /** The same for leaf nodes that connect by WebSocket. On the owner. */
+    /** Advertises the addresses for WebSocket leaf nodes. On the owner. */
     public void advertiseWebSockets(List<String> addresses) {
         if (!isStopped && !addresses.equals(webSocketUrlsOfOthers)) {
             webSocketUrlsOfOthers = addresses;
@@ -362,7 +362,7 @@ public final class LeafNodes {
         }
     }
 
-    /** Connects to nobody any more, and ends all connections. */
+    /** Stops dialing, and closes all connections. */
     void stop() {
         isStopped = true;
         owner.run(() -> remotes.forEach(remote -> remote.dialer().stop()));

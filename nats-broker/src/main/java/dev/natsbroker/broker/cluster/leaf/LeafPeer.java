@@ -6,13 +6,13 @@ import dev.natsbroker.broker.cluster.PeerHandshake;
 /**
  * The server at the other end of a leaf node connection.
  *
- * @param info what it says of itself
- * @param cluster its cluster; a server that stands alone uses its own name
- * @param account the account here that the connection belongs to
- * @param remoteAccount the account there
+ * @param info its INFO or CONNECT
+ * @param cluster its cluster; a standalone server uses its own name
+ * @param account the local account that the connection is bound to
+ * @param remoteAccount the account on the remote server
  * @param isHub whether it is the hub, and this server the leaf node
- * @param isIsolated whether it is not told of other leaf nodes
- * @param rules the subjects that cross
+ * @param isIsolated whether the interest of other leaf nodes is withheld from it
+ * @param rules the subjects that may cross the connection
  */
 record LeafPeer(
         PeerHandshake info,
@@ -23,7 +23,7 @@ record LeafPeer(
         boolean isIsolated,
         LeafRules rules) {
 
-    /** Whether both are the same server with the same accounts, which has connected again. */
+    /** Whether both are the same server with the same accounts, that is, a reconnect. */
     boolean isSameAs(LeafPeer other) {
         return name().equals(other.name())
                 && cluster.equals(other.cluster)

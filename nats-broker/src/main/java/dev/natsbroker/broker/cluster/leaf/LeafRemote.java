@@ -23,7 +23,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps up the connection to a hub, or to one server of several. Owned by the loop of {@link LeafNodes}, but for what says otherwise. */
+/** Maintains the connection to a hub, or to one of its servers. Owned by the loop of {@link LeafNodes}, unless a method says otherwise. */
 final class LeafRemote extends ServerPool {
     private static final int PORT_MAX = 65_535;
 
@@ -34,7 +34,7 @@ final class LeafRemote extends ServerPool {
     private final @Nullable NKey key;
     private volatile TlsDialer tls;
 
-    /** @param credentials what the file holds that the options name; null for none */
+    /** @param credentials the contents of the configured credentials file; null for none */
     LeafRemote(
             LeafNodes nodes,
             LeafRemoteOptions options,
@@ -64,7 +64,7 @@ final class LeafRemote extends ServerPool {
         return shuffled;
     }
 
-    // ---- what the connection asks; any thread ----
+    // ---- queries of the connection; any thread ----
 
     LeafRemoteOptions options() {
         return options;
@@ -74,7 +74,7 @@ final class LeafRemote extends ServerPool {
         return account;
     }
 
-    /** The limits of all leaf node connections, with the time that this hub has for its first line. */
+    /** The common limits of leaf node connections, with this remote's timeout for the first INFO. */
     PeerLimits limits(PeerLimits all) {
         Duration first = options.firstInfoTimeout();
         return first == null
@@ -82,18 +82,18 @@ final class LeafRemote extends ServerPool {
                 : new PeerLimits(all.link(), all.pingNanos(), all.pingMax(), all.handshakeNanos() + first.toNanos());
     }
 
-    /** What this server signs with; null if it does not. */
+    /** The key that signs the nonce; null for none. */
     @Nullable
     NKey key() {
         return key;
     }
 
-    /** The token that says who this server is; empty for none. */
+    /** The user JWT of this server; empty for none. */
     String jwt() {
         return credentials == null ? "" : credentials.jwt();
     }
 
-    /** Takes over other certificates, for the connections from now on. */
+    /** Applies new certificates to future connections. */
     void use(TlsDialer changed) {
         tls = changed;
     }
@@ -111,7 +111,7 @@ final class LeafRemote extends ServerPool {
         return wanted != null && wanted.handshakeFirst().mode() != HandshakeFirst.Mode.OFF;
     }
 
-    /** Where to ask for a WebSocket; null without. */
+    /** The WebSocket URI; null if the remote does not use WebSocket. */
     @Nullable
     URI webSocket() {
         return url().isWebSocket() ? URI.create(url() + "/leafnode") : null;
@@ -122,7 +122,7 @@ final class LeafRemote extends ServerPool {
         connection.startTls(tls, certificateNameOf(url), url.port());
     }
 
-    /** A hub advertises IP addresses, while certificates hold names: the name of a configured server is used for all. */
+    /** A hub advertises IP addresses, while certificates contain host names: the name of a configured server is used for all. */
     private String certificateNameOf(ServerUrl url) {
         if (configured().contains(url) || !isAddress(url.host())) {
             return url.host();
@@ -159,7 +159,7 @@ final class LeafRemote extends ServerPool {
             if (url.port() > 0 && url.port() <= PORT_MAX) {
                 return url.withLogin(url().login());
             }
-            problem = "has no port, or no valid one";
+            problem = "has a missing or invalid port";
         } catch (IllegalArgumentException e) {
             problem = String.valueOf(e.getMessage());
         }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Which subjects cross a leaf node connection. Thread-safe. */
+/** The permissions that determine which subjects cross a leaf node connection. Thread-safe. */
 final class LeafRules {
     private static final SubjectGate WITHOUT_REPLICAS = SubjectGate.without(List.of("$NRG.>"));
 
@@ -29,10 +29,10 @@ final class LeafRules {
     /**
      * The rules of one side.
      *
-     * @param out the subjects of messages to the other side
-     * @param in the subjects of messages from there
-     * @param responses the requests that the other side may answer beyond that; null if its user has no such permission
-     * @param apart the subjects of JetStream that each side has for itself
+     * @param out the permitted subjects of outbound messages
+     * @param in the permitted subjects of inbound messages
+     * @param responses the requests that the remote side may additionally respond to; null if its user has no such permission
+     * @param apart the JetStream subjects that are local to each side
      * @param isSystem whether the connection belongs to the system account
      * @param isHub whether the other side is the hub
      */
@@ -44,9 +44,9 @@ final class LeafRules {
             boolean isSystem,
             boolean isHub) {
         this.out = SubjectGate.of(out, apart);
-        // A leaf node with an empty default_js_domain sends the API of JetStream to its hub on purpose.
+        // A leaf node with an empty default_js_domain sends JetStream API requests to its hub on purpose.
         List<String> dropped = isHub || isSystem ? apart : List.of();
-        // Who may respond may publish nothing else unless it is listed.
+        // A user with response permissions may publish nothing else unless it is explicitly allowed.
         this.in = responses != null && in.allow() == null ? SubjectGate.closed() : SubjectGate.of(in, dropped);
         this.deniedGroups = out.deny().stream()
                 .map(entry -> entry.strip().split("\\s+", -1))
@@ -58,25 +58,25 @@ final class LeafRules {
         this.isOpen = responses == null && out.equals(SubjectRules.allowAll()) && in.equals(SubjectRules.allowAll());
     }
 
-    /** The same rules, and {@code denied} as well. */
+    /** Returns the rules with {@code denied} added to the deny list. */
     static SubjectRules with(SubjectRules rules, List<String> denied) {
         List<String> all = new ArrayList<>(rules.deny());
         all.addAll(denied);
         return new SubjectRules(rules.allow(), all);
     }
 
-    /** Whether a message may leave for the other side. */
+    /** Whether a message may be sent to the remote side. */
     boolean maySend(byte[] buffer, int offset, int length) {
         return (isOpen && buffer[offset] != '$') || out.passes(buffer, offset, length);
     }
 
-    /** Whether members of a queue group at the other side may have any message of their subscription. */
+    /** Whether remote members of a queue group may receive any message of their subscription. */
     boolean mayServe(byte[] subject, byte[] queue) {
         return Stream.of(deniedGroups)
                 .noneMatch(deny -> Subjects.covers(deny.subject(), subject) && Subjects.matches(deny.queue(), queue));
     }
 
-    /** Whether they may have a message with this subject. */
+    /** Whether remote members of a queue group may receive a message with this subject. */
     boolean maySendToQueue(byte[] buffer, int offset, int length, byte[] queue) {
         for (QueueDeny deny : deniedGroups) {
             byte[] filter = deny.subject();
@@ -92,31 +92,31 @@ final class LeafRules {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** {@code message} leaves for the other side, which may answer it then. */
+    /** Records that {@code message} is sent to the remote side, which may then respond to it. */
     void sending(Message message) {
         if (responses != null && message.hasReply()) {
             responses.allow(message.buffer(), message.replyOffset(), message.replyLength());
         }
     }
 
-    /** Whether a message may come from the other side, responses aside. */
+    /** Whether a message may be received from the remote side, not counting response permissions. */
     boolean mayReceive(byte[] buffer, int offset, int length) {
         return (isOpen && buffer[offset] != '$') || in.passes(buffer, offset, length);
     }
 
-    /** Whether a message from the other side is a response that it may send; if so, it may send one less. */
+    /** Whether an inbound message is a permitted response; if so, uses up one response of the permit. */
     boolean takesAsResponse(byte[] buffer, int offset, int length) {
         return responses != null && responses.use(buffer, offset, length);
     }
 
-    /** Whether {@code message} may be answered. Replicas believe what a server of their cluster publishes, be it a response. */
+    /** Whether {@code message} may be responded to. Replicas trust anything that a server of their cluster publishes, even a response. */
     boolean mayAnswer(Message message) {
         return !isSystem
                 || !message.hasReply()
                 || WITHOUT_REPLICAS.passes(message.buffer(), message.replyOffset(), message.replyLength());
     }
 
-    /** Whether the hub may have something for a subscription here. */
+    /** Whether the hub may have messages for a local subscription to {@code subject}. */
     boolean mayAsk(String subject) {
         return in.passesPartOf(bytes(subject));
     }

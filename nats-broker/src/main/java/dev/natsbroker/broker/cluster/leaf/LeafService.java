@@ -30,7 +30,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The port for leaf nodes, and the connections to the servers that this one extends. */
+/** The leaf node listener and the connections to the configured remotes. */
 public final class LeafService implements AutoCloseable {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
 
@@ -47,13 +47,13 @@ public final class LeafService implements AutoCloseable {
     }
 
     /**
-     * Opens the port if there is one; others are served, and connected to, from {@link #start} on.
+     * Binds the listener, if one is configured; connections are accepted and solicited once {@link #start} is called.
      *
-     * @param self what the server says of itself to all other servers
-     * @param admission decides who may connect; another one after each change
-     * @param cluster the name of this server's cluster; null if it stands alone
+     * @param self the INFO fields that this server sends to all other servers
+     * @param admission supplies the current admission, which is replaced on each change
+     * @param cluster the name of this server's cluster; null for a standalone server
      * @throws BindFailedException if the address cannot be listened on
-     * @throws IllegalArgumentException if a file or a key that the options name is of no use
+     * @throws IllegalArgumentException if a configured file or key is invalid
      */
     public static LeafService open(
             BrokerOptions options,
@@ -107,14 +107,14 @@ public final class LeafService implements AutoCloseable {
     }
 
     /**
-     * Loads what a reload may change: the certificates.
+     * Loads the reloadable settings: the certificates.
      *
-     * @return takes it over
+     * @return the action that applies them
      */
     public Runnable prepare(BrokerOptions options) {
         TlsSetup ofPort = tlsOfPort(options, host);
         Map<LeafRemote, TlsDialer> ofRemotes = new HashMap<>();
-        // A reload that adds, removes or moves a remote has been refused.
+        // A reload that adds, removes or moves a remote has already been rejected.
         for (int i = 0; i < remotes.size(); i++) {
             ofRemotes.put(remotes.get(i), tlsOf(options.leafNodes().remotes().get(i), host));
         }
@@ -164,7 +164,7 @@ public final class LeafService implements AutoCloseable {
     }
 
     /**
-     * Serves leaf nodes, and connects to the servers that the configuration names.
+     * Starts accepting leaf nodes, and connects to the configured remotes.
      *
      * @param addresses where leaf nodes reach this server
      */
@@ -180,7 +180,7 @@ public final class LeafService implements AutoCloseable {
         return nodes;
     }
 
-    /** The address that is listened on; null without a port. */
+    /** The listen address; null without a listener. */
     public @Nullable InetSocketAddress address() {
         return port == null ? null : port.address();
     }

@@ -8,14 +8,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the leaf node connections of this server go by.
+ * The settings of this server's leaf node connections.
  *
  * @param options the configuration
- * @param info what the server says of itself to all other servers
- * @param admission decides who may connect; another one after each change
- * @param cluster the name of this server's cluster; null if it stands alone
- * @param extension says whether both sides have one JetStream
- * @param limits how long a connection may take for what it does
+ * @param info the INFO fields that this server sends to all other servers
+ * @param admission supplies the current admission, which is replaced on each change
+ * @param cluster the name of this server's cluster; null for a standalone server
+ * @param extension negotiates whether the leaf node extends the hub's JetStream
+ * @param limits the timeouts and limits of a connection
  * @param maxControlLine the limit for control lines of clients, in bytes
  * @param maxPayload the limit for headers and payload of a message, in bytes
  * @param maxSubscriptions the limit for the subscriptions of a connection; negative for none

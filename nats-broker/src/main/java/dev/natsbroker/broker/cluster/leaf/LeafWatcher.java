@@ -5,20 +5,20 @@ import dev.natsbroker.broker.cluster.PeerTraffic;
 import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.protocol.CloseReason;
 
-/** Is notified of leaf nodes that come and go. Called on their event loops: must not wait. Thread-safe. */
+/** Is notified when leaf nodes connect and disconnect. Called on their event loops, so it must not block. Thread-safe. */
 public interface LeafWatcher {
-    /** Nobody. */
+    /** A watcher that does nothing. */
     LeafWatcher NONE = new LeafWatcher() {};
 
-    /** This server has become the hub of a leaf node, whichever of the two has connected. */
+    /** This server has become the hub of a leaf node, regardless of which side solicited the connection. */
     default void extended(Account account) {}
 
-    /** A leaf node has logged in. */
+    /** A leaf node has authenticated. */
     default void loggedIn(SenderInfo leafNode) {}
 
-    /** A leaf node is rejected about which the auth callout of an account was asked. */
+    /** A leaf node was rejected after the auth callout of an account was consulted. */
     default void refusedByService(SenderInfo leafNode, Account account, String reason) {}
 
-    /** The connection of a leaf node has ended that had logged in, or was rejected. */
+    /** The connection of an authenticated or rejected leaf node has closed. */
     default void closed(SenderInfo leafNode, PeerTraffic traffic, CloseReason reason) {}
 }

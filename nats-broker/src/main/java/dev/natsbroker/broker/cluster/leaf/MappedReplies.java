@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.AtomicIntegerArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that a hub has passed on from other clusters; see {@link GatewayReplies}. Receivers here see the reply subject that the requester
- * wrote. For a moment, what they publish to it goes to the hub with the names before it again; by then the hub has heard of the requester.
+ * Tracks the requests that a hub forwarded from other clusters; see {@link GatewayReplies}. Local receivers see the original reply subject.
+ * For a short time, their replies are sent to the hub with the gateway prefix restored; after that, the hub knows the requester's interest.
  *
- * <p>Owned by the connection's event loop, but for {@link #subjectOf}.
+ * <p>Owned by the connection's event loop, except for {@link #subjectOf}.
  */
 final class MappedReplies implements GatewayReplies.Listener {
     private static final long REPLY_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -29,7 +29,7 @@ final class MappedReplies implements GatewayReplies.Listener {
     private final LinkSink hub;
     private final LoopContext loop;
     private final Map<String, byte[]> byPlainSubject = new ConcurrentHashMap<>();
-    /** How many of them there are for each hash, so that other messages pass without a key being made for them. */
+    /** The number of entries per hash, so that other messages pass without allocating a key. */
     private final AtomicIntegerArray counts = new AtomicIntegerArray(SLOTS);
 
     MappedReplies(LinkSink hub, LoopContext loop) {
@@ -37,7 +37,7 @@ final class MappedReplies implements GatewayReplies.Listener {
         this.loop = loop;
     }
 
-    /** Takes the names away from the subject of a reply, before any rule looks at it: the next server would do so. */
+    /** Strips the gateway prefix from the subject of a reply before permissions are checked, since the next server would strip it. */
     static void unmapSubject(Message message) {
         int names = MessageSource.HIDDEN_REPLY_LENGTH;
         while (GatewayReplies.isReply(message)) {
@@ -45,7 +45,7 @@ final class MappedReplies implements GatewayReplies.Listener {
         }
     }
 
-    /** The same for the reply subject of a request; {@code listener} learns of the names. */
+    /** Strips the gateway prefix from the reply subject of a request, and reports it to {@code listener}. */
     static void unmapReply(Message message, Account account, GatewayReplies.Listener listener) {
         boolean hadNames = message.hasReply() && GatewayReplies.hide(message, account, listener);
         while (hadNames) {
@@ -74,7 +74,7 @@ final class MappedReplies implements GatewayReplies.Listener {
         });
     }
 
-    /** The subject under which the hub has to get {@code message}; null for its own. Any thread. */
+    /** The subject under which {@code message} must be sent to the hub; null for its own subject. Any thread. */
     byte @Nullable [] subjectOf(Message message) {
         byte[] buffer = message.subjectBuffer();
         int offset = message.subjectOffset();

@@ -4,20 +4,20 @@ import dev.natsbroker.broker.cluster.PeerHandshake;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of the cluster at the other end of a leaf node connection. It becomes a field of the lines that tell other servers of its interest and
- * messages. With a blank or a line end in it, a leaf node could write such lines itself, for any account.
+ * Validates the cluster name at the other end of a leaf node connection. The name becomes a field of the protocol lines that forward its
+ * interest and messages to other servers. With a space or line break in it, a leaf node could inject such lines for any account.
  */
 final class RemoteClusterName {
     private static final int LENGTH_MAX = 256;
 
     private RemoteClusterName() {}
 
-    /** The cluster of the server that has said so; a server that stands alone goes by its own name. */
+    /** The cluster name in the handshake {@code said}; a standalone server uses its own name. */
     static String of(PeerHandshake said) {
         return said.cluster().isEmpty() ? LeafPeer.nameIn(said) : said.cluster();
     }
 
-    /** Why {@code origin} cannot be used, or null if it can. */
+    /** Returns why {@code origin} is invalid, or null if it is valid. */
     static @Nullable String refusalOf(String origin) {
         if (origin.isEmpty()) {
             return "leafnode has neither a cluster name nor a server name";

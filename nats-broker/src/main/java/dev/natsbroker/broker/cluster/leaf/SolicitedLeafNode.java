@@ -14,18 +14,18 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A server that this one has connected to, and signs in at. */
+/** An outbound leaf node connection, on which this server authenticates with the remote server. */
 final class SolicitedLeafNode extends LeafNode {
     private static final long OLD_VERSION_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
-    /** The account's limit keeps out those who connect, not what this server's own configuration asks for. */
+    /** The account's limit applies to inbound leaf nodes, not to the remotes in this server's own configuration. */
     private static final int NO_LIMIT = -1;
 
     private final LeafRemote remote;
     private final LeafEvents events;
-    /** The first INFO of the other server; null before it has come. */
+    /** The first INFO of the other server; null before it has arrived. */
     private @Nullable PeerHandshake first;
 
-    /** Whether its CONNECT has asked for one JetStream with the other server. */
+    /** Whether this server's CONNECT requested to extend the remote server's JetStream. */
     private boolean asksToExtend;
 
     SolicitedLeafNode(PeerConnection connection, LeafNodes nodes, LeafRemote remote) {
@@ -60,7 +60,7 @@ final class SolicitedLeafNode extends LeafNode {
 
     @Override
     public void onConnect(byte[] bytes, int offset, int length) {
-        onMalformed("CONNECT from a server that was connected to");
+        onMalformed("unexpected CONNECT on a solicited leaf node connection");
     }
 
     @Override
@@ -75,14 +75,15 @@ final class SolicitedLeafNode extends LeafNode {
         } else if (peer() == null && said.is("connect_info")) {
             bound(said);
         }
-        if (!isClosing()) { // a port of another kind tells of addresses, too
+        if (!isClosing()) { // listeners of other types advertise addresses, too
             remote.discovered(said.texts(remote.url().isWebSocket() ? "ws_connect_urls" : "leafnode_urls"));
         }
     }
 
     private void introduced(PeerHandshake said) {
         if (said.number("client_id") == 0 || said.texts("leafnode_urls").isEmpty()) {
-            onMalformed("This is no port for leaf nodes: use the one of the leafnodes block there, usually 7422");
+            onMalformed(
+                    "This is not a leaf node port: use the port of the remote server's leafnodes block, usually 7422");
         } else if (remote.webSocket() == null
                 && connection().tls() == null
                 && (said.is("tls_required") || remote.wantsTls())) {
@@ -157,7 +158,7 @@ final class SolicitedLeafNode extends LeafNode {
                 new LeafRules(out, in, null, apart, remote.account().isSystem(), !options.hub())));
     }
 
-    /** Which subjects cross is settled at the login, so another wish needs another connection. */
+    /** The subjects that cross are fixed at authentication, so a change of the extension request requires a new connection. */
     void reviewExtension() {
         if (!isClosing() && asksToExtend != nodes().extension().asks(remote)) {
             nodes().log()

@@ -8,11 +8,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subjects that may pass in one direction. The rules may come from the other server, and may name queue groups: an entry that is no subject
- * matches no message. Immutable.
+ * The subjects that may pass in one direction. The rules may come from the other server, and may name queue groups: an entry that is not a
+ * plain subject matches no message. Immutable.
  */
 final class SubjectGate {
-    /** Null for all. */
+    /** Null if all subjects are allowed. */
     private final byte @Nullable [][] allowed;
 
     private final byte[][] denied;
@@ -22,17 +22,17 @@ final class SubjectGate {
         this.denied = filters(denied);
     }
 
-    /** What {@code rules} allow, but for {@code denied}. */
+    /** Allows what {@code rules} allow, except {@code denied}. */
     static SubjectGate of(SubjectRules rules, List<String> denied) {
         return new SubjectGate(rules.allow(), Stream.concat(rules.deny().stream(), denied.stream()));
     }
 
-    /** Everything but {@code denied}. */
+    /** Allows everything except {@code denied}. */
     static SubjectGate without(List<String> denied) {
         return new SubjectGate(null, denied.stream());
     }
 
-    /** Nothing passes. */
+    /** Allows nothing. */
     static SubjectGate closed() {
         return new SubjectGate(List.of(), Stream.empty());
     }
@@ -58,7 +58,7 @@ final class SubjectGate {
         return false;
     }
 
-    /** Whether a subscription to {@code subject} may get anything that passes. */
+    /** Whether a subscription to {@code subject} matches any subject that passes. */
     boolean passesPartOf(byte[] subject) {
         return (allowed == null || Stream.of(allowed).anyMatch(filter -> Subjects.collides(filter, subject)))
                 && Stream.of(denied).noneMatch(filter -> Subjects.covers(filter, subject));

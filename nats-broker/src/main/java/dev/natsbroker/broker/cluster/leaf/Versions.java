@@ -3,13 +3,13 @@ package dev.natsbroker.broker.cluster.leaf;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Versions of servers, as {@code 2.15.1}. */
+/** Server versions such as {@code 2.15.1}. */
 final class Versions {
     private static final Pattern NUMBERS = Pattern.compile("v?(\\d{1,6})\\.(\\d{1,6})\\.(\\d{1,6}).*");
 
     private Versions() {}
 
-    /** Compares two versions; a text that is none counts as the oldest. */
+    /** Compares two versions; an invalid version counts as the oldest. */
     static int compare(String one, String other) {
         Matcher a = NUMBERS.matcher(one);
         Matcher b = NUMBERS.matcher(other);

@@ -1,4 +1,4 @@
-/** Servers that extend this one for some of its accounts, and servers that this one extends. */
+/** Leaf node connections, inbound and solicited, which extend a hub for some of its accounts. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.cluster.leaf;

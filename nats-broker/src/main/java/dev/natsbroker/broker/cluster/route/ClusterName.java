@@ -3,24 +3,24 @@ package dev.natsbroker.broker.cluster.route;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 
 /**
- * The name of the cluster. Servers without a configured one begin with a random one each, and take over those of others until all have the same:
- * a configured name wins, otherwise the greater one. Immutable.
+ * The name of the cluster. Servers without a configured name start with a random one, and adopt the names of their peers until all agree: a
+ * configured name wins, otherwise the greater name. Immutable.
  *
  * @param text the name
- * @param isDynamic whether nobody has configured it
+ * @param isDynamic whether the name was generated rather than configured
  */
 record ClusterName(String text, boolean isDynamic) {
-    /** The name that {@code said} gives. */
+    /** The cluster name in the handshake {@code said}. */
     static ClusterName of(PeerHandshake said) {
         return new ClusterName(said.cluster(), said.is("cluster_dynamic"));
     }
 
-    /** Whether a server with this name takes over {@code other}. */
+    /** Whether a server with this name adopts {@code other}. */
     boolean yieldsTo(ClusterName other) {
         return isDynamic && !text.equals(other.text) && (!other.isDynamic || text.compareTo(other.text) < 0);
     }
 
-    /** Whether servers with these names can belong together. */
+    /** Whether servers with these names can form a cluster. */
     boolean agreesWith(ClusterName other) {
         return text.equals(other.text) || isDynamic || other.isDynamic;
     }

@@ -12,18 +12,18 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Another server of the cluster, with the connections to it. Owned by the loop of {@link Routes}. */
+/** Another server of the cluster, with the routes to it. Owned by the loop of {@link Routes}. */
 final class ClusterPeer {
     private final PeerHandshake info;
     private final RouteSettings settings;
     private final boolean isPooled;
     private final Map<RouteSlot, Route> routes = new LinkedHashMap<>();
-    /** The accounts with a connection of their own: those of the configuration, and those that the other server has asked for since. */
+    /** The accounts with a dedicated route: the configured ones, and those that the remote server has requested since. */
     private final Set<String> pinned = new LinkedHashSet<>();
-    /** What the other server has said last. */
+    /** The latest INFO of the remote server. */
     private PeerHandshake latest;
 
-    /** A connection that is being opened, so that there is one at a time. */
+    /** The route that is being opened; routes are opened one at a time. */
     private @Nullable RouteRequest opening;
 
     private boolean awaitsGossip;
@@ -58,7 +58,7 @@ final class ClusterPeer {
         }
     }
 
-    /** Forgets {@code route}; returns whether it was one of these. */
+    /** Removes {@code route}; returns whether it was registered. */
     boolean remove(Route route) {
         return routes.remove(route.slot(), route);
     }
@@ -67,12 +67,12 @@ final class ClusterPeer {
         return !routes.isEmpty();
     }
 
-    /** The connections that there are now. */
+    /** The current routes. */
     List<Route> routes() {
         return List.copyOf(routes.values());
     }
 
-    /** The connection that {@code account} is announced on. */
+    /** The route slot on which {@code account} is announced. */
     RouteSlot slotOf(String account) {
         if (!isPooled) {
             return RouteSlot.FIRST;
@@ -86,24 +86,24 @@ final class ClusterPeer {
         return route.slot().equals(slotOf(account.name()));
     }
 
-    /** Whether there may be such a connection. */
+    /** Whether this slot is valid. */
     boolean hasSlot(RouteSlot slot) {
         return slot.account() == null
                 ? slot.index() >= 0 && slot.index() < poolSize()
                 : slot.index() == 0 && pinned.contains(slot.account());
     }
 
-    /** The number of connections over which accounts are spread. */
+    /** The number of pooled routes. */
     int poolSize() {
         return isPooled ? Math.max(settings.poolSize(), info.number("route_pool_size")) : 1;
     }
 
-    /** The connections that carry one account each. */
+    /** The slots of the dedicated account routes. */
     Stream<RouteSlot> pinnedSlots() {
         return pinned.stream().map(account -> new RouteSlot(0, account));
     }
 
-    /** Takes {@code account} off the pool, for a connection of its own; returns whether that is a change. */
+    /** Moves {@code account} from the pool to a dedicated route; returns false if it already has one. */
     boolean pin(String account) {
         boolean isChange = isPooled && pinned.add(account);
         if (isChange) {
@@ -112,13 +112,13 @@ final class ClusterPeer {
         return isChange;
     }
 
-    /** Like {@code request} for the next connection to open; null if there are all, or one is on its way. */
+    /** Derives the request for the next route to open from {@code request}; null if all are open or one is being opened. */
     @Nullable
     RouteRequest openNext(RouteRequest request) {
         if (opening != null) {
             return null;
         }
-        // No list: the size of the pool is whatever the other server says.
+        // Not a list: the remote server controls the pool size.
         Stream<RouteSlot> pool = IntStream.range(0, poolSize()).mapToObj(index -> new RouteSlot(index, null));
         opening = Stream.concat(pool, pinnedSlots())
                 .filter(slot -> !routes.containsKey(slot))
@@ -128,7 +128,7 @@ final class ClusterPeer {
         return opening;
     }
 
-    /** Nothing comes of {@code request}; returns whether it was the connection that is being opened. */
+    /** Records that {@code request} has failed; returns whether it was the route being opened. */
     boolean openingFailed(@Nullable RouteRequest request) {
         boolean wasOpening = request != null && opening == request;
         if (wasOpening) {
@@ -137,14 +137,14 @@ final class ClusterPeer {
         return wasOpening;
     }
 
-    /** Sets whether it is about to be told of all other servers; returns whether that is a change. */
+    /** Sets whether gossip about all other servers is scheduled for this server; returns whether the flag changed. */
     boolean awaitGossip(boolean awaits) {
         boolean isChange = awaitsGossip != awaits;
         awaitsGossip = awaits;
         return isChange;
     }
 
-    /** The address or addresses in a field of INFO; none of a server that is about to end. */
+    /** The address or addresses in a field of INFO; empty for a server that is shutting down. */
     List<String> urls(String field) {
         if (isLeaving()) {
             return List.of();
@@ -152,12 +152,12 @@ final class ClusterPeer {
         return latest.text(field).isEmpty() ? latest.texts(field) : List.of(latest.text(field));
     }
 
-    /** The other server has told something new of itself. */
+    /** Applies a new INFO of the remote server. */
     void update(PeerHandshake said) {
         latest = said;
     }
 
-    /** Whether it said that it will end. */
+    /** Whether the server has announced that it is shutting down. */
     boolean isLeaving() {
         return latest.is("ldm");
     }

@@ -8,15 +8,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells servers of each other, so that all of a cluster get connected when each of them knows one. Who has a new server tells all others that it
- * knows; who hears of one connects to it.
+ * Gossips servers to each other, so that the cluster forms a full mesh when each server knows only one other. A server that gets a new peer
+ * announces it to all its other peers, which then connect to it.
  */
 final class Gossip {
-    /** Whoever is connected to tells others, unless the connection came about by gossip. */
+    /** The accepting server gossips the new peer, unless the route itself resulted from gossip. */
     static final int DEFAULT = 0;
-    /** Whoever is connected to tells nobody. */
+    /** The accepting server does not gossip the new peer. */
     static final int DISABLED = 1;
-    /** Whoever is connected to tells others, even if the connection came about by gossip. */
+    /** The accepting server gossips the new peer, even if the route resulted from gossip. */
     static final int OVERRIDE = 2;
 
     private static final String SCHEME = "nats-route://";
@@ -25,7 +25,7 @@ final class Gossip {
 
     private Gossip() {}
 
-    /** Tells {@code others} of the server that {@code route} leads to, which is new here. */
+    /** Announces the newly connected server of {@code route} to {@code others}. */
     static void spread(Route route, PeerHandshake said, Collection<ClusterPeer> others) {
         RouteRequest request = route.request();
         boolean isByGossip = request != null && !request.isConfigured() && request.gossip() != OVERRIDE;
@@ -43,8 +43,8 @@ final class Gossip {
     }
 
     /**
-     * Tells {@code peer} of all others. {@link #spread} alone leaves gaps for good: its news is lost with a connection that breaks, and misses a
-     * server that is away at that moment.
+     * Announces all other servers to {@code peer}. {@link #spread} alone can leave permanent gaps: its gossip is lost if a route breaks, and
+     * misses servers that are down at the time.
      */
     static void repeat(ClusterPeer peer, Collection<ClusterPeer> all) {
         for (ClusterPeer other : all) {
@@ -55,7 +55,7 @@ final class Gossip {
         }
     }
 
-    /** A nats-server opens only what it hears of: the pool, or the connection of one pinned account. Ours opens them all. */
+    /** A nats-server opens only the routes that are gossiped: the pool, or the route of one pinned account. This server opens them all. */
     private static void tell(ClusterPeer peer, Route via, PeerHandshake told) {
         via.tell(told);
         if (RouteChecks.isOfOtherKind(peer.info()) && told.number("route_pool_size") > 0) {
@@ -63,7 +63,7 @@ final class Gossip {
         }
     }
 
-    /** Without what was meant for the connection that happened to be the first. */
+    /** The INFO to gossip, without the fields that are specific to the route on which it arrived. */
     private static PeerHandshake about(Route route, PeerHandshake said) {
         return said.with("nonce", "")
                 .with("route_account", "")
@@ -79,7 +79,7 @@ final class Gossip {
         return other != null && other.isConfigured() ? OVERRIDE : DISABLED;
     }
 
-    /** The address at which others reach the server, as it says or as it was seen here. */
+    /** The address at which others reach the server: the advertised one, or the one observed here. */
     static String addressOf(Route route, PeerHandshake said) {
         String advertised = said.text("ip");
         return advertised.isEmpty()
@@ -87,7 +87,7 @@ final class Gossip {
                 : advertised;
     }
 
-    /** The connection to ask the server for that {@code told} is about. */
+    /** The route request for the server that the gossip {@code told} describes. */
     static RouteRequest request(PeerHandshake told, @Nullable ServerLogin login) {
         Matcher address = ADDRESS.matcher(told.text("ip"));
         boolean isAddress = address.matches();

@@ -6,10 +6,10 @@ import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.config.SubjectRules;
 import org.jspecify.annotations.Nullable;
 
-/** What another server says in INFO of the subjects that it imports and exports. It enforces them itself. Immutable. */
+/** The import and export permissions in another server's INFO, which that server enforces itself. Immutable. */
 final class PeerPermissions {
     private final SubjectRules exportRules;
-    /** Null, as {@link #exports}, if the rules are no subjects. */
+    /** Null, like {@link #exports}, if the rules are not valid subjects. */
     private final @Nullable Permissions imports;
 
     private final @Nullable Permissions exports;
@@ -24,11 +24,11 @@ final class PeerPermissions {
         try {
             return RouteSettings.permissions(rules);
         } catch (IllegalArgumentException notSubjects) {
-            return null; // it still gets all that it subscribes to
+            return null; // the server still receives everything that it subscribes to
         }
     }
 
-    /** Whether it is known to take messages with {@code subject}. */
+    /** Whether the server is known to import messages with {@code subject}. */
     boolean imports(byte[] subject) {
         return imports != null && imports.maySubscribe(subject, null);
     }
@@ -37,7 +37,7 @@ final class PeerPermissions {
         return !exportRules.equals(before.exportRules);
     }
 
-    /** Whether it may take a subscription now that it has passed over by {@code before}. */
+    /** Whether the server may now accept a subscription that it ignored under the permissions {@code before}. */
     boolean exportsNewly(InterestKey key, PeerPermissions before) {
         boolean wasTaken = before.exports != null && before.exports.maySubscribe(key.subject(), key.queue());
         return !wasTaken && (exports == null || exports.maySubscribe(key.subject(), key.queue()));

@@ -30,7 +30,8 @@ final class ReplyRoutes {
             if (Router.plainSubscription(link, buffer, offset, length, receivers) != null) {
                 return null;
             }
-            // With pools of different sizes there are two: messages go where the other server's interest comes from.
+            // If the pool sizes differ there are two routes: messages go to the one that carries the remote server's
+            // interest.
             if (found == null || link.remote().size() > 0) {
                 found = link;
             }

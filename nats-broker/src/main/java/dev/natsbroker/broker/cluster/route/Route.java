@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A connection to another server of the cluster.
  *
- * <p>The server that is connected to sends INFO at once, the one that connects CONNECT and then its own INFO. With the other's INFO each of them
- * knows whom it talks to, and whether it wants this connection; then both tell who listens.
+ * <p>The accepting server sends INFO immediately; the soliciting server sends CONNECT and then its own INFO. From the peer's INFO, each server
+ * identifies the peer and decides whether to keep the route. Then both announce their interest.
  *
  * <p>Owned by the connection's event loop.
  */
@@ -40,7 +40,7 @@ final class Route implements PeerSession {
 
     private final PeerConnection connection;
     private final Routes routes;
-    /** What this server asked for; null if the other one has connected. */
+    /** The request that solicited this route; null for an inbound route. */
     private final @Nullable RouteRequest request;
 
     private final InterestAnnouncer announcer;
@@ -71,7 +71,7 @@ final class Route implements PeerSession {
         this.announcer = new InterestAnnouncer(connection.link());
     }
 
-    // ---- getting to know each other ----
+    // ---- handshake ----
 
     @Override
     public void opened() {
@@ -91,7 +91,7 @@ final class Route implements PeerSession {
     public void onConnect(byte[] bytes, int offset, int length) {
         PeerHandshake said = PeerHandshake.read(bytes, offset, length);
         if (said == null) {
-            onMalformed("CONNECT that is no JSON object");
+            onMalformed("CONNECT that is not a JSON object");
             return;
         }
         isDeciding = true;
@@ -113,7 +113,7 @@ final class Route implements PeerSession {
     public void onInfo(byte[] bytes, int offset, int length) {
         PeerHandshake said = PeerHandshake.read(bytes, offset, length);
         if (said == null) {
-            onMalformed("INFO that is no JSON object");
+            onMalformed("INFO that is not a JSON object");
         } else if (isRegistered) {
             followPermissions(said);
             routes.owner().run(() -> routes.informed(this, said));
@@ -142,7 +142,7 @@ final class Route implements PeerSession {
         });
     }
 
-    /** A nats-server keeps its routes when it reloads its permissions, and says so on each of them once they hold there. */
+    /** A nats-server keeps its routes when it reloads its permissions, and sends the new permissions on each route once they apply. */
     private void followPermissions(PeerHandshake said) {
         PeerHandshake known = peer;
         if (known == null
@@ -176,15 +176,16 @@ final class Route implements PeerSession {
             routes.events().otherClusters().forEach(news -> connection.send(news.line("INFO")));
         }
         connection.established();
-        connection.flush(); // INFO leaves before what follows it
-        // Before decoding goes on: a request could otherwise leave ahead of the interest in its reply.
+        connection
+                .flush(); // Flushes INFO first, and before decoding resumes: a request could otherwise be sent ahead of
+        // the interest in its reply.
         announce(carried);
         connection.ping();
         connection.flush();
         connection.resumeDecoding();
     }
 
-    /** Tells the other server who listens in these accounts. Any thread. */
+    /** Announces the local interest in these accounts to the remote server. Any thread. */
     private void announce(List<Account> carried) {
         connection.loop().run(() -> {
             if (isRegistered && !connection.isClosing()) {
@@ -193,7 +194,7 @@ final class Route implements PeerSession {
         });
     }
 
-    /** There is one more account, or one that was gone is back. Any thread. */
+    /** Handles an account that was added, or removed and added again. Any thread. */
     void added(Account account, boolean isCarried) {
         connection.loop().run(() -> {
             if (accounts.containsKey(account.name())) {
@@ -206,7 +207,7 @@ final class Route implements PeerSession {
         }
     }
 
-    /** The account gets a connection of its own. Any thread. */
+    /** Releases an account that moves to a dedicated route. Any thread. */
     void release(String account) {
         connection.loop().run(() -> {
             unknown.take(account);
@@ -264,7 +265,7 @@ final class Route implements PeerSession {
 
     @Override
     public void onAccountInterest(byte[] account, boolean isWanted) {
-        // It means something between clusters only; a nats-server passes over it as well.
+        // Only meaningful on gateways; a nats-server ignores it too.
     }
 
     @Override
@@ -281,7 +282,7 @@ final class Route implements PeerSession {
         }
     }
 
-    /** The account with this name, null on a route of one account; null if this server does not have it. */
+    /** The link of the account {@code name}, which is null on a dedicated route; returns null if the account does not exist here. */
     private @Nullable RouteLink find(byte @Nullable [] name) {
         String text = nameOf(name);
         RouteLink known = accounts.get(text);
@@ -306,7 +307,7 @@ final class Route implements PeerSession {
         RouteLink made = new RouteLink(
                 this, connection.link(), account, grammar == PeerGrammar.ROUTE, routes.queuesOf(connection.loop()));
         accounts.put(account.name(), made);
-        if (known != null) { // the account was taken out of the configuration, and came back as another one
+        if (known != null) { // the account was removed from the configuration and added again as a new instance
             known.remote().moveTo(made.remote());
             known.end();
             latest = null;
@@ -338,7 +339,7 @@ final class Route implements PeerSession {
         routes.owner().run(() -> routes.ended(this, reason));
     }
 
-    // ---- what others ask; any thread ----
+    // ---- queries; any thread ----
 
     /** Sends {@code info}, of this server or of a third one. */
     void tell(PeerHandshake info) {
@@ -350,7 +351,7 @@ final class Route implements PeerSession {
         });
     }
 
-    /** What monitoring shows. */
+    /** The statistics for monitoring. */
     RouteFigures figures(PeerHandshake said, boolean withSubscriptions) {
         List<PeerSubscription> subscriptions = new ArrayList<>();
         int count = 0;
@@ -373,19 +374,19 @@ final class Route implements PeerSession {
         return connection.isClosing();
     }
 
-    /** The request for a further connection of the pool: the same name may lead to another server. Null unless this one has connected. */
+    /** The request for another pooled route to the same address, since a host name may resolve to another server. Null for an inbound route. */
     @Nullable
     RouteRequest requestToSameServer() {
         return request == null ? null : request.at(connection.address().getAddress(), true);
     }
 
-    /** What the other server has said of itself; null before it did. */
+    /** The remote server's INFO; null before it has arrived. */
     @Nullable
     PeerHandshake peer() {
         return peer;
     }
 
-    /** Whether both servers have talked over it after they got to know each other. */
+    /** Whether both servers have used the route after the handshake. */
     boolean isConfirmed() {
         return isConfirmed;
     }
@@ -394,7 +395,7 @@ final class Route implements PeerSession {
         return slot;
     }
 
-    /** What this server asked for; null if the other one has connected. */
+    /** The request that solicited this route; null for an inbound route. */
     @Nullable
     RouteRequest request() {
         return request;
@@ -405,51 +406,51 @@ final class Route implements PeerSession {
         return connection;
     }
 
-    /** Whether the other server understands messages with headers. */
+    /** Whether the remote server supports headers. */
     boolean takesHeaders() {
         return takesHeaders;
     }
 
-    /** Learns of requests from other clusters. */
+    /** The listener for requests from other clusters. */
     GatewayReplies.Listener gatewayReplies() {
         return routes.gatewayReplies();
     }
 
-    /** The name of the other server within reply subjects; empty before it has introduced itself. */
+    /** The short name of the remote server in reply subjects; empty before its INFO has arrived. */
     byte[] shortName() {
         return shortName;
     }
 
-    /** The way of the account's messages; null unless one of the two servers uses this connection for it. */
+    /** The link of an account; null unless one of the two servers uses this route for the account. */
     @Nullable
     RouteLink wayOf(Account account) {
         RouteLink known = accounts.get(account.name());
         return known != null && known.account() == account ? known : null;
     }
 
-    /** Whether the permissions of both servers let messages with {@code subject} go there. */
+    /** Whether the permissions of both servers allow sending messages with {@code subject}. */
     boolean mayCarry(byte[] subject) {
         return permissions.imports(subject) && routes.mayExport(subject, null);
     }
 
-    /** Whether the permissions here keep {@code message} from the other server, which has subscribed by a wildcard. */
+    /** Whether the local permissions deny exporting {@code message}, which the remote server matched with a wildcard subscription. */
     boolean withholds(Message message) {
         return routes.settings().withholds(message);
     }
 
-    /** Whether the other server tells leaf nodes from clients. */
+    /** Whether the remote server distinguishes leaf node interest from client interest. */
     boolean takesOrigins() {
         return takesOrigins;
     }
 
-    /** Whether the other server learns that somebody listens here. */
+    /** Whether this local interest is announced to the remote server. */
     boolean tells(Account account, InterestKey key) {
         return routes.mayImport(key.subject(), key.queue()) && !isServedThere(account, key.subject());
     }
 
     /**
-     * Servers bring requests of clients to JetStream by the system account, and would send them here as well otherwise. So does a nats-server with
-     * requests to the server.
+     * Servers forward clients' JetStream requests through the system account, and would otherwise also send them here. A nats-server does the
+     * same with server requests.
      */
     private boolean isServedThere(Account account, byte[] subject) {
         PeerHandshake said = peer;

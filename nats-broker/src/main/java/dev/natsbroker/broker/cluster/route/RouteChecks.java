@@ -6,12 +6,15 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.subject.Subjects;
 import org.jspecify.annotations.Nullable;
 
-/** What may speak against a server that has introduced itself. */
+/** Validates the handshake of a remote server, and decides whether its route is rejected. */
 final class RouteChecks {
-    /** Says that a server of this kind stores streams; nats-server must not learn it, because it would count on a vote for its leaders. */
+    /**
+     * Marks a server of this implementation that has JetStream. A nats-server must not see it as a JetStream server, because it would expect
+     * its vote in elections.
+     */
     static final String JETSTREAM_FIELD = "jvm_jetstream";
 
-    /** The name of such a server if it shares its streams with the others. */
+    /** The name of such a server if it replicates streams with the others. */
     static final String REPLICA_FIELD = "jvm_replica";
 
     private RouteChecks() {}
@@ -22,9 +25,9 @@ final class RouteChecks {
     }
 
     /**
-     * What speaks against a connection; null if nothing does.
+     * Returns why the route is rejected; null if it is accepted.
      *
-     * @param own what this server says of itself
+     * @param own this server's INFO
      */
     static @Nullable RouteRejection refusal(PeerHandshake own, PeerHandshake said, RouteSettings settings) {
         if (said.serverId().isEmpty()) {
@@ -52,14 +55,14 @@ final class RouteChecks {
                     "JetStream runs on both \"" + own.serverName() + "\" and \"" + said.serverName()
                             + "\", which do not share their streams: "
                             + (isOfOtherKind(said)
-                                    ? "switch it on on one kind of server only"
+                                    ? "enable it on one kind of server only"
                                     : "give each of them a server_name and a system account"),
                     CloseReason.PROTOCOL_VIOLATION);
         }
         return null;
     }
 
-    /** What speaks against a server that has sent {@code connect}, or null. */
+    /** Returns why the server that sent {@code connect} is rejected; null if it is accepted. */
     static @Nullable RouteRejection refusalOfConnect(
             PeerHandshake connect, @Nullable TlsInfo tls, RouteSettings settings, ClusterName name) {
         if (!connect.text("lang").isEmpty()) {
@@ -83,8 +86,8 @@ final class RouteChecks {
     }
 
     /**
-     * Two servers may connect to each other at the same time. Both have to keep the same connection then: the one that the server with the smaller id
-     * has asked for. But one over which both have talked stays.
+     * Two servers may dial each other simultaneously, and must then keep the same route: the one solicited by the server with the smaller ID.
+     * A route that both have already used is kept regardless.
      */
     static boolean isBetter(Route added, Route present, PeerHandshake said, RouteSettings settings) {
         boolean bothAsked = (added.request() == null) != (present.request() == null);

@@ -4,20 +4,20 @@ import dev.natsbroker.broker.cluster.Dialer;
 import dev.natsbroker.broker.cluster.PeerSocket;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps up the connection to one server of the cluster. Owned by the loop of {@link Routes}. */
+/** Maintains the route to one server of the cluster. Owned by the loop of {@link Routes}. */
 final class RouteDialer implements Dialer.Target {
     private final Routes routes;
     private final RouteRequest request;
     private final int attemptsMax;
     private final Dialer dialer;
-    /** The server that was there the last time; it gets another id with each start. */
+    /** The ID of the server last seen at the address; it changes on each restart. */
     private @Nullable String serverId;
 
     /**
-     * Connects as {@code request} says.
+     * Creates a dialer for {@code request}.
      *
      * @param serverId the server to connect to, or null if only its address is known
-     * @param attemptsMax after how many attempts it gives up
+     * @param attemptsMax the maximum number of attempts
      */
     RouteDialer(Routes routes, RouteRequest request, @Nullable String serverId, int attemptsMax) {
         this.routes = routes;
@@ -35,12 +35,12 @@ final class RouteDialer implements Dialer.Target {
         return dialer;
     }
 
-    /** There is the server with this id at the address. */
+    /** Records the ID of the server at the address. */
     void found(String id) {
         serverId = id;
     }
 
-    /** What tells its server from those of other dialers, as far as that is known. */
+    /** A key that distinguishes this dialer's server from those of other dialers, as far as it is known. */
     String server() {
         return serverId == null ? request.address() : serverId;
     }

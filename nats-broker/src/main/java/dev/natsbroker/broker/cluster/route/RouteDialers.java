@@ -21,14 +21,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The servers that this one connects to: those of the configuration, and those that others have told of. Owned by the loop of {@link Routes}. */
+/** The dialers of the configured and the discovered servers. Owned by the loop of {@link Routes}. */
 final class RouteDialers {
     private static final long LOOKUP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Routes routes;
     private final Network network;
     private final List<RouteDialer> dialers = new ArrayList<>();
-    /** The addresses that each configured name had last. */
+    /** The addresses to which each configured host name last resolved. */
     private final Map<RouteRequest, List<InetAddress>> behindNames = new HashMap<>();
 
     private volatile int configuredServers;
@@ -39,7 +39,7 @@ final class RouteDialers {
         this.network = network;
     }
 
-    /** Connects to those of the {@code configured} servers that are new. */
+    /** Connects to the {@code configured} servers that are new. */
     void addConfigured(Collection<RouteRequest> configured) {
         configured.stream()
                 .distinct()
@@ -55,7 +55,7 @@ final class RouteDialers {
         countConfigured();
     }
 
-    /** One name may stand for all servers of the cluster, and its dialer reaches only one of them, perhaps this one. */
+    /** A host name may resolve to all servers of the cluster, but its dialer reaches only one of them, possibly this server. */
     private void lookUp(RouteRequest named) {
         if (!isInUse(named)) {
             return;
@@ -63,7 +63,7 @@ final class RouteDialers {
         LoopContext owner = routes.owner();
         network.addressesOf(owner, named.host())
                 .whenComplete((addresses, failure) -> owner.tryExecute(() -> {
-                    if (failure == null && isInUse(named)) { // the dialer of the name reports a failure
+                    if (failure == null && isInUse(named)) { // the dialer of the host name reports the failure
                         dialEach(named, addresses);
                     }
                     owner.timers().after(LOOKUP_NANOS, () -> lookUp(named));
@@ -93,7 +93,7 @@ final class RouteDialers {
         return behindNames.getOrDefault(named, List.of()).stream().map(address -> named.at(address, false));
     }
 
-    /** An address that no name has any more may belong to something else by now. */
+    /** An address that no host name resolves to anymore may have been reassigned. */
     private void removeUnnamed() {
         Set<RouteRequest> named =
                 behindNames.keySet().stream().flatMap(this::requestsBehind).collect(Collectors.toSet());
@@ -103,7 +103,7 @@ final class RouteDialers {
         dialers.removeAll(gone);
     }
 
-    /** The server with this id has answered {@code request}. */
+    /** Records that {@code request} reached the server with this ID. */
     void found(@Nullable RouteRequest request, String serverId) {
         matching(dialer -> dialer.request() == request).forEach(dialer -> dialer.found(serverId));
         countConfigured();
@@ -114,7 +114,7 @@ final class RouteDialers {
                 .map(RouteDialer::server)
                 .distinct()
                 .count();
-        // A server may have an address of each family.
+        // A server may have both an IPv4 and an IPv6 address.
         configuredServers =
                 Math.max(listed, Math.max(countBehindNames(Inet4Address.class), countBehindNames(Inet6Address.class)));
     }
@@ -127,7 +127,7 @@ final class RouteDialers {
         return servers.size();
     }
 
-    /** How many servers the configuration names; one that is named twice counts once when it has answered. Any thread. */
+    /** The number of configured servers; a server that is listed twice counts once after it has responded. Any thread. */
     int configuredServers() {
         return configuredServers;
     }
@@ -143,14 +143,14 @@ final class RouteDialers {
         return gone;
     }
 
-    /** Whether a reload has removed the server since this connection was asked for. */
+    /** Whether a reload has removed the server since this connection was requested. */
     boolean isRemoved(@Nullable RouteRequest request) {
         return request != null
                 && request.isConfigured()
                 && matching(dialer -> dialer.request().isTo(request)).isEmpty();
     }
 
-    /** Another server has told of this one: connects to it now. */
+    /** Connects immediately to a server that was discovered by gossip. */
     void heardOf(RouteRequest request, String serverId, int attemptsMax) {
         List<RouteDialer> known =
                 matching(dialer -> dialer.isFor(serverId) || dialer.request().isTo(request));
@@ -171,7 +171,7 @@ final class RouteDialers {
         dialers.remove(dialer);
     }
 
-    /** A copy, because a dialer may give up while it is used. */
+    /** A copy, because a dialer may stop and be removed during iteration. */
     List<RouteDialer> matching(Predicate<RouteDialer> isWanted) {
         return dialers.stream().filter(isWanted).toList();
     }

@@ -3,27 +3,27 @@ package dev.natsbroker.broker.cluster.route;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import java.util.List;
 
-/** What the rest of the server has to know of the cluster. Called on one event loop; must not wait. */
+/** Notifies the rest of the server of cluster changes. Called on one event loop; must not block. */
 public interface RouteEvents {
     /**
-     * Clients may connect to these addresses of other servers, too.
+     * The client URLs of the other servers have changed.
      *
-     * @param webSocketUrls the same for WebSocket clients
+     * @param webSocketUrls the URLs for WebSocket clients
      */
     void clientUrlsChanged(List<String> urls, List<String> webSocketUrls);
 
-    /** Leaf nodes may connect to these addresses of other servers, too. */
+    /** The leaf node URLs of the other servers have changed. */
     void leafNodeUrlsChanged(List<String> urls);
 
-    /** Other clusters may connect to these addresses of other servers, too. */
+    /** The gateway URLs of the other servers have changed. */
     void gatewayUrlsChanged(List<String> urls);
 
-    /** What a server that joins the cluster is told of other clusters. Any thread. */
+    /** The gossip about other clusters for a server that joins this cluster. Any thread. */
     List<PeerHandshake> otherClusters();
 
-    /** Another server of the cluster has heard of another cluster, and where that is. */
+    /** Another server of this cluster has discovered a remote cluster with these URLs. */
     void clusterHeard(String name, List<String> urls);
 
-    /** The cluster has this name from now on: servers without a configured one take over that of others. */
+    /** The cluster name has changed: servers without a configured name adopt that of their peers. */
     void clusterNamed(String name);
 }

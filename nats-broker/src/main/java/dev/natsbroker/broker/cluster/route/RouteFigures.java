@@ -5,13 +5,13 @@ import dev.natsbroker.broker.config.SubjectRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A route as monitoring shows it.
+ * The monitoring statistics of a route.
  *
- * @param isSolicited whether this server has connected to the other one
- * @param isConfigured whether the configuration of this server names the other one
- * @param account the only account that it carries, or null for one of the pool
- * @param imports the subjects that the other server says it takes
- * @param exports those that it says it passes on
+ * @param isSolicited whether this server initiated the connection
+ * @param isConfigured whether the remote server is in this server's configuration
+ * @param account the account of a dedicated route, or null for a pooled route
+ * @param imports the import permissions that the remote server reports
+ * @param exports the export permissions that the remote server reports
  */
 public record RouteFigures(
         PeerFigures connection,

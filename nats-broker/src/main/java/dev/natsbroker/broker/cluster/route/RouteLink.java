@@ -28,15 +28,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One account on one route: takes messages for those who listen on the other server, brings those that come from there to their receivers here, and
- * tells the other server who listens here. Owned by the route's event loop, but for {@link #forward}.
+ * One account on one route: forwards messages to remote subscribers, delivers inbound messages to local receivers, and announces local
+ * interest. Owned by the route's event loop, except for {@link #forward}.
  */
 final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
     private final Route route;
     private final OutboundLink link;
     private final Account account;
     private final byte[] name;
-    /** The name with a blank after it, as lines have it; empty on a route of this account alone. */
+    /** The account name followed by a space, as in protocol lines; empty on a dedicated route. */
     private final byte[] field;
 
     private final PeerMessages messages;
@@ -48,7 +48,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
     private volatile @Nullable OfLeaf lastLeaf;
     private @Nullable InterestListener listener;
 
-    /** @param queues where the decoder shows the queue groups that a message is for */
+    /** @param queues the decoder's queue names of the current message */
     RouteLink(Route route, OutboundLink link, Account account, boolean isNamed, QueueNames queues) {
         this.route = route;
         this.link = link;
@@ -76,12 +76,12 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         return account;
     }
 
-    /** Who listens on the other server. */
+    /** The interest of the remote server. */
     RemoteInterest remote() {
         return remote;
     }
 
-    // ---- from here to there ----
+    // ---- outbound ----
 
     @Override
     public ConnectionKind kind() {
@@ -93,10 +93,10 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         return route.connection().traced(ConnectionKind.ROUTE, route.peer());
     }
 
-    /** All servers of a cluster are connected, so that a message goes over one route at most, unless a queue member has left meanwhile. */
+    /** The cluster is a full mesh, so a message crosses at most one route, unless a queue member has unsubscribed meanwhile. */
     @Override
     public boolean takesFrom(MessageSource from, boolean directed) {
-        // Each server of a cluster of leaf nodes is connected to the hub by itself.
+        // Each server of a leaf node cluster has its own connection to the hub.
         return (from.kind() != ConnectionKind.ROUTE || directed) && !from.isHub();
     }
 
@@ -149,7 +149,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         }
     }
 
-    /** The form of messages that come from a leaf node; kept for its next message. */
+    /** The encoder for messages from a leaf node; cached for its next message. */
     private PeerMessages messagesFrom(byte[] origin) {
         OfLeaf latest = lastLeaf;
         if (latest == null || latest.origin() != origin) {
@@ -159,10 +159,10 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         return latest.messages();
     }
 
-    @SuppressWarnings("ArrayRecordComponent") // nobody compares these
+    @SuppressWarnings("ArrayRecordComponent") // these records are never compared
     private record OfLeaf(byte[] origin, PeerMessages messages) {}
 
-    // ---- from there to here ----
+    // ---- inbound ----
 
     void receive(PeerMessage message, Router router) {
         account.traffic().countReceived(ConnectionKind.ROUTE, 1, message.size(), router.batch());
@@ -186,7 +186,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         }
     }
 
-    // ---- who listens here ----
+    // ---- local interest ----
 
     void announceTo(InterestAnnouncer announcer) {
         if (listener == null) {
@@ -195,7 +195,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         }
     }
 
-    /** Tells once more of those among the announced subscriptions that the other server {@code hasMissed}. */
+    /** Announces again the subscriptions that the remote server {@code hasMissed}. */
     void announceAgain(InterestAnnouncer announcer, Predicate<InterestKey> hasMissed) {
         if (listener != null) {
             InterestListener once = announcer.listener((key, count, target) -> {
@@ -208,11 +208,11 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         }
     }
 
-    /** The account moves to another connection: both servers forget what was said of it on this one. */
+    /** The account moves to another route: both servers discard the interest that was announced on this one. */
     void leave(InterestAnnouncer announcer) {
         InterestListener following = listener;
         if (following != null) {
-            // It begins before the other one ends, so that no subscription falls between the two.
+            // The new listener starts before the old one stops, so that no subscription is missed.
             InterestListener withdrawal = announcer.listener((key, count, target) -> write(key, 0, target));
             account.interest().follow(Routes.ANNOUNCED, withdrawal);
             account.interest().unfollow(following);
@@ -244,7 +244,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         target.append(line.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** One character for each byte, whatever the bytes mean. */
+    /** Decodes one character per byte, regardless of the encoding. */
     private static String latin(byte[] bytes) {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }

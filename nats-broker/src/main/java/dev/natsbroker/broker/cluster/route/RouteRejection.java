@@ -5,17 +5,17 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.runtime.ServerLog;
 
 /**
- * Why a route does not come about.
+ * The reason why a route is rejected.
  *
- * @param text for the log, and for the other server if it gets an error
- * @param audience who gets the text
+ * @param text the message for the log, and for the remote server if an error is sent
+ * @param audience where the message is reported
  */
 record RouteRejection(String text, CloseReason reason, Audience audience) {
-    /** Who learns of a refusal. */
+    /** Where a rejection is reported. */
     enum Audience {
-        /** It is part of normal operation. */
+        /** The rejection is part of normal operation. */
         DEBUG_LOG,
-        /** An operator has to mend it, but the protocol has no error for it. */
+        /** An operator must fix it, but the protocol has no error for it. */
         LOG,
         LOG_AND_PEER
     }
@@ -32,7 +32,7 @@ record RouteRejection(String text, CloseReason reason, Audience audience) {
         return new RouteRejection(text, reason, Audience.DEBUG_LOG);
     }
 
-    /** Ends {@code connection}; on its event loop. */
+    /** Closes {@code connection}; on its event loop. */
     void end(PeerConnection connection, ServerLog log) {
         switch (audience) {
             case DEBUG_LOG -> connection.debug(text);

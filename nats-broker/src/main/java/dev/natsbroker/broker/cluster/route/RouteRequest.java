@@ -6,15 +6,15 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that this server asks another one for.
+ * The parameters of a route that this server solicits.
  *
  * @param host the other server's host
  * @param resolved one of the addresses of that host; null for any
- * @param port its port for routes
- * @param login how this server signs in there; null for not at all
- * @param isConfigured whether the configuration names the other server; if not, a third one has told of it
- * @param slot which of the connections between the two it is
- * @param gossip whether the other server tells third ones of this one, see {@link Gossip}
+ * @param port its route port
+ * @param login the credentials for the route; null for none
+ * @param isConfigured whether the remote server is configured; if not, it was discovered by gossip
+ * @param slot the slot of the route among those between the two servers
+ * @param gossip whether the remote server gossips this one to other servers, see {@link Gossip}
  */
 record RouteRequest(
         String host,
@@ -25,12 +25,12 @@ record RouteRequest(
         RouteSlot slot,
         int gossip) {
 
-    /** The same for another of the connections between the two. */
+    /** Returns a copy for another slot. */
     RouteRequest forSlot(RouteSlot other) {
         return new RouteRequest(host, resolved, port, login, isConfigured, other, gossip);
     }
 
-    /** The same for the server at one of the addresses of the host. */
+    /** Returns a copy for one resolved address of the host. */
     RouteRequest at(InetAddress address, boolean staysConfigured) {
         return new RouteRequest(
                 host, address.getHostAddress(), port, login, isConfigured && staysConfigured, slot, gossip);
@@ -46,7 +46,7 @@ record RouteRequest(
         return port == other.port && host.equals(other.host);
     }
 
-    /** Adds this to what the server says of itself. */
+    /** Adds this request to the server's INFO. */
     PeerHandshake addTo(PeerHandshake info) {
         return slot.addTo(info).with("gossip_mode", gossip);
     }

@@ -23,14 +23,14 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The port for the other servers of the cluster, and the connections to them. */
+/** The route listener and the routes to the other servers of the cluster. */
 public final class RouteService implements AutoCloseable {
     private static final String NAME_CHARACTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     private static final int NAME_LENGTH = 22;
     private static final Duration PING_INTERVAL_MAX = Duration.ofSeconds(30);
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Where no login is asked for, the limit only frees the socket of a stranger. It must not end the route of a server that is busy starting. */
+    /** Without authentication, this timeout only frees the sockets of silent peers. It must not close the route of a server that is busy starting. */
     private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(10);
 
     private final PeerPort port;
@@ -49,9 +49,9 @@ public final class RouteService implements AutoCloseable {
     }
 
     /**
-     * Opens the port; others are served, and connected to, from {@link #start} on.
+     * Binds the listener; routes are accepted and solicited once {@link #start} is called.
      *
-     * @param self what the server says of itself to all other servers
+     * @param self the INFO fields that this server sends to all other servers
      * @throws BindFailedException if the address cannot be listened on
      */
     public static RouteService open(
@@ -65,7 +65,7 @@ public final class RouteService implements AutoCloseable {
         List<LoopContext> contexts = network.contexts();
         PeerPort port = PeerPort.open(cluster.host(), cluster.port(), network);
         RouteSettings settings = settings(options, self, port.address(), host);
-        // The cluster of a super-cluster is known by the name that others have for it.
+        // In a super-cluster, the cluster name defaults to the gateway name by which other clusters know it.
         String configured = cluster.name() == null ? options.gateway().name() : cluster.name();
         ClusterName name = configured == null
                 ? new ClusterName(randomName(host.random()), true)
@@ -90,9 +90,9 @@ public final class RouteService implements AutoCloseable {
     }
 
     /**
-     * Loads what a reload may change: the configured servers, the login, permissions and certificates.
+     * Loads the reloadable settings: the configured routes, credentials, permissions and certificates.
      *
-     * @return takes it over
+     * @return the action that applies them
      */
     public Runnable prepare(BrokerOptions options) {
         RouteSettings changed = settings(options, self, port.address(), host);
@@ -150,7 +150,7 @@ public final class RouteService implements AutoCloseable {
         return name.toString();
     }
 
-    /** Serves the other servers, and connects to those that the configuration names. */
+    /** Starts accepting routes, and connects to the configured servers. */
     public void start() {
         port.accept(socket -> routes.opened(socket, null));
         routes.start(configured);
@@ -166,7 +166,7 @@ public final class RouteService implements AutoCloseable {
         return Set.copyOf(routes.said(withReplicas ? RouteChecks.REPLICA_FIELD : "server_name"));
     }
 
-    /** The address that is listened on. */
+    /** The listen address. */
     public InetSocketAddress address() {
         return port.address();
     }

@@ -18,17 +18,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the routes of this server go by. Immutable.
+ * The settings of this server's routes. Immutable.
  *
  * @param options the configuration
- * @param info what the server says of itself, without the name of its cluster
- * @param systemAccount the account of system events; null if there is none
+ * @param info this server's INFO, without the cluster name
+ * @param systemAccount the system account; null if there is none
  * @param hasJetStream whether this server stores streams
  * @param maxControlLine the limit for control lines of clients, in bytes
- * @param limits how long a route may take for what it does
+ * @param limits the timeouts and limits of a route
  * @param tls the TLS of all routes, or null for plain text
- * @param imports the subjects that this server wants to have from others
- * @param exports the subjects that others may have from this server
+ * @param imports the subjects that this server imports
+ * @param exports the subjects that this server exports
  */
 record RouteSettings(
         ClusterOptions options,
@@ -40,7 +40,7 @@ record RouteSettings(
         @Nullable PeerTls tls,
         Permissions imports,
         Permissions exports) {
-    /** An hour: of two servers that nobody has configured, neither hears of the other again when their network is back. */
+    /** About an hour with backoff. After that, two servers that know each other only by gossip stay apart even if the network recovers. */
     private static final int DEFAULT_RETRIES = 120;
 
     /** The rules for subscriptions on the other side of a route. */
@@ -48,14 +48,14 @@ record RouteSettings(
         return Permissions.of(new PermissionOptions(SubjectRules.allowAll(), rules, null));
     }
 
-    /** Whether others have to sign in again, because they may do something else than by {@code before}. */
+    /** Whether other servers must reauthenticate, because their permissions differ from those in {@code before}. */
     boolean changesRightsOf(RouteSettings before) {
         return !Objects.equals(options.login(), before.options.login())
                 || !options.importSubjects().equals(before.options.importSubjects())
                 || !options.exportSubjects().equals(before.options.exportSubjects());
     }
 
-    /** What this server says first when it connects to another one with {@code login}, without the name of its cluster. */
+    /** This server's CONNECT with {@code login}, without the cluster name. */
     PeerHandshake credentials(@Nullable ServerLogin login) {
         return PeerHandshake.empty()
                 .withAlways("echo", true)
@@ -75,14 +75,14 @@ record RouteSettings(
                 && !exports.mayReceive(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), null);
     }
 
-    /** How other servers sign in. */
+    /** The authentication of inbound routes. */
     PeerLogin login() {
         return new PeerLogin(options.login(), options.tls());
     }
 
     /**
-     * What the certificate of the server at {@code host} has to hold. Servers that others have told of come with an address, while
-     * certificates hold names: those of the configured servers are good for all.
+     * The name that the certificate of the server at {@code host} must contain. Gossiped servers come with an IP address, while certificates
+     * contain host names, so the first configured host name is used for all of them.
      */
     String certificateNameOf(String host) {
         return isAddress(host)
@@ -98,12 +98,12 @@ record RouteSettings(
         return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
     }
 
-    /** The number of connections over which accounts are spread. */
+    /** The number of pooled routes. */
     int poolSize() {
         return Math.max(1, options.poolSize());
     }
 
-    /** How often this server looks for one that nobody has configured, and that does not answer. */
+    /** The number of attempts to reach a discovered server that does not respond. */
     int implicitAttempts() {
         return 1 + (options.connectRetries() > 0 ? options.connectRetries() : DEFAULT_RETRIES);
     }
@@ -112,7 +112,7 @@ record RouteSettings(
         return options.poolSize() > 0;
     }
 
-    /** The accounts with connections of their own; that of the system always has one, unless there is no pool. */
+    /** The accounts with dedicated routes; always includes the system account, unless pooling is disabled. */
     List<String> pinnedAccounts() {
         List<String> pinned = new ArrayList<>(options.accounts());
         if (isPooled() && systemAccount != null && !pinned.contains(systemAccount)) {

@@ -4,22 +4,22 @@ import dev.natsbroker.broker.cluster.PeerHandshake;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which of the connections between two servers one is: accounts are spread over a pool of connections, and some have one of their own.
+ * Identifies one of the routes between two servers: accounts are spread over a pool of routes, and some have a dedicated route.
  *
- * @param index the number in the pool
- * @param account the only account that it carries, or null for one of the pool
+ * @param index the index in the pool
+ * @param account the account of a dedicated route, or null for a pooled route
  */
 record RouteSlot(int index, @Nullable String account) {
-    /** The connection by which two servers get to know each other. */
+    /** The first route between two servers. */
     static final RouteSlot FIRST = new RouteSlot(0, null);
 
-    /** The connection that {@code info}, of the server that has opened it, is about. */
+    /** The slot named in the soliciting server's {@code info}. */
     static RouteSlot of(PeerHandshake info) {
         String account = info.text("route_account");
         return new RouteSlot(info.number("route_pool_idx"), account.isEmpty() ? null : account);
     }
 
-    /** Adds this to what the server that opens the connection says of itself. */
+    /** Adds this slot to the soliciting server's INFO. */
     PeerHandshake addTo(PeerHandshake info) {
         return account == null ? info.with("route_pool_idx", index) : info.with("route_account", account);
     }

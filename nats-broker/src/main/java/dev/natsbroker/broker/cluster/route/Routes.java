@@ -33,17 +33,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Maintains the routes of this server: which servers it dials, and which of two duplicate routes it keeps.
  *
- * <p>Owned by one event loop, {@link #owner()}; connections of other loops ask it there.
+ * <p>Owned by one event loop, {@link #owner()}; connections on other loops submit their calls to that loop.
  */
 public final class Routes {
-    /** The subscriptions that other servers have to know. */
+    /** Selects the subscriptions that are announced to other servers. */
     static final Predicate<Subscription> ANNOUNCED =
             subscription -> subscription.sink().isAnnounced();
 
-    /** Control lines between servers may be so many times longer than those of clients. */
+    /** The limit for control lines between servers, as a multiple of the limit for clients. */
     private static final int LINE_FACTOR = 16;
 
-    /** The field of INFO by which a nats-server asks to give an account a connection of its own. */
+    /** The INFO field with which a nats-server requests a dedicated route for an account. */
     private static final String PIN_REQUEST = "route_acc_add_reqid";
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -51,7 +51,7 @@ public final class Routes {
     private static final long REFUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** How long a server that had dialed this one has to reconnect, before this one dials. */
     private static final long OTHERS_TURN_NANOS = TimeUnit.SECONDS.toNanos(3);
-    /** By then those who have heard of a new server have connected to it, so that it does not dial them at the same time. */
+    /** After this delay, the servers that learned of a new server have connected to it, so it does not dial them simultaneously. */
     private static final long GOSSIP_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final String KIND = "Router";
@@ -72,8 +72,8 @@ public final class Routes {
     /**
      * The routes of one server.
      *
-     * @param loops serve the connections; the first one owns this
-     * @param name the name of the cluster until another one is taken over
+     * @param loops serve the connections; the first loop owns this object
+     * @param name the initial name of the cluster, until another one is adopted
      */
     Routes(
             PeerHost host,
@@ -95,7 +95,7 @@ public final class Routes {
         this.dialers = new RouteDialers(this, network);
     }
 
-    /** The loop that owns this. */
+    /** The loop that owns this object. */
     LoopContext owner() {
         return owner;
     }
@@ -104,7 +104,7 @@ public final class Routes {
         return host.log();
     }
 
-    // ---- what connections ask on their own loops ----
+    // ---- queries of connections, on their own loops ----
 
     RouteEvents events() {
         return events;
@@ -140,20 +140,20 @@ public final class Routes {
         return settings.exports().maySubscribe(subject, queue);
     }
 
-    /** Learns of requests from other clusters. */
+    /** The listener for requests from other clusters. */
     GatewayReplies.Listener gatewayReplies() {
         return gatewayReplies;
     }
 
-    /** Sets who learns of requests from other clusters. */
+    /** Sets the listener for requests from other clusters. */
     public void gatewayReplies(GatewayReplies.Listener listener) {
         gatewayReplies = listener;
     }
 
     /**
-     * The route to the server that {@code reply} names, unless that server's interest in it is known already. Any thread.
+     * The route to the server that {@code reply} names, unless that server's interest in it is already known. Any thread.
      *
-     * @param reply from another cluster, with the names still before its subject
+     * @param reply a reply from another cluster, whose subject still has the gateway prefix
      */
     public @Nullable LinkSink missingWayOf(Message reply, MatchCache receivers) {
         return ReplyRoutes.missingWayOf(reply, receivers, peers.routes());
@@ -168,14 +168,14 @@ public final class Routes {
         return accounts.find(accountName);
     }
 
-    /** Where the decoder of {@code loop} shows the queue groups that a message is for. */
+    /** The queue names of the current message in the decoder of {@code loop}. */
     QueueNames queuesOf(LoopContext loop) {
         return host.decoderOf(loop).queues();
     }
 
-    // ---- connections that come and go; on the owner ----
+    // ---- connection lifecycle; on the owner ----
 
-    /** A socket is open, which {@code request} has asked for unless it is null; on its loop. */
+    /** Handles a new socket, on its loop: solicited by {@code request}, or inbound if that is null. */
     void opened(PeerSocket socket, @Nullable RouteRequest request) {
         PeerConnection connection = new PeerConnection(
                 host, KIND, settings.limits(), socket.loop(), socket.address(), made -> new Route(made, this, request));
@@ -190,7 +190,7 @@ public final class Routes {
     @Nullable
     RouteRejection register(Route route, PeerHandshake said) {
         if (dialers.isRemoved(route.request())) {
-            return RouteRejection.silent("The configuration no longer names this route", CloseReason.ROUTE_REMOVED);
+            return RouteRejection.silent("Route was removed from the configuration", CloseReason.ROUTE_REMOVED);
         }
         dialers.found(route.request(), said.serverId());
         RouteRejection refusal = isStopped
@@ -255,13 +255,13 @@ public final class Routes {
                         .toList();
     }
 
-    /** There is one more account. Any thread. */
+    /** Handles a new account. Any thread. */
     public void accountAdded(Account account) {
         owner.run(() -> peers.all()
                 .forEach(peer -> peer.routes().forEach(route -> route.added(account, peer.carries(route, account)))));
     }
 
-    /** The other server has answered over {@code route}: whoever has asked for it opens the next one. */
+    /** The remote server has responded on {@code route}, so the soliciting server opens the next route. */
     void confirmed(Route route) {
         openNext(route.requestToSameServer(), peers.of(route), dialer -> dialer.start(0));
     }
@@ -273,7 +273,7 @@ public final class Routes {
         }
     }
 
-    /** {@code route} has ended. */
+    /** Handles a closed route. */
     void ended(Route route, CloseReason reason) {
         ClusterPeer peer = peers.of(route);
         boolean wasInUse = peer != null && peer.remove(route);
@@ -304,7 +304,7 @@ public final class Routes {
         }
     }
 
-    /** Looks for a server that was lost and that the configuration does not name: it may have been the network. */
+    /** Redials a lost server that is not configured, since the cause may have been the network. */
     private void lookFor(ClusterPeer lost, Route route) {
         boolean isKnown = !dialers.matching(dialer -> dialer.isFor(lost.id())).isEmpty();
         if (!isStopped && !isKnown && !lost.isLeaving()) {
@@ -314,7 +314,7 @@ public final class Routes {
         }
     }
 
-    /** The other server of {@code route} has sent INFO again, about itself or about a third one. */
+    /** Handles a subsequent INFO on {@code route}, about the remote server itself or about a third one. */
     void informed(Route route, PeerHandshake said) {
         ClusterPeer sender = peers.of(route);
         if (sender == null) {
@@ -336,15 +336,15 @@ public final class Routes {
         }
     }
 
-    /** The other server has reloaded, and waits for the answer. It no longer uses the pool for the account, whatever that is. */
+    /** The remote server has reloaded and awaits a response. Whatever the response, it no longer uses the pool for the account. */
     private void pin(Route route, ClusterPeer sender, PeerHandshake said) {
         String account = said.text("route_account");
         if (account.isEmpty()) {
-            return; // an answer
+            return; // a response, not a request
         }
         if (accounts.find(account) != null && sender.pin(account)) {
             log().warn(route.connection().label() + "Account " + Subjects.quote(account)
-                    + " has a route of its own until these servers lose each other:"
+                    + " has a dedicated route only until these servers disconnect:"
                     + " add it to cluster.accounts here, and restart");
         }
         route.tell(said.with("route_account", ""));
@@ -353,12 +353,12 @@ public final class Routes {
 
     // ---- connecting ----
 
-    /** Connects to the servers that the configuration names. */
+    /** Connects to the configured servers. */
     void start(Collection<RouteRequest> configured) {
         owner.run(() -> dialers.addConfigured(configured));
     }
 
-    /** Ends the pauses before the next attempts to reach the servers that the configuration names. Any thread. */
+    /** Skips the current reconnect delays of the configured servers. Any thread. */
     public void connectNow() {
         owner.run(() -> dialers.matching(dialer -> dialer.request().isConfigured())
                 .forEach(dialer -> dialer.dialer().hurry()));
@@ -380,11 +380,11 @@ public final class Routes {
         openingFailed(dialer.request(), PAUSE_NANOS);
     }
 
-    // ---- changes from outside ----
+    // ---- external changes ----
 
-    /** Other settings hold from now on, and {@code configured} are the servers that the configuration names. Any thread. */
+    /** Applies new settings and the new list of {@code configured} servers. Any thread. */
     void apply(RouteSettings changed, List<RouteRequest> configured) {
-        // Before the reload returns: the next connection must meet the new certificate and credentials.
+        // Before the reload returns: the next connection must use the new certificate and credentials.
         RouteSettings before = settings;
         settings = changed;
         host.closeUnpinned(KIND, before.options().tls(), changed.options().tls());
@@ -412,7 +412,7 @@ public final class Routes {
         owner.run(() -> peers.broadcast(introduction()));
     }
 
-    /** Sends all others an INFO that is not about this server. Any thread. */
+    /** Sends an INFO that is not about this server to all other servers. Any thread. */
     public void tell(PeerHandshake news) {
         owner.run(() -> peers.broadcast(news));
     }

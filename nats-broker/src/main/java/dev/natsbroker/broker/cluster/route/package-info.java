@@ -1,4 +1,4 @@
-/** The servers of one cluster, each of which is connected to all others. */
+/** Routes, which connect the servers of a cluster in a full mesh. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.cluster.route;
