@@ -8,11 +8,11 @@ import dev.natsbroker.broker.subject.MappingTable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A subject space of its own, with its subscriptions, subject mappings and limits. Thread-safe. */
+/** An isolated subject space, with its subscriptions, subject mappings and limits. Thread-safe. */
 public final class Account {
     /** The account of users without an account. */
     public static final String DEFAULT_NAME = "$G";
-    /** The account of the server itself, unless configured otherwise. */
+    /** The default name of the system account. */
     public static final String SYSTEM_NAME = "$SYS";
 
     private final String name;
@@ -44,59 +44,59 @@ public final class Account {
         return system;
     }
 
-    /** Who listens to what. */
+    /** The subscriptions of the account. */
     public Interest interest() {
         return interest;
     }
 
-    /** What connections of this account may use. */
+    /** The connection limits of the account. */
     public AccountLimits limits() {
         return limits;
     }
 
-    /** Where published subjects are mapped to, or null if nothing is mapped. */
+    /** The subject mappings, or null if there are none. */
     public @Nullable MappingTable mappings() {
         return mappings;
     }
 
-    /** Replaces limits and mappings; publishers and new connections see them at once. */
+    /** Replaces limits and mappings; publishers and new connections see them immediately. */
     public void configure(AccountLimits newLimits, @Nullable MappingTable newMappings) {
         this.limits = newLimits;
         this.mappings = newMappings;
     }
 
-    /** Where messages with a sampled {@code traceparent} are reported, or null. */
+    /** The trace destination for messages with a sampled {@code traceparent}, or null. */
     public @Nullable TraceOptions tracing() {
         return tracing;
     }
 
-    /** Replaces that; publishers see it at once. */
+    /** Replaces the trace destination; publishers see it immediately. */
     public void tracing(@Nullable TraceOptions options) {
         this.tracing = options;
     }
 
-    /** Who times the responses of the account's clients; null unless it exports a service that is measured. */
+    /** The watcher that times the responses of the account's clients; null unless it exports a service with latency tracking. */
     public @Nullable ResponseWatcher responseWatcher() {
         return responseWatcher;
     }
 
-    /** Replaces that; publishers see it at once. */
+    /** Replaces the response watcher; publishers see it immediately. */
     public void responseWatcher(@Nullable ResponseWatcher watcher) {
         this.responseWatcher = watcher;
     }
 
-    /** What no client of the account may do, whatever its user may: for tests. Connections see it when their settings change. */
+    /** Denies subjects to all clients of the account, regardless of user permissions; for tests. Connections apply it when their settings change. */
     public void refuse(@Nullable PermissionOptions newRefused) {
         this.refused = newRefused;
     }
 
-    /** What is left of a user's permissions (null: everything) in this account. */
+    /** Restricts a user's permissions (null: unrestricted) by the subjects that this account denies. */
     public @Nullable Permissions restrict(@Nullable Permissions granted) {
         PermissionOptions denied = refused;
         return denied == null ? granted : Permissions.without(granted, denied);
     }
 
-    /** Counts one more client, unless the account is full. */
+    /** Counts a new client, unless the account's connection limit is reached. */
     public boolean tryConnect() {
         int max = limits.maxConnections();
         int now = connections.incrementAndGet();
@@ -107,12 +107,12 @@ public final class Account {
         return true;
     }
 
-    /** Counts one client less. */
+    /** Counts a disconnected client. */
     public void disconnect() {
         connections.decrementAndGet();
     }
 
-    /** The clients of the account on other servers: the limit holds for all together. */
+    /** The account's clients on other servers; the connection limit applies across all servers. */
     public RemoteConnections elsewhere() {
         return elsewhere;
     }
@@ -122,7 +122,7 @@ public final class Account {
         return leafNodes;
     }
 
-    /** The messages that no open client connection counts. */
+    /** The traffic that is not counted by an open client connection. */
     public AccountTraffic traffic() {
         return traffic;
     }

@@ -2,17 +2,14 @@ package dev.natsbroker.broker.account;
 
 import dev.natsbroker.broker.message.Publisher;
 
-/**
- * The way from one thread of the server to the subscribers of all accounts. Owned by that thread; what it publishes leaves with
- * {@link #flush()}.
- */
+/** Publishes from one server thread to the subscribers of any account. Owned by that thread; messages are sent on {@link #flush()}. */
 public interface AccountPublishers {
-    /** The way to the subscribers of {@code account}. */
+    /** The publisher for {@code account}. */
     Publisher of(Account account);
 
-    /** Forgets an account that is gone. */
+    /** Discards the publisher of a removed account. */
     void forget(Account account);
 
-    /** Sends off what was published. */
+    /** Sends the published messages. */
     void flush();
 }

@@ -5,8 +5,8 @@ import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.PerThreadSlots;
 
 /**
- * The messages of an account that no open client connection counts: those to and from other servers, and those of clients that have left.
- * Thread-safe: each thread counts by itself, so the sums are at most a moment old.
+ * The traffic of an account that is not counted by an open client connection: messages to and from other servers, and those of closed clients.
+ * Thread-safe: each thread has its own counters, so the sums may be slightly stale.
  */
 public final class AccountTraffic {
     private static final int IN = 0;
@@ -14,12 +14,12 @@ public final class AccountTraffic {
     private static final int PER_KIND = 4;
     private static final int SLOW_CONSUMERS = PER_KIND * ConnectionKind.values().length;
 
-    /** For each kind and direction the messages, then their bytes. */
+    /** The message count and the byte count for each connection kind and direction. */
     private final PerThreadSlots<long[]> counts = new PerThreadSlots<>(() -> new long[SLOW_CONSUMERS + 1]);
 
     /** Messages, and the bytes of their headers and payload. */
     public record Count(long messages, long bytes) {
-        /** Nothing. */
+        /** No traffic. */
         public static final Count NONE = new Count(0, 0);
 
         /** The sum of both. */
@@ -30,12 +30,12 @@ public final class AccountTraffic {
 
     AccountTraffic() {}
 
-    /** Counts what has come over a connection of {@code kind}. Called on the thread that owns {@code batch}. */
+    /** Counts traffic received on a connection of {@code kind}. Called on the thread that owns {@code batch}. */
     public void countReceived(ConnectionKind kind, long messages, long bytes, DeliveryBatch batch) {
         count(kind.ordinal() * PER_KIND + IN, messages, bytes, batch);
     }
 
-    /** The same for what has left. */
+    /** Counts traffic sent on a connection of {@code kind}. Called on the thread that owns {@code batch}. */
     public void countSent(ConnectionKind kind, long messages, long bytes, DeliveryBatch batch) {
         count(kind.ordinal() * PER_KIND + OUT, messages, bytes, batch);
     }
@@ -46,22 +46,22 @@ public final class AccountTraffic {
         own[at + 1] += bytes;
     }
 
-    /** Counts a client that was cut off because it did not take its messages. */
+    /** Counts a client that was closed as a slow consumer. */
     public void countSlowConsumer(DeliveryBatch batch) {
         counts.at(batch.index())[SLOW_CONSUMERS]++;
     }
 
-    /** What has come over connections of {@code kind}. */
+    /** The traffic received on connections of {@code kind}. */
     public Count received(ConnectionKind kind) {
         return countAt(kind.ordinal() * PER_KIND + IN);
     }
 
-    /** What has left by connections of {@code kind}. */
+    /** The traffic sent on connections of {@code kind}. */
     public Count sent(ConnectionKind kind) {
         return countAt(kind.ordinal() * PER_KIND + OUT);
     }
 
-    /** How many clients were cut off because they did not take their messages. */
+    /** The number of clients that were closed as slow consumers. */
     public long slowConsumers() {
         return sum(SLOW_CONSUMERS);
     }

@@ -16,7 +16,7 @@ public final class Accounts {
     private final Account defaultAccount;
     private final @Nullable Account systemAccount;
 
-    /** The default account, and the system account if {@code systemName} is given. */
+    /** Creates the default account, and the system account if {@code systemName} is given. */
     public Accounts(@Nullable String systemName) {
         defaultAccount = register(new Account(Account.DEFAULT_NAME, false));
         systemAccount = systemName == null ? null : register(new Account(systemName, true));
@@ -27,7 +27,7 @@ public final class Accounts {
         return account;
     }
 
-    /** The account with this name, made if there is none yet. */
+    /** Returns the account with this name, creating it if necessary. */
     public Account require(String name) {
         Account known = byName.get(name);
         if (known != null) {
@@ -43,12 +43,12 @@ public final class Accounts {
         listeners.add(listener);
     }
 
-    /** Calls {@code listener}, on any thread, for each account that has got or lost a leaf node connection. */
+    /** Calls {@code listener}, on any thread, for each account that gains or loses a leaf node connection. */
     public void watchLeafNodes(Consumer<Account> listener) {
         leafNodeListeners.add(listener);
     }
 
-    /** {@code account} has got or lost a leaf node connection. */
+    /** Notifies the listeners that {@code account} has gained or lost a leaf node connection. */
     public void leafNodesChanged(Account account) {
         leafNodeListeners.forEach(listener -> listener.accept(account));
     }
@@ -58,7 +58,7 @@ public final class Accounts {
         return byName.get(name);
     }
 
-    /** Takes out an account that the configuration does not name any more. */
+    /** Removes an account that is no longer configured. */
     public void remove(String name) {
         byName.remove(name);
     }
@@ -68,12 +68,12 @@ public final class Accounts {
         return defaultAccount;
     }
 
-    /** The account of the server itself, or null if it was turned off. */
+    /** The system account, or null if it is disabled. */
     public @Nullable Account systemAccount() {
         return systemAccount;
     }
 
-    /** All accounts, in no order. */
+    /** All accounts, in no particular order. */
     public Collection<Account> all() {
         return byName.values();
     }

@@ -12,27 +12,31 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Lets the subscriptions of one account receive the streams of others: each that has something in common with an import gets a shadow in the
- * account that exports. So a message finds all of its receivers in the account that it is published in, and queue groups have members of
- * several accounts, as in nats-server. Thread-safe.
+ * Implements the stream imports of one account: each subscription that overlaps an import gets a shadow subscription in the exporting account.
+ * A message thus finds all its receivers in the account in which it is published, and queue groups can span accounts, as in nats-server.
+ * Thread-safe.
  */
 public final class ImportedStreams {
-    /** What servers subscribe to in order to find loops: it belongs to one account. */
+    /** The subjects for leaf node loop detection, which stay within one account. */
     private static final byte[] LOOP_DETECTION = "$LDS.>".getBytes(StandardCharsets.US_ASCII);
 
-    /** A subscription in the account that exports. */
+    /** A shadow subscription in the exporting account. */
     private record Shadow(Interest interest, Subscription subscription) {}
 
     private final List<StreamImport> imports;
     private final Map<Subscription, List<Shadow>> shadows = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    /** @param imports the streams that the account imports */
+    /**
+     * Creates the stream imports of one account.
+     *
+     * @param imports the streams that the account imports
+     */
     public ImportedStreams(List<StreamImport> imports) {
         this.imports = List.copyOf(imports);
     }
 
-    /** The account has one more subscription. */
+    /** Handles a new subscription of the account. */
     void added(Subscription subscription) {
         if (!receivesImports(subscription)) {
             return;
@@ -47,7 +51,7 @@ public final class ImportedStreams {
         if (!made.isEmpty() && shadows.putIfAbsent(subscription, made) == null) {
             made.forEach(shadow -> shadow.interest().add(shadow.subscription()));
             if (subscription.isClosed() || closed) {
-                removed(subscription); // it ended meanwhile
+                removed(subscription); // it was removed concurrently
             }
         }
     }
@@ -55,7 +59,7 @@ public final class ImportedStreams {
     private static boolean receivesImports(Subscription subscription) {
         MessageSink sink = subscription.sink();
         if (sink instanceof ShadowSink || sink instanceof ShadowLink || sink.isObserver()) {
-            return false; // imports are not passed on
+            return false; // imports are not transitive
         }
         if (sink instanceof LinkSink link) {
             // Servers behind routes and gateways know the imports themselves; a leaf node has accounts of its own.
@@ -73,13 +77,13 @@ public final class ImportedStreams {
         return shadow;
     }
 
-    /** A subscription of a leaf node stands for another number of members now. */
+    /** Handles a change in the queue weight of a leaf node's subscription. */
     void weighed(Subscription subscription) {
         shadows.getOrDefault(subscription, List.of())
                 .forEach(shadow -> shadow.interest().weigh(shadow.subscription(), subscription.weight()));
     }
 
-    /** A subscription of the account has ended. */
+    /** Handles a removed subscription of the account. */
     void removed(Subscription subscription) {
         List<Shadow> gone = shadows.remove(subscription);
         if (gone != null) {
@@ -87,7 +91,7 @@ public final class ImportedStreams {
         }
     }
 
-    /** The account imports these streams no longer. */
+    /** Removes all shadow subscriptions when the account stops importing these streams. */
     void close() {
         closed = true;
         shadows.keySet().forEach(this::removed);

@@ -15,20 +15,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who listens to what in one account.
+ * The subscriptions of one account.
  *
- * <p>Thread-safe. Publishers do not come here for each message: they keep matches in a cache of their own thread, valid as long
- * as the two generations that concern a subject stand still, and ask on a miss only. That is why a plain lock
- * is enough: SUB, UNSUB and misses take turns.
+ * <p>Thread-safe. Publishers do not query this class for each message: they cache matches per thread, and an entry is valid as long as the two
+ * generations of its subject are unchanged. A plain lock is therefore enough, since only SUB, UNSUB and cache misses contend for it.
  *
- * <p>A subscription without wildcards concerns one subject only, so it moves only the generation of that subject's stripe;
- * coming and going inboxes leave nearly all cached matches valid. A subscription with wildcards moves the generation that
- * concerns every subject.
+ * <p>A literal subscription affects one subject, so it increments only the generation of that subject's stripe; short-lived inboxes leave
+ * nearly all cached matches valid. A wildcard subscription increments the generation that all subjects share.
  */
 public final class Interest {
     private static final int STRIPES = 1024;
 
-    /** An account begins with so few, because a server may have thousands that are idle. */
+    /** The initial number of stripes is small, because a server may have thousands of idle accounts. */
     private static final int FIRST_STRIPES = 16;
 
     private static final PrefixedSubjects[] PREFIXED = PrefixedSubjects.values();
@@ -37,7 +35,7 @@ public final class Interest {
     private final ReentrantLock lock = new ReentrantLock();
     private volatile AtomicIntegerArray stripes = new AtomicIntegerArray(FIRST_STRIPES);
     private final AtomicInteger wildcards = new AtomicInteger();
-    /** Moves with every change, after the others: who sees it moved sees them moved too. */
+    /** Incremented on every change, after the generations, so a thread that sees it change also sees the new generations. */
     private final AtomicInteger changes = new AtomicInteger();
     /** For each family of {@link PrefixedSubjects}, the number of subscriptions that select among them. */
     private final AtomicIntegerArray selective = new AtomicIntegerArray(PREFIXED.length);
@@ -45,16 +43,16 @@ public final class Interest {
     /** Null for an account that imports no streams, so that it costs nothing. */
     private volatile @Nullable ImportedStreams imported;
 
-    /** Those who follow single subjects. */
+    /** The watches on single subjects. */
     private final InterestWatches watches = new InterestWatches();
-    /** Those who follow all subjects. */
+    /** The listeners for all subjects. */
     private final List<InterestCounts> feeds = new ArrayList<>();
 
     /**
-     * Calls {@code listener} for the subscriptions that there are, and from then on for every change.
+     * Calls {@code listener} for the existing subscriptions, and then for every change.
      *
-     * @param counted chooses the subscriptions that count; its answer for a subscription must not change. Listeners that give the same object
-     *     share the counting
+     * @param counted selects the subscriptions to count; its result for a subscription must not change. Listeners that pass the same object
+     *     share the counts
      */
     public void follow(Predicate<Subscription> counted, InterestListener listener) {
         lock.lock();
@@ -65,7 +63,7 @@ public final class Interest {
         }
     }
 
-    /** The same where it does not matter which cluster of leaf nodes a subscription belongs to. */
+    /** Like {@link #follow}, but does not distinguish subscriptions by their leaf node origin cluster. */
     public void followAlike(Predicate<Subscription> counted, InterestListener listener) {
         lock.lock();
         try {
@@ -87,7 +85,7 @@ public final class Interest {
         return added;
     }
 
-    /** Ends what {@link #follow} has begun with the same {@code listener}. */
+    /** Removes a {@code listener} that was registered with {@link #follow}. */
     public void unfollow(InterestListener listener) {
         lock.lock();
         try {
@@ -98,8 +96,8 @@ public final class Interest {
     }
 
     /**
-     * Calls {@code onChange} after every change of who listens to a subject without wildcards, on the thread that makes it. It may be called
-     * needlessly, must not wait, and must not use the interest.
+     * Calls {@code onChange} after every change of the interest in a literal subject, on the thread that makes the change. It may be called
+     * spuriously, must not block, and must not call back into this object.
      */
     public void watch(byte[] subject, Runnable onChange) {
         lock.lock();
@@ -110,7 +108,7 @@ public final class Interest {
         }
     }
 
-    /** Ends a watch that was begun with the same {@code onChange}. */
+    /** Removes a watch that was registered with the same {@code onChange}. */
     public void unwatch(byte[] subject, Runnable onChange) {
         lock.lock();
         try {
@@ -120,7 +118,7 @@ public final class Interest {
         }
     }
 
-    /** Under the lock, so that everybody sees the changes in their order. */
+    /** Called under the lock, so that all listeners see the changes in order. */
     private void notifyFollowers(Subscription subscription, int members) {
         watches.changed(subscription.subject());
         for (InterestCounts counts : feeds) {
@@ -145,7 +143,7 @@ public final class Interest {
         }
     }
 
-    /** Replaces the streams of other accounts that subscriptions of this one receive; null for none. */
+    /** Replaces the stream imports of this account; null for none. */
     public void importStreams(@Nullable ImportedStreams streams) {
         ImportedStreams before = imported;
         imported = streams;
@@ -157,13 +155,13 @@ public final class Interest {
         }
     }
 
-    /** Another server has {@code members} in the queue group of {@code subscription} now. */
+    /** Sets the number of {@code members} that a remote server has in the queue group of {@code subscription}. */
     public void weigh(Subscription subscription, int members) {
         lock.lock();
         try {
             int more = members - subscription.weight();
             subscription.weight(members);
-            if (subscription.indexEntry() != null) { // a reload may add or remove a shadow at this moment
+            if (subscription.indexEntry() != null) { // a reload may add or remove a shadow concurrently
                 notifyFollowers(subscription, more);
             }
         } finally {
@@ -175,7 +173,7 @@ public final class Interest {
         }
     }
 
-    /** Removes a subscription. Publishers do not see it any more when this returns; removing it twice is fine. */
+    /** Removes a subscription. Publishers no longer see it when this returns. Idempotent. */
     public void remove(Subscription subscription) {
         subscription.close();
         lock.lock();
@@ -213,7 +211,7 @@ public final class Interest {
         }
     }
 
-    /** Each subject keeps its generation, so cached matches stay as valid as they are. */
+    /** Each subject keeps its generation, so cached matches are not invalidated. */
     private void splitStripes() {
         int[] all = new int[STRIPES];
         Arrays.setAll(all, this::literalGeneration);
@@ -228,7 +226,7 @@ public final class Interest {
         }
     }
 
-    /** Whether all subjects of the family that begin alike have the same receivers: then one cached match serves them all. */
+    /** Whether all subjects of the family with the same prefix have the same receivers, so that one cached match serves them all. */
     public boolean areAlike(PrefixedSubjects family) {
         return selective.get(family.ordinal()) == 0;
     }
@@ -254,7 +252,7 @@ public final class Interest {
         return wildcards.get();
     }
 
-    /** A number that moves with every change. */
+    /** A counter that is incremented on every change. */
     public int changes() {
         return changes.get();
     }
@@ -269,17 +267,17 @@ public final class Interest {
         }
     }
 
-    /** How often subscriptions were added. */
+    /** The total number of subscriptions added. */
     public long inserts() {
         return index.inserts();
     }
 
-    /** How often subscriptions were removed. */
+    /** The total number of subscriptions removed. */
     public long removes() {
         return index.removes();
     }
 
-    /** Shows every subscription that there is at this moment: for monitoring, which takes its time while publishers go on. */
+    /** Visits a snapshot of the subscriptions, so that monitoring does not block publishers. */
     public void forEach(Consumer<Subscription> action) {
         List<Subscription> all;
         lock.lock();

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Counts the subscriptions of an account by what they have in common, once for all {@link InterestListener}s that count the same ones. Guarded by
+ * Counts the subscriptions of an account by {@link InterestKey}, once for all {@link InterestListener}s with the same selection. Guarded by
  * the interest's lock.
  */
 final class InterestCounts {
@@ -18,17 +18,17 @@ final class InterestCounts {
     private final Map<InterestKey, Integer> counts = new HashMap<>();
 
     /**
-     * Counts some of the subscriptions.
+     * Counts the selected subscriptions.
      *
-     * @param counted chooses them; its answer for a subscription must not change
-     * @param byOrigin whether those of different clusters of leaf nodes are counted apart
+     * @param counted selects the subscriptions; its result for a subscription must not change
+     * @param byOrigin whether subscriptions from different leaf node clusters are counted separately
      */
     InterestCounts(Predicate<Subscription> counted, boolean byOrigin) {
         this.counted = counted;
         this.byOrigin = byOrigin;
     }
 
-    /** Whether it counts the subscriptions that {@code asked} chooses. */
+    /** Whether it counts the subscriptions that {@code asked} selects. */
     boolean counts(Predicate<Subscription> asked) {
         return counted == asked;
     }
@@ -38,13 +38,13 @@ final class InterestCounts {
         listeners.add(listener);
     }
 
-    /** Forgets {@code listener}; returns whether nobody is left. */
+    /** Removes {@code listener}; returns whether no listeners remain. */
     boolean remove(InterestListener listener) {
         listeners.remove(listener);
         return listeners.isEmpty();
     }
 
-    /** {@code members} more listen by {@code subscription}, or less if negative. */
+    /** Adds {@code members}, which may be negative, to the count for {@code subscription}. */
     void changed(Subscription subscription, int members) {
         if (!counted.test(subscription)) {
             return;

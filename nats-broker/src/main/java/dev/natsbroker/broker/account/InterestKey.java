@@ -3,7 +3,7 @@ package dev.natsbroker.broker.account;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** What several subscriptions have in common, so that another server need not know each of them. Immutable. */
+/** The key by which subscriptions are aggregated, so that another server need not know each of them. Immutable. */
 public final class InterestKey {
     private final byte[] subject;
     private final byte @Nullable [] queue;
@@ -11,11 +11,11 @@ public final class InterestKey {
     private final int hash;
 
     /**
-     * Subscriptions with these properties.
+     * Creates a key.
      *
      * @param subject the subject as subscribed to, with its wildcards; not to be modified
      * @param queue the queue group, or null for plain subscriptions; not to be modified
-     * @param origin the cluster of the leaf node that listens, or null if it is no leaf node; not to be modified
+     * @param origin the cluster of the subscribing leaf node, or null if the subscriber is not a leaf node; not to be modified
      */
     public InterestKey(byte[] subject, byte @Nullable [] queue, byte @Nullable [] origin) {
         this.subject = subject;
@@ -34,7 +34,7 @@ public final class InterestKey {
         return queue;
     }
 
-    /** The cluster of the leaf node that listens, or null if it is no leaf node; not to be modified. */
+    /** The cluster of the subscribing leaf node, or null if the subscriber is not a leaf node; not to be modified. */
     public byte @Nullable [] origin() {
         return origin;
     }

@@ -3,15 +3,15 @@ package dev.natsbroker.broker.account;
 import java.util.Map;
 
 /**
- * Follows who listens to what in an account: another server has to know. Called for each change in the order of the changes, on the thread
- * that makes it; must not wait, and must not use the account's interest.
+ * Observes the interest of an account, in order to propagate it to another server. Called for each change in order, on the thread that makes
+ * it; must not block, and must not call back into the account's interest.
  */
 @FunctionalInterface
 public interface InterestListener {
-    /** {@code count} subscriptions have {@code key} in common now, 0 if the last one has ended; {@code before} had it before. */
+    /** The number of subscriptions with {@code key} has changed from {@code before} to {@code count}, which is 0 if none remain. */
     void changed(InterestKey key, int before, int count);
 
-    /** What there is at the beginning. Called once, before anything else; {@code present} is valid during the call. */
+    /** Reports the existing interest. Called once, before any other call; {@code present} is valid only during the call. */
     default void begin(Map<InterestKey, Integer> present) {
         present.forEach((key, count) -> changed(key, 0, count));
     }

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Who is notified when a subscription to one subject comes or goes. Guarded by the interest's lock. */
+/** The callbacks that are notified when a subscription to one subject is added or removed. Guarded by the interest's lock. */
 final class InterestWatches {
     private final Map<ByteBuffer, List<Runnable>> bySubject = new HashMap<>();
 
@@ -25,7 +25,7 @@ final class InterestWatches {
         });
     }
 
-    /** A subscription with this subject came or went. */
+    /** A subscription with this subject was added or removed. */
     void changed(byte[] pattern) {
         if (bySubject.isEmpty()) {
             return;

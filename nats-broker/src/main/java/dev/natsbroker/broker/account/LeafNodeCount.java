@@ -5,9 +5,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** How many leaf node connections an account has here, and on other servers as far as these have told. Thread-safe. */
+/** Counts an account's leaf node connections on this server, and on other servers as they report them. Thread-safe. */
 public final class LeafNodeCount {
-    /** Servers repeat their numbers every 30 seconds. The leaf nodes of one that was killed need their places to connect elsewhere. */
+    /** Servers report their counts every 30 seconds. The report of a killed server must expire, so that its leaf nodes can connect elsewhere. */
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(70);
 
     private record Report(int count, long nanos) {}
@@ -18,7 +18,7 @@ public final class LeafNodeCount {
     LeafNodeCount() {}
 
     /**
-     * Counts one more here, unless all servers together have {@code max} already.
+     * Counts a new local connection, unless the total across all servers has reached {@code max}.
      *
      * @param max negative for no limit
      */
@@ -27,7 +27,7 @@ public final class LeafNodeCount {
         return here.getAndUpdate(count -> count < space ? count + 1 : count) < space;
     }
 
-    /** Counts one less here. */
+    /** Counts a closed local connection. */
     public void remove() {
         here.decrementAndGet();
     }
@@ -37,7 +37,7 @@ public final class LeafNodeCount {
         return here.get();
     }
 
-    /** The server with the id {@code serverId} says that it has {@code count}. */
+    /** Records the {@code count} that the server {@code serverId} reported. */
     public void reported(String serverId, int count, long nowNanos) {
         if (count > 0) {
             byServer.put(serverId, new Report(count, nowNanos));

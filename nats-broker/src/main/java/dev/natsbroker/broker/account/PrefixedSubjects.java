@@ -4,13 +4,13 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Subjects that are different for nearly each message, but whose receivers depend on their beginning only, as long as
- * nobody subscribes more selectively. So one cached match can serve all that begin alike.
+ * Subjects that differ for nearly every message, but whose receivers depend only on a prefix, unless a subscription is more selective. One
+ * cached match can then serve all subjects with that prefix.
  */
 public enum PrefixedSubjects {
     /** Acknowledgements: {@code $JS.ACK.<stream>.<consumer>.<numbers>}. */
     ACKS("$JS.ACK.", 2),
-    /** Gets of the last message of a subject: {@code $JS.API.DIRECT.GET.<stream>.<subject>}. */
+    /** Direct Get of the last message on a subject: {@code $JS.API.DIRECT.GET.<stream>.<subject>}. */
     DIRECT_GETS("$JS.API.DIRECT.GET.", 1),
     /** Responses to requests of other accounts: {@code _R_.<account>.<request>}. */
     SERVICE_RESPONSES("_R_.", 1);
@@ -27,7 +27,7 @@ public enum PrefixedSubjects {
         this.tokens = Subjects.tokenCount(all, 0, all.length);
     }
 
-    /** The length of the part that decides about the receivers of a subject, or 0 if the subject is none of these. */
+    /** The length of the prefix that determines the receivers of a subject, or 0 if the subject belongs to none of these families. */
     public int keyLength(byte[] bytes, int offset, int length) {
         if (length <= start.length || !Subjects.equal(start, 0, bytes, offset, start.length)) {
             return 0;
@@ -42,7 +42,7 @@ public enum PrefixedSubjects {
         return 0;
     }
 
-    /** Whether a subscription selects by more than the part that is meant to decide. */
+    /** Whether a subscription selects by more than the prefix. */
     boolean isSelective(byte[] subscription) {
         boolean takesAllBelow = subscription[subscription.length - 1] == '>'
                 && Subjects.tokenCount(subscription, 0, subscription.length) <= tokens;

@@ -3,12 +3,12 @@ package dev.natsbroker.broker.account;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** How many clients an account has on other servers, as far as these have told. Thread-safe. */
+/** Counts an account's clients on other servers, as those servers report them. Thread-safe. */
 public final class RemoteConnections {
     private final Map<String, Integer> byServer = new ConcurrentHashMap<>();
     private volatile int total;
 
-    /** The server with the id {@code serverId} has {@code count} clients of the account now. */
+    /** Records that the server {@code serverId} has {@code count} clients of the account. */
     public void set(String serverId, int count) {
         if (count == 0) {
             byServer.remove(serverId);

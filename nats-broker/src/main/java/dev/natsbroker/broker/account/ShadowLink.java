@@ -8,8 +8,8 @@ import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.QueueNames;
 
 /**
- * Sends messages of another account over a leaf node connection, under the subject that they have in the connection's account. Those of one
- * connection and import are equal, so that the other server gets a message once. Thread-safe.
+ * Forwards imported messages over a leaf node connection, under their subject in the connection's account. Instances for the same connection
+ * and import are equal, so that the remote server receives a message once. Thread-safe.
  */
 public record ShadowLink(LinkSink link, StreamImport imported) implements LinkSink {
     @Override
@@ -49,7 +49,7 @@ public record ShadowLink(LinkSink link, StreamImport imported) implements LinkSi
         try {
             return link.forward(message, source, queues, batch);
         } finally {
-            message.reroute(subject, offset, length); // for the next receiver
+            message.reroute(subject, offset, length); // restored for the next receiver
         }
     }
 

@@ -6,12 +6,13 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.SubjectPairing;
 
-/** Gives messages of another account to a subscription, under the subject that they have in its account. Thread-safe. */
+/** Delivers imported messages to a subscription, under their subject in the subscription's account. Thread-safe. */
 public record ShadowSink(Subscription receiver, StreamImport imported) implements MessageSink {
 
     @Override
     public boolean deliver(Message message, Subscription shadow, DeliveryBatch batch) {
-        if (message.isShownAsAnother()) { // what a consumer delivers keeps the subject that it was stored under
+        if (message
+                .isShownAsAnother()) { // a message delivered by a consumer keeps the subject that it was stored under
             return receiver.sink().deliver(message, receiver, batch);
         }
         SubjectPairing subjects = imported.subjects();
@@ -21,7 +22,7 @@ public record ShadowSink(Subscription receiver, StreamImport imported) implement
         try {
             return receiver.sink().deliver(message, receiver, batch);
         } finally {
-            message.shownAs(here, 0, 0); // for the next receiver
+            message.shownAs(here, 0, 0); // restored for the next receiver
         }
     }
 

@@ -3,11 +3,11 @@ package dev.natsbroker.broker.account;
 import dev.natsbroker.broker.subject.SubjectPairing;
 
 /**
- * A stream of another account.
+ * A stream imported from another account.
  *
  * @param exporter the account that its messages are published in
- * @param subjects the subjects there, and those under which they are received here
+ * @param subjects pairs the subjects of the exporting and the importing account
  * @param importer the name of the account that receives them
- * @param allowsTrace whether traces show who receives them there
+ * @param allowsTrace whether traces show the receivers in the importing account
  */
 public record StreamImport(Account exporter, SubjectPairing subjects, String importer, boolean allowsTrace) {}

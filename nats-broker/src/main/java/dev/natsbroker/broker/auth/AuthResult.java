@@ -4,55 +4,55 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to a peer's credentials. */
+/** The result of authenticating a peer. */
 public sealed interface AuthResult {
 
     /** The peer is admitted as {@code identity}. */
     record Accepted(UserIdentity identity) implements AuthResult {}
 
     /**
-     * The peer is rejected, with an error that tells it no details.
+     * The peer is rejected, with an error that reveals no details.
      *
      * @param reason for the log
      * @param refusal for the peer, and for monitoring
-     * @param callout what the auth callout has to do with it; null if none was asked
+     * @param callout the details of the auth callout; null if none was consulted
      */
     record Rejected(
             String reason, Refusal refusal, @Nullable ByCallout callout) implements AuthResult {
-        /** By the server itself. */
+        /** A rejection by the server itself. */
         public Rejected(String reason, Refusal refusal) {
             this(reason, refusal, null);
         }
 
-        /** For wrong or missing credentials. */
+        /** A rejection for wrong or missing credentials. */
         public Rejected(String reason) {
             this(reason, Refusal.CREDENTIALS);
         }
     }
 
     /**
-     * An auth callout was asked, and has not admitted the peer.
+     * An auth callout was consulted and did not accept the peer.
      *
-     * @param account the account of the service, which gets an event
+     * @param account the account of the callout service, which receives an event
      * @param reason for that event
-     * @param entry the user whose JWT the peer has shown, as whom events name it; null outside of operator mode
+     * @param entry the user whose JWT the peer presented, by which events identify it; null outside of operator mode
      */
     record ByCallout(
             String account, String reason, @Nullable UserIdentity entry) {}
 
-    /** What a peer was rejected for. */
+    /** The reason for a rejection. */
     enum Refusal {
         /** Wrong or missing credentials. */
         CREDENTIALS(ProtocolError.AUTHORIZATION_VIOLATION, CloseReason.AUTHENTICATION_FAILURE),
-        /** The time of a user who was in has ended. */
+        /** An authenticated user has expired. */
         EXPIRED(ProtocolError.AUTHENTICATION_EXPIRED, CloseReason.AUTHENTICATION_EXPIRED),
-        /** The account has revoked a user who was in. */
+        /** The account has revoked an authenticated user. */
         REVOKED(ProtocolError.AUTHENTICATION_REVOKED, CloseReason.CREDENTIALS_REVOKED),
-        /** The account of a user who was in has expired, or is gone. */
+        /** The account of an authenticated user has expired or was removed. */
         ACCOUNT_ENDED(ProtocolError.ACCOUNT_EXPIRED, CloseReason.AUTHENTICATION_EXPIRED),
-        /** A proxy that is not trusted has signed. */
+        /** The connection was signed by an untrusted proxy. */
         PROXY_NOT_TRUSTED(ProtocolError.AUTHORIZATION_VIOLATION, CloseReason.PROXY_NOT_TRUSTED),
-        /** No proxy has signed for a user who may only come by one. */
+        /** The user requires a proxy, but no proxy signed the connection. */
         PROXY_REQUIRED(ProtocolError.AUTHORIZATION_VIOLATION, CloseReason.PROXY_REQUIRED);
 
         private final ProtocolError error;
@@ -63,12 +63,12 @@ public sealed interface AuthResult {
             this.closeReason = closeReason;
         }
 
-        /** What the peer is sent. */
+        /** The error that is sent to the peer. */
         public ProtocolError error() {
             return error;
         }
 
-        /** What monitoring shows. */
+        /** The close reason for monitoring. */
         public CloseReason closeReason() {
             return closeReason;
         }

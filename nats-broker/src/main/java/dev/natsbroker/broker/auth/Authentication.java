@@ -10,25 +10,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity of one connection, from its login to its end. Every kind of connection holds one, so that a reload, a changed account and an
- * expiry reach all of them by the same path. Owned by the connection's event loop; any thread may read {@link #identity()}.
+ * The identity of one connection, from authentication until it closes. Every kind of connection holds one, so that a reload, a changed account
+ * and an expiry reach all of them by the same path. Owned by the connection's event loop; any thread may read {@link #identity()}.
  */
 public final class Authentication {
     /** The connection. Called on its event loop. */
     public interface Peer {
-        /** What it has shown at its last login. */
+        /** The credentials that the peer presented most recently. */
         Credentials credentials();
 
-        /** It has logged in. */
+        /** The peer has authenticated. */
         void admitted(UserIdentity user);
 
-        /** The rules have changed, and it stays in its account as {@code user}. */
+        /** The rules have changed, and the peer stays in its account as {@code user}. */
         void readmitted(UserIdentity user);
 
-        /** It has to be closed. */
+        /** The peer is rejected and must be closed. */
         void rejected(AuthResult.Rejected rejection);
 
-        /** One of these calls came outside of a read: sends what is staged, and decodes what has waited. */
+        /** Called after a callback outside of a read: flushes the staged output, and decodes the buffered input. */
         void resume();
 
         /** Runs {@code task} on the event loop, later. Any thread. */
@@ -41,14 +41,18 @@ public final class Authentication {
     private final BrokerClock clock;
     private volatile @Nullable UserIdentity identity;
     private @Nullable ConnectionAdmission lastAsked;
-    /** The only answer that counts: a later question, or the end of the connection, makes earlier ones void. */
+    /** The only result that counts; a later request, or closing the connection, invalidates earlier ones. */
     private @Nullable CompletableFuture<AuthResult> awaited;
 
     private Timers.@Nullable Timer expiry;
     private boolean isLoggingIn;
     private boolean hasEnded;
 
-    /** @param inForce the admission as it is now; another one after each change */
+    /**
+     * Creates the authentication of one connection.
+     *
+     * @param inForce supplies the current admission, which is replaced on each change
+     */
     public Authentication(Peer peer, Supplier<ConnectionAdmission> inForce, Timers timers, BrokerClock clock) {
         this.peer = peer;
         this.inForce = inForce;
@@ -56,17 +60,17 @@ public final class Authentication {
         this.clock = clock;
     }
 
-    /** Who the connection is; null before it is admitted. */
+    /** The identity of the connection; null before it is admitted. */
     public @Nullable UserIdentity identity() {
         return identity;
     }
 
-    /** Whether a login is being decided; nothing may be decoded meanwhile. */
+    /** Whether authentication is in progress; nothing may be decoded meanwhile. */
     public boolean isLoggingIn() {
         return isLoggingIn;
     }
 
-    /** Has the peer's credentials checked; it is {@linkplain Peer#admitted admitted} or {@linkplain Peer#rejected rejected}, now or later. */
+    /** Authenticates the peer; it is {@linkplain Peer#admitted admitted} or {@linkplain Peer#rejected rejected}, now or later. */
     public void logIn() {
         isLoggingIn = true;
         ConnectionAdmission admission = inForce.get();
@@ -74,7 +78,7 @@ public final class Authentication {
         await(admission.admit(peer.credentials()));
     }
 
-    /** The rules may have changed. A login that is under way is held against them when it is decided. */
+    /** Reauthenticates after the rules may have changed. An authentication in progress is checked against the new rules when it completes. */
     public void refresh() {
         UserIdentity known = identity;
         if (known != null && !isLoggingIn && !hasEnded && lastAsked != inForce.get()) {
@@ -105,7 +109,7 @@ public final class Authentication {
     }
 
     private static AuthResult undecided(Throwable failure) {
-        return new AuthResult.Rejected("authentication error - nobody could decide: " + failure);
+        return new AuthResult.Rejected("authentication error - the check failed: " + failure);
     }
 
     private void decided(AuthResult result) {
@@ -116,7 +120,7 @@ public final class Authentication {
         }
         UserIdentity user = ((AuthResult.Accepted) result).identity();
         if (lastAsked != inForce.get()) {
-            askAgain(user); // the answer is by rules that no longer hold
+            askAgain(user); // the result is based on outdated rules
             return;
         }
         identity = user;
@@ -151,7 +155,7 @@ public final class Authentication {
         peer.rejected(rejection);
     }
 
-    /** The connection has ended: answers that still come are dropped. */
+    /** Called when the connection has closed; late results are discarded. */
     public void end() {
         hasEnded = true;
         isLoggingIn = false;

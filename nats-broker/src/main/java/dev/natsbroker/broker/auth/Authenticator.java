@@ -3,16 +3,16 @@ package dev.natsbroker.broker.auth;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Finds the user for the credentials at one port: in the configuration, by an auth callout, or in a JWT. Only {@link ConnectionAdmission} asks.
- * Called on event loops, so nothing may block. Immutable.
+ * Resolves the credentials on one port to a user: from the configuration, by an auth callout, or from a JWT. Used only by
+ * {@link ConnectionAdmission}. Called on event loops, so nothing may block. Immutable.
  */
 public interface Authenticator {
-    /** What peers have to do. */
+    /** The authentication requirements for peers. */
     LoginRequirements requirements();
 
-    /** Decides at once, or later if that takes long: a slow password hash, a signature, an auth callout. */
+    /** Authenticates immediately, or asynchronously if that is expensive: a slow password hash, a signature, an auth callout. */
     CompletionStage<AuthResult> authenticate(Credentials credentials);
 
-    /** Decides about a peer that an earlier authenticator has admitted as {@code known}, without checking its {@link LoginProof} again. */
+    /** Reauthenticates a peer that an earlier authenticator has admitted as {@code known}, without checking its {@link LoginProof} again. */
     CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known);
 }

@@ -27,7 +27,7 @@ final class Base32 {
         return text.toString();
     }
 
-    /** The bytes, or null when the text is not the encoding of any. */
+    /** Returns the decoded bytes, or null if the string is not valid Base32. */
     static byte @Nullable [] decode(String text) {
         byte[] data = new byte[text.length() * 5 / 8];
         int length = 0;

@@ -10,12 +10,12 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names in a client certificate that may be those of users, in the order in which nats-server tries them: e-mail
- * addresses, DNS names and URIs of the subject's alternative names; the subject as a distinguished name; then two texts
- * of the subject, the first only if it has domain components.
+ * The candidate user names in a client certificate, in the order in which nats-server tries them: email addresses, DNS names and URIs of the
+ * subject alternative names; the subject as a distinguished name; then two string forms of the subject, the first only if it has domain
+ * components.
  */
 public final class CertificateNames {
-    /** The attributes that a distinguished name may have here; with another one it is not looked up as such. */
+    /** The supported attributes; a subject with any other attribute is not looked up as a distinguished name. */
     private static final Map<String, String> KEYWORDS = Map.of(
             "2.5.4.3", "CN",
             "2.5.4.5", "SERIALNUMBER",
@@ -56,7 +56,7 @@ public final class CertificateNames {
         }
     }
 
-    /** Whether {@code name} is an alternative name of {@code certificate}, or a text of its subject. */
+    /** Whether {@code name} is an alternative name of {@code certificate}, or a string form of its subject. */
     public static boolean has(X509Certificate certificate, String name) {
         CertificateNames names = new CertificateNames(certificate);
         return names.alternativeNames.contains(name) || names.subjectTexts.contains(name);
@@ -72,7 +72,7 @@ public final class CertificateNames {
         return subject;
     }
 
-    /** The subject as texts of Go: {@code CN=alice,OU=Unit,O=Org}. */
+    /** The subject in Go's string forms: {@code CN=alice,OU=Unit,O=Org}. */
     List<String> subjectTexts() {
         return subjectTexts;
     }
@@ -99,7 +99,7 @@ public final class CertificateNames {
         for (String keyword : TEXT_ORDER) {
             List<String> values = name.values(keyword);
             boolean single = keyword.equals("CN") || keyword.equals("SERIALNUMBER");
-            // of these the last one in the certificate counts, which RFC 2253 writes first
+            // for single-valued attributes the last one in the certificate wins, which RFC 2253 writes first
             List<String> used = single && values.size() > 1 ? values.subList(0, 1) : inCertificateOrder(values);
             if (!used.isEmpty()) {
                 parts.add(String.join(

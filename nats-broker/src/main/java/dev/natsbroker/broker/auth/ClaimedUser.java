@@ -2,7 +2,7 @@ package dev.natsbroker.broker.auth;
 
 import org.jspecify.annotations.Nullable;
 
-/** Which configured user a peer claims to be, and what it has to show for that. Immutable. */
+/** The configured user that a peer claims to be, and the proof that it must present. Immutable. */
 public final class ClaimedUser {
     private final Credentials credentials;
     private final @Nullable UserIdentity identity;
@@ -20,7 +20,7 @@ public final class ClaimedUser {
         this.offered = offered;
     }
 
-    /** No rule of the port fits. */
+    /** A claim that matches no rule of the port. */
     static ClaimedUser toNobody(Credentials credentials) {
         return new ClaimedUser(credentials, null, null, null);
     }
@@ -45,17 +45,17 @@ public final class ClaimedUser {
         return new ClaimedUser(credentials, user.identity(), null, null);
     }
 
-    /** The peer's credentials, with the user that its certificate or the {@code no_auth_user} stands for. */
+    /** The peer's credentials, with the user that its certificate or the {@code no_auth_user} maps to. */
     public Credentials credentials() {
         return credentials;
     }
 
-    /** Who the peer is if it proves the claim; null if there is no such user. */
+    /** The peer's identity if it proves the claim; null if there is no such user. */
     public @Nullable UserIdentity identity() {
         return identity;
     }
 
-    /** Whether {@link #check} takes so long that it must be kept off the event loops. */
+    /** Whether {@link #check} is so expensive that it must be kept off the event loops. */
     boolean isExpensive() {
         return secret != null
                 ? secret.isExpensive()
@@ -76,7 +76,7 @@ public final class ClaimedUser {
         return secret != null ? secret.matches(offered) : required instanceof LoginProof.None;
     }
 
-    /** The same for a peer that has given the proof {@code earlier}. */
+    /** Checks the claim against the proof that the peer gave {@code earlier}. */
     public AuthResult checkAgainst(LoginProof earlier) {
         return identity != null
                         && (identity.proof() instanceof LoginProof.None

@@ -3,15 +3,15 @@ package dev.natsbroker.broker.auth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of a client that logs in, for those who decide about more than its credentials.
+ * The details of an authenticating client, for authenticators that consider more than its credentials.
  *
- * @param id the connection's number
- * @param address where the client connects from
- * @param name the name that it gave itself
+ * @param id the connection ID
+ * @param address the client's remote address
+ * @param name the name in its CONNECT
  * @param language the language of its library
  * @param version the version of its library
  * @param protocol the protocol version in its CONNECT
- * @param tls what its TLS handshake agreed on; null without TLS
+ * @param tls the negotiated TLS parameters; null without TLS
  */
 public record ClientDetails(
         long id,
@@ -21,6 +21,6 @@ public record ClientDetails(
         @Nullable String version,
         int protocol,
         @Nullable TlsDetails tls) {
-    /** Nothing is known, and nobody asks. */
+    /** The placeholder where no details are known or needed. */
     public static final ClientDetails UNKNOWN = new ClientDetails(0, "", null, null, null, 0, null);
 }

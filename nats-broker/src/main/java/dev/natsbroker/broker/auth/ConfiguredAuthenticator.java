@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Decides by the policy of a port: NKeys, users with passwords or certificates, one token, or one user. Immutable.
+ * Authenticates by the policy of a port: NKeys, users with passwords or certificates, one token, or one user. Immutable.
  *
  * @see <a href="https://docs.nats.io/running-a-nats-service/configuration/securing_nats/auth_intro">Authentication</a>
  */
@@ -21,7 +21,7 @@ public final class ConfiguredAuthenticator implements Authenticator {
         this.slow = slow;
     }
 
-    /** Whether the users belong to this port alone, so that no auth callout or operator is asked about them. */
+    /** Whether the users belong to this port alone, so that no auth callout or operator is consulted for them. */
     public boolean hasOwnUsers() {
         return policy.hasOwnUsers();
     }
@@ -38,7 +38,7 @@ public final class ConfiguredAuthenticator implements Authenticator {
                 : CompletableFuture.completedFuture(claim(credentials).check());
     }
 
-    /** Whether checking these credentials takes so long that it must be kept off the event loops. */
+    /** Whether checking these credentials is so expensive that it must be kept off the event loops. */
     boolean isExpensive(Credentials credentials) {
         return mapsCertificates() || claim(credentials).isExpensive();
     }
@@ -48,7 +48,7 @@ public final class ConfiguredAuthenticator implements Authenticator {
         return CompletableFuture.completedFuture(claim(credentials).checkAgainst(known.proof()));
     }
 
-    /** Finds the rule that decides about these credentials. The order is that of nats-server. */
+    /** Finds the rule that applies to these credentials. The order is that of nats-server. */
     public ClaimedUser claim(Credentials credentials) {
         String openAccount = policy.openAccount();
         if (openAccount != null) {
@@ -79,7 +79,7 @@ public final class ConfiguredAuthenticator implements Authenticator {
         return bySingleSecret(credentials);
     }
 
-    /** Without users that have a name there is nobody to map a certificate to, and {@code verify_and_map} only verifies. */
+    /** Without named users, a certificate cannot be mapped, and {@code verify_and_map} only verifies. */
     private boolean mapsCertificates() {
         return policy.mapsCertificates() && (users.hasNames() || policy.noAuthUser() == ConfiguredUser.IMPLICIT);
     }

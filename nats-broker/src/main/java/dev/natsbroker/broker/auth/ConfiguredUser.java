@@ -8,17 +8,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user of the configuration, ready to be checked.
+ * A configured user, prepared for authentication.
  *
  * @param name its name, or its public NKey
- * @param identity who a peer becomes that proves to be this user
+ * @param identity the identity of a peer that authenticates as this user
  * @param connectionTypes the kinds of connections that it may use; empty for all
  */
 record ConfiguredUser(String name, UserIdentity identity, Password password, Set<ConnectionType> connectionTypes) {
     /** The {@code no_auth_user} of a server that only defines its system account. */
     static final ConfiguredUser IMPLICIT = withSecret("nats-noauth", null, false);
 
-    /** @throws IllegalArgumentException when the permissions cannot be used */
+    /** @throws IllegalArgumentException when the permissions are invalid */
     static ConfiguredUser of(UserOptions options, String account, @Nullable PermissionOptions defaults) {
         PermissionOptions granted = options.permissions() == null ? defaults : options.permissions();
         Password password = new Password(options.password());

@@ -13,8 +13,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one place that admits a connection, be it of a client, a WebSocket client or a leaf node. A peer is rejected unless a rule of its port's
- * {@link PortPolicy} admits it. Immutable; a reload or a changed account makes a new one, and each {@link Authentication} then asks that.
+ * The single place that admits connections of clients, WebSocket clients and leaf nodes. A peer is rejected unless a rule of its port's
+ * {@link PortPolicy} admits it. Immutable; a reload or an account change creates a new instance, against which each {@link Authentication} is
+ * then checked.
  */
 public final class ConnectionAdmission {
     private record Port(PortPolicy policy, Authenticator authenticator, LoginRequirements requirements) {}
@@ -24,9 +25,11 @@ public final class ConnectionAdmission {
     private final Executor slow;
 
     /**
-     * @param delegation puts the auth callout or the operator, if there is one, before the configured users of a port
+     * Creates the admission for all ports.
+     *
+     * @param delegation wraps the configured users of a port with the auth callout or the operator, if there is one
      * @param slow runs checks of passwords and signatures that take milliseconds
-     * @throws IllegalArgumentException when permissions or the {@code no_auth_user} cannot be used
+     * @throws IllegalArgumentException when permissions or the {@code no_auth_user} are invalid
      */
     public ConnectionAdmission(
             BrokerOptions options, Function<ConfiguredAuthenticator, Authenticator> delegation, Executor slow) {
@@ -40,14 +43,14 @@ public final class ConnectionAdmission {
         }
     }
 
-    /** What connections of this type have to do. */
+    /** The authentication requirements for connections of this type. */
     public LoginRequirements requirementsOf(ConnectionType type) {
         return portOf(type).requirements();
     }
 
-    /** Decides about a peer that logs in. Does not block. */
+    /** Authenticates a peer. Does not block. */
     public CompletionStage<AuthResult> admit(Credentials credentials) {
-        if (isUnpinned(credentials)) { // a reload has come between the handshake and CONNECT
+        if (isUnpinned(credentials)) { // a reload happened between the TLS handshake and CONNECT
             return CompletableFuture.completedFuture(
                     credentials.rejected("certificate is not pinned", Refusal.CREDENTIALS));
         }
@@ -68,7 +71,7 @@ public final class ConnectionAdmission {
                 .thenApply(result -> through(proxy, credentials, result));
     }
 
-    /** Decides whether a peer stays that an earlier admission has admitted as {@code known}, and with which rights. Does not block. */
+    /** Decides whether a peer that was previously admitted as {@code known} may stay, and with which permissions. Does not block. */
     public CompletionStage<AuthResult> readmit(Credentials credentials, UserIdentity known) {
         Port port = portOf(credentials.type());
         String proxy = known.proxy();
@@ -83,7 +86,7 @@ public final class ConnectionAdmission {
                 .thenApply(result -> inSameAccount(known, through(proxy, credentials, result)));
     }
 
-    /** Whether a peer may do without TLS, the port has decided by {@code allow_non_tls}. */
+    /** The listener has already decided, by {@code allow_non_tls}, whether a peer may connect without TLS. */
     private boolean isUnpinned(Credentials credentials) {
         return credentials.client().tls() != null
                 && !portOf(credentials.type()).policy().pinned().allows(credentials.certs());
@@ -105,7 +108,7 @@ public final class ConnectionAdmission {
                 : result;
     }
 
-    /** Subscriptions cannot move to another account, so the peer has to log in again. */
+    /** Subscriptions cannot move to another account, so the peer must authenticate again. */
     private static AuthResult inSameAccount(UserIdentity known, AuthResult result) {
         if (result instanceof AuthResult.Rejected rejected) {
             return rejected.callout() == null ? ended(known, rejected.refusal()) : rejected;

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer said of itself in CONNECT, and what the server knows of its connection. Empty texts count as absent.
+ * The credentials from a peer's CONNECT, and the server's details of its connection. Empty strings count as absent.
  *
  * @param user user name
  * @param pass password
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param sig signature of the nonce
  * @param jwt user JWT
  * @param proxySig signature of the nonce by a proxy
- * @param nonce the nonce that INFO showed; null if it showed none
+ * @param nonce the nonce sent in INFO; null if none was sent
  * @param type kind of the connection
- * @param certs the certificates that TLS has verified, the peer's own first; empty if the port asks for none
+ * @param certs the certificates that TLS has verified, the peer's own first; empty if the port requests none
  * @param client its connection
  */
 public record Credentials(
@@ -47,7 +47,7 @@ public record Credentials(
         certs = List.copyOf(certs);
     }
 
-    /** The same where the connection does not matter. */
+    /** Creates credentials without connection details. */
     public Credentials(
             @Nullable String user,
             @Nullable String pass,
@@ -62,17 +62,17 @@ public record Credentials(
         this(user, pass, token, nkey, sig, jwt, proxySig, nonce, type, certs, ClientDetails.UNKNOWN);
     }
 
-    /** Whether there is nothing that could name or prove a user. */
+    /** Whether no field identifies or authenticates a user. */
     boolean isAnonymous() {
         return nkey == null && namesNoUser();
     }
 
-    /** Whether there is nothing but perhaps an NKey. */
+    /** Whether there are no credentials, except possibly an NKey. */
     boolean namesNoUser() {
         return user == null && pass == null && token == null;
     }
 
-    /** Whether another server has sent them. */
+    /** Whether the credentials come from a leaf node. */
     public boolean isOfLeafNode() {
         return type == ConnectionType.LEAFNODE || type == ConnectionType.LEAFNODE_WS;
     }
@@ -85,7 +85,7 @@ public record Credentials(
         return user == null && token != null ? UserIdentity.REDACTED : user;
     }
 
-    /** The client as log lines name it, for example {@code User "b"}; null if it said no name. */
+    /** The client's label in log lines, for example {@code User "b"}; null if it sent no name. */
     @Nullable
     String label() {
         if (nkey != null) {
@@ -97,12 +97,12 @@ public record Credentials(
         return token == null ? null : UserIdentity.TOKEN_LABEL;
     }
 
-    /** Whether the peer has signed the nonce with the key of this user. Takes a part of a millisecond. */
+    /** Whether the peer has signed the nonce with the key of this user. Takes a fraction of a millisecond. */
     public boolean isSignedBy(String userKey) {
         return NKey.isPublicKey(NKey.Type.USER, userKey) && signsNonce(sig, userKey);
     }
 
-    /** The same for the signature of a proxy. */
+    /** Whether a proxy has signed the nonce with this key. */
     boolean isProxySignedBy(String proxyKey) {
         return signsNonce(proxySig, proxyKey);
     }
@@ -114,7 +114,7 @@ public record Credentials(
                 && NKey.ofPublicKey(publicKey).verify(nonce.getBytes(StandardCharsets.UTF_8), signature);
     }
 
-    /** The answer to credentials that are wrong or missing. */
+    /** The result for wrong or missing credentials. */
     AuthResult rejected() {
         String label = label();
         return new AuthResult.Rejected(label == null ? ERROR : ERROR + " - " + label);
@@ -125,7 +125,7 @@ public record Credentials(
         return new AuthResult.Rejected(ERROR + " - " + (label == null ? why : label + " - " + why), refusal);
     }
 
-    /** The same of the user whom a certificate or the {@code no_auth_user} stands for. */
+    /** Returns a copy for the user that a certificate or the {@code no_auth_user} maps to. */
     Credentials as(String newUser, @Nullable String newPass) {
         return new Credentials(newUser, newPass, token, nkey, sig, jwt, proxySig, nonce, type, certs, client);
     }
@@ -134,7 +134,7 @@ public record Credentials(
         return new Credentials(user, pass, token, newNkey, sig, jwt, proxySig, nonce, type, certs, client);
     }
 
-    /** The same with a user JWT. */
+    /** Returns a copy with the given user JWT. */
     public Credentials withJwt(String newJwt) {
         return new Credentials(user, pass, token, nkey, sig, newJwt, proxySig, nonce, type, certs, client);
     }
@@ -143,7 +143,7 @@ public record Credentials(
         return text == null || text.isEmpty() ? null : text;
     }
 
-    /** Leaves the secrets out. */
+    /** Omits the secrets. */
     @Override
     public String toString() {
         return "Credentials[" + label() + ", type=" + type + "]";

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 import software.pando.crypto.nacl.CryptoBox;
 
 /**
- * A curve key (xkey): two parties who know each other's public key can send each other what nobody else can read or change. A sealed message
- * is a box of NaCl (X25519, XSalsa20, Poly1305) after its nonce:
+ * A curve key (xkey): two parties who know each other's public key can exchange encrypted and authenticated messages. A sealed message
+ * is a NaCl box (X25519, XSalsa20, Poly1305) after its nonce:
  *
  * <pre>
  *  0        4                 28               44
  *  | xkv1   | nonce           | tag            | ciphertext
  * </pre>
  *
- * Immutable, if its random numbers are thread-safe.
+ * Immutable, if its random generator is thread-safe.
  */
 public final class CurveKey {
     private static final byte[] VERSION = "xkv1".getBytes(StandardCharsets.US_ASCII);
@@ -38,7 +38,7 @@ public final class CurveKey {
         this.random = random;
     }
 
-    /** A new key pair; {@code random} also makes the nonces. */
+    /** Generates a key pair; {@code random} also generates the nonces. */
     public static CurveKey generate(RandomGenerator random) {
         byte[] bytes = new byte[KEY_BYTES];
         random.nextBytes(bytes);
@@ -60,7 +60,7 @@ public final class CurveKey {
         }
     }
 
-    /** The text of the public key: {@code X…}. */
+    /** The encoded public key: {@code X…}. */
     public String publicKey() {
         return publicKey;
     }
@@ -68,7 +68,7 @@ public final class CurveKey {
     /**
      * Encrypts {@code message} for the owner of a public key.
      *
-     * @throws InvalidNKeyException if {@code receiver} is no public curve key that anybody can have
+     * @throws InvalidNKeyException if {@code receiver} is not a valid public curve key
      */
     public byte[] seal(byte[] message, String receiver) {
         byte[] nonce = new byte[NONCE_BYTES];
@@ -85,11 +85,11 @@ public final class CurveKey {
             System.arraycopy(sealed, 0, whole, VERSION.length + NONCE_BYTES, sealed.length);
             return whole;
         } catch (IllegalStateException e) {
-            throw new InvalidNKeyException("nobody can have the curve key " + receiver);
+            throw new InvalidNKeyException("invalid curve key " + receiver);
         }
     }
 
-    /** What the owner of {@code sender} has sealed for this key; null if it is nothing of the kind. */
+    /** Decrypts a message that {@code sender} sealed for this key; returns null if it is not such a message. */
     public byte @Nullable [] open(byte[] sealed, String sender) {
         int box = VERSION.length + NONCE_BYTES;
         if (sealed.length < box + TAG_BYTES || !Arrays.equals(sealed, 0, VERSION.length, VERSION, 0, VERSION.length)) {
@@ -106,7 +106,7 @@ public final class CurveKey {
     private static byte[] curve(String publicKey) {
         NKey key = NKey.ofPublicKey(publicKey);
         if (key.type() != NKey.Type.CURVE) {
-            throw new InvalidNKeyException("\"" + publicKey + "\" is no curve key: they begin with X");
+            throw new InvalidNKeyException("\"" + publicKey + "\" is not a curve key: expected the prefix X");
         }
         return key.publicBytes();
     }

@@ -18,13 +18,13 @@ import javax.naming.ldap.Rdn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A distinguished name (RFC 4514) to compare: the case of attribute types does not matter, values must be equal.
+ * A distinguished name (RFC 4514) for comparison: attribute types are case-insensitive, values must match exactly.
  *
  * @param parts the relative names in the order of the text, each the set of its {@code TYPE=value} attributes
  */
 record DistinguishedName(List<Set<String>> parts) {
 
-    /** The name, or null when the text is none. */
+    /** Parses a name; returns null if it is invalid. */
     static @Nullable DistinguishedName parse(String text) {
         try {
             List<Rdn> relative = new LdapName(text).getRdns();
@@ -38,7 +38,7 @@ record DistinguishedName(List<Set<String>> parts) {
         }
     }
 
-    /** Whether all attributes are of these types, given in capitals. */
+    /** Whether all attributes are of these types, given in upper case. */
     boolean hasOnly(Collection<String> types) {
         return parts.stream()
                 .flatMap(Set::stream)
@@ -52,7 +52,7 @@ record DistinguishedName(List<Set<String>> parts) {
         return counts;
     }
 
-    /** The values of an attribute type given in capitals, in the order of the text. */
+    /** The values of an attribute type given in upper case, in the order of the text. */
     List<String> values(String type) {
         return parts.stream()
                 .flatMap(Set::stream)

@@ -13,7 +13,7 @@ import java.security.spec.EdECPrivateKeySpec;
 import java.security.spec.NamedParameterSpec;
 import software.pando.crypto.nacl.Crypto;
 
-/** Ed25519 (RFC 8032) on the raw 32-byte keys that NKeys hold. The JDK does all that touches a secret. */
+/** Ed25519 (RFC 8032) on the raw 32-byte keys that NKeys hold. All operations on secrets use the JDK. */
 final class Ed25519 {
     private static final String ALGORITHM = "Ed25519";
     private static final int KEY_BYTES = 32;
@@ -45,18 +45,18 @@ final class Ed25519 {
         }
     }
 
-    /** Not by the JDK, which takes several times as long: a start checks the signature of every account. */
+    /** Does not use the JDK, which is several times slower: startup verifies the signature of every account. */
     static boolean verify(byte[] publicKey, byte[] data, byte[] signed) {
         try {
             return signed.length == SIGNATURE_BYTES
                     && isCanonical(publicKey)
                     && Crypto.signVerify(Crypto.signingPublicKey(publicKey.clone()), data, signed);
-        } catch (RuntimeException notOnTheCurve) { // the library has no narrower type for it
+        } catch (RuntimeException notOnTheCurve) { // the library throws no more specific exception
             return false;
         }
     }
 
-    /** A key is the y coordinate in little-endian order, and the parity of x. RFC 8032 wants y reduced, which the library does not check. */
+    /** A key is the y coordinate in little-endian order, and the parity of x. RFC 8032 requires y to be reduced, which the library does not check. */
     private static boolean isCanonical(byte[] publicKey) {
         return new BigInteger(1, reversed(publicKey)).clearBit(255).compareTo(PRIME) < 0;
     }
@@ -79,7 +79,7 @@ final class Ed25519 {
         return reversed;
     }
 
-    /** Gives out the seed in place of random bytes. */
+    /** Returns the seed in place of random bytes. */
     private static final class FixedRandom extends SecureRandom {
         @Serial
         private static final long serialVersionUID = 1;

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.auth;
 
 import java.io.Serial;
 
-/** Text that is not the NKey that it should be. */
+/** Thrown if a string is not a valid NKey of the expected type. */
 public final class InvalidNKeyException extends IllegalArgumentException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -3,17 +3,17 @@ package dev.natsbroker.broker.auth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer proved when it logged in. Checking a hash or a signature takes milliseconds, so a reload does not repeat it: it compares what
- * the new rules ask for with this.
+ * The proof with which a peer authenticated. Checking a hash or a signature takes milliseconds, so a reload does not repeat the check: it
+ * compares the new rules with this proof.
  */
 public sealed interface LoginProof {
-    /** Nothing was asked for. */
+    /** No proof was required. */
     LoginProof NONE = new None();
 
     /** See {@link #NONE}. */
     record None() implements LoginProof {}
 
-    /** It knew the password or token that is configured as {@code configured}. */
+    /** The peer presented the password or token that is configured as {@code configured}. */
     record Secret(String configured) implements LoginProof {
         @Override
         public String toString() {
@@ -21,10 +21,10 @@ public sealed interface LoginProof {
         }
     }
 
-    /** It signed the nonce with the key of {@code nkey}. */
+    /** The peer signed the nonce with the key of {@code nkey}. */
     record Signature(String nkey) implements LoginProof {}
 
-    /** It showed a user JWT; a bearer does not sign the nonce. */
+    /** The peer presented a user JWT; a bearer does not sign the nonce. */
     record Jwt(String text, boolean isNonceSigned) implements LoginProof {
         @Override
         public String toString() {
@@ -33,9 +33,9 @@ public sealed interface LoginProof {
     }
 
     /**
-     * An auth callout answered with this user JWT.
+     * An auth callout responded with this user JWT.
      *
-     * @param presented the user JWT that the peer has shown; null outside of operator mode
+     * @param presented the user JWT that the peer presented; null outside of operator mode
      */
     record Callout(String jwt, @Nullable String presented) implements LoginProof {
         @Override

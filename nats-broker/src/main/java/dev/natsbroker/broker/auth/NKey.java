@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A NATS key: an Ed25519 key whose text form says what it belongs to. A public key is the base32 text of
+ * A NATS key: an Ed25519 key whose text form encodes its type. A public key is the base32 text of
  *
  * <pre>
  *  0          1                          33        35
@@ -40,7 +40,7 @@ public final class NKey {
         this.seedBytes = seedBytes;
     }
 
-    /** What a key belongs to. */
+    /** The type of entity that a key identifies. */
     public enum Type {
         OPERATOR('O'),
         ACCOUNT('A'),
@@ -69,7 +69,11 @@ public final class NKey {
         }
     }
 
-    /** @throws InvalidNKeyException when the text is not a public key of any type */
+    /**
+     * Parses a public key.
+     *
+     * @throws InvalidNKeyException when the text is not a public key of any type
+     */
     public static NKey ofPublicKey(String text) {
         byte[] raw = checked(text);
         Type type = raw == null || raw.length != 1 + KEY_BYTES ? null : Type.of(raw[0] & 0xFF);
@@ -85,7 +89,11 @@ public final class NKey {
         return new NKey(type, bytes, null);
     }
 
-    /** @throws InvalidNKeyException when the text is not a seed; the message does not show it */
+    /**
+     * Parses a seed.
+     *
+     * @throws InvalidNKeyException when the text is not a seed; the message does not show it
+     */
     public static NKey ofSeed(String text) {
         byte[] raw = checked(text);
         if (raw == null || raw.length != 2 + KEY_BYTES || (raw[0] & 0xF8) != SEED_PREFIX) {
@@ -105,10 +113,7 @@ public final class NKey {
         return ofSeed(type, seed);
     }
 
-    /**
-     * The text of a public key that nobody has the private key of: a unique name in the form of an NKey, made without
-     * loading any cryptography.
-     */
+    /** A random public key without a private key: a unique name in NKey format, generated without loading any cryptography classes. */
     public static String randomPublicKey(Type type, RandomGenerator random) {
         byte[] bytes = new byte[KEY_BYTES];
         random.nextBytes(bytes);
@@ -143,7 +148,7 @@ public final class NKey {
         return publicBytes.clone();
     }
 
-    /** The text of the public key. */
+    /** The encoded public key. */
     public String publicKey() {
         byte[] raw = new byte[1 + KEY_BYTES + Short.BYTES];
         raw[0] = (byte) type.prefix;
@@ -152,7 +157,7 @@ public final class NKey {
     }
 
     /**
-     * The text of the seed.
+     * The encoded seed.
      *
      * @throws IllegalStateException when only the public key is known
      */

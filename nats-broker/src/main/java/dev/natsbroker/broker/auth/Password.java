@@ -11,13 +11,17 @@ import org.jspecify.annotations.Nullable;
 public final class Password {
     private static final Pattern BCRYPT = Pattern.compile("\\$2[abxy]\\$\\d{2}\\$.*", Pattern.DOTALL);
     private static final int HASH_LENGTH = 60;
-    /** Where the four versions differ, the hash of a password does not, so all are checked as the first of them. */
+    /** The four versions do not differ in how a password is hashed, so all are verified as {@code $2a$}. */
     private static final BCrypt.Version VERSION = BCrypt.Version.VERSION_2A;
 
     private final byte[] stored;
     private final boolean hashed;
 
-    /** @param stored as configured; null is the empty password */
+    /**
+     * Creates a password from its configured form.
+     *
+     * @param stored as configured; null is the empty password
+     */
     public Password(@Nullable String stored) {
         String text = stored == null ? "" : stored;
         this.hashed = BCRYPT.matcher(text).matches();
@@ -38,7 +42,7 @@ public final class Password {
         return hashed;
     }
 
-    /** Compares in a time that does not depend on the content; null is the empty password. */
+    /** Compares in constant time; null is the empty password. */
     public boolean matches(@Nullable String given) {
         byte[] password = given == null ? new byte[0] : given.getBytes(StandardCharsets.UTF_8);
         return hashed ? matchesHash(password) : MessageDigest.isEqual(stored, password);

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a user may publish and subscribe to, ready to be asked. A denied subject is refused even if it is allowed, too; no
- * list of allowed subjects means all. Immutable, shared by the connections of the user.
+ * The compiled publish and subscribe permissions of a user. Deny takes precedence over allow; without an allow list, all subjects are allowed.
+ * Immutable, shared by the connections of the user.
  *
  * @see <a href="https://docs.nats.io/running-a-nats-service/configuration/securing_nats/authorization">Authorization</a>
  */
@@ -30,7 +30,7 @@ public final class Permissions {
         if (publish.allow() != null) {
             this.publishAllow = SubjectFilters.ofSubjects(publish.allow());
         } else {
-            // who may respond may publish nothing else unless it is listed
+            // a user with response permissions may publish nothing else unless it is explicitly allowed
             this.publishAllow = responses == null ? null : SubjectFilters.NONE;
         }
         this.publishDeny = SubjectFilters.ofSubjects(publish.deny());
@@ -39,12 +39,16 @@ public final class Permissions {
         this.subscribeDeny = SubjectFilters.ofSubjectsAndQueues(subscribe.deny());
     }
 
-    /** @throws IllegalArgumentException when an entry is not a subject, or in a subscribe list a subject and a queue */
+    /**
+     * Compiles the permissions.
+     *
+     * @throws IllegalArgumentException when an entry is not a subject, or in a subscribe list a subject and a queue
+     */
     public static Permissions of(PermissionOptions options) {
         return new Permissions(options);
     }
 
-    /** These permissions (null: everything), without what {@code refused} denies. */
+    /** Restricts the {@code granted} permissions (null: unrestricted) by the subjects that {@code refused} denies. */
     public static Permissions without(@Nullable Permissions granted, PermissionOptions refused) {
         PermissionOptions before = granted == null ? PermissionOptions.allowAll() : granted.options;
         return new Permissions(new PermissionOptions(
@@ -59,24 +63,24 @@ public final class Permissions {
         return new SubjectRules(before.allow(), all);
     }
 
-    /** Whether both allow the same; null is everything. */
+    /** Whether both permissions are equivalent; null is unrestricted. */
     public static boolean areSame(@Nullable Permissions one, @Nullable Permissions other) {
         return one == other || one != null && other != null && one.options.equals(other.options);
     }
 
-    /** What they were made from. */
+    /** The options from which the permissions were compiled. */
     public PermissionOptions options() {
         return options;
     }
 
-    /** Whether the user may publish to this subject, responses aside. */
+    /** Whether the user may publish to this subject, not counting response permissions. */
     public boolean mayPublish(byte[] b, int off, int len) {
         return (publishAllow == null || publishAllow.matches(b, off, len)) && !publishDeny.matches(b, off, len);
     }
 
     /**
-     * Whether the user may subscribe. A wildcard subscription is refused when a denied entry stands for all of it; where
-     * an entry stands for part of it, {@link #mayReceive} filters the messages.
+     * Whether the user may subscribe. A wildcard subscription is rejected if a deny entry covers all of it; if an entry covers only a part,
+     * {@link #mayReceive} filters the messages.
      */
     public boolean maySubscribe(byte[] subject, byte @Nullable [] queue) {
         return isAllowed(subject, queue) && !isDenied(subject, 0, subject.length, queue);
@@ -97,7 +101,7 @@ public final class Permissions {
         return !isDenied(b, off, len, queue);
     }
 
-    /** The permission to answer requests, see {@link ResponsePermits}; null for none. */
+    /** The permission to respond to requests, see {@link ResponsePermits}; null for none. */
     public @Nullable ResponseOptions responses() {
         return responses;
     }
@@ -106,7 +110,7 @@ public final class Permissions {
         if (subscribeAllow == null) {
             return true;
         }
-        // an entry that names queues for the subject decides for all queue subscriptions to it
+        // an entry that names queues for the subject governs all queue subscriptions to it
         if (queue != null && subscribeAllow.hasQueueFor(subject, 0, subject.length)) {
             return subscribeAllow.coversQueue(subject, queue);
         }

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * @param digests SHA-256 of each SubjectPublicKeyInfo in lower-case hex; empty to allow any key
  */
 public record PinnedKeys(Set<String> digests) {
-    /** Those of a port with this TLS, or without TLS. */
+    /** The pinned keys of a port with these TLS options, which may be null. */
     public static PinnedKeys of(@Nullable TlsOptions tls) {
         return new PinnedKeys(tls == null ? Set.of() : tls.pinnedCerts());
     }
 
-    /** Whether a peer with these certificates, its own first, may connect or stay. */
+    /** Whether a peer with these certificates, its own first, may connect or stay connected. */
     public boolean allows(List<X509Certificate> peer) {
         return digests.isEmpty() || (!peer.isEmpty() && digests.contains(keyDigest(peer.get(0))));
     }

@@ -32,14 +32,14 @@ final class PortPolicies {
     private final AuthorizationOptions server;
     private final UserTable users;
 
-    /** @throws IllegalArgumentException when permissions cannot be used */
+    /** @throws IllegalArgumentException when permissions are invalid */
     PortPolicies(BrokerOptions options) {
         this.options = options;
         this.server = options.authorization();
         this.users = new UserTable(usersOfServer(options), mappingTypes(options));
     }
 
-    /** @throws IllegalArgumentException when permissions or a {@code no_auth_user} cannot be used */
+    /** @throws IllegalArgumentException when permissions or a {@code no_auth_user} are invalid */
     List<PortPolicy> all() {
         WebSocketOptions web = options.webSocket();
         AuthorizationOptions ofWeb = web.enabled() ? ofWebSocket(web) : server;
@@ -105,9 +105,9 @@ final class PortPolicies {
                 isOpen ? account : null);
     }
 
-    /** Users of the system account alone do not lock everybody else out, as long as nothing is said about the others. */
+    /** Defining only system account users does not lock out other clients, as long as no other authorization is configured. */
     private boolean hasImplicitUser(AuthorizationOptions rules) {
-        // The comparison comes last because linking the equals of a record costs a start 10 ms.
+        // The comparison comes last because linking the equals of a record adds 10 ms to startup.
         return options.hasOnlySystemAccount() && rules.equals(AuthorizationOptions.defaults());
     }
 

@@ -13,9 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The reply subjects that one connection may publish to because it received them with messages.
  *
- * <p>Thread-safe: publishers note replies while the connection's own loop uses them. A lock guards it, since only users
- * with {@code allow_responses} pay for it; it is never held for longer than a look-up and the removal of expired entries,
- * which stand in the order of their time.
+ * <p>Thread-safe: publishers add reply subjects while the connection's own loop uses them. A lock guards it, since only users with
+ * {@code allow_responses} pay for it; it is never held for longer than a lookup and the removal of expired entries, which are ordered by time.
  */
 public final class ResponsePermits {
     private final int maxMessages;
@@ -31,13 +30,13 @@ public final class ResponsePermits {
         this.nanoClock = nanoClock;
     }
 
-    /** For one connection of a user with these permissions; null if it has no {@code allow_responses}. */
+    /** Creates the permits for one connection; returns null if the user has no {@code allow_responses}. */
     public static @Nullable ResponsePermits of(@Nullable Permissions granted, BrokerClock clock) {
         ResponseOptions responses = granted == null ? null : granted.responses();
         return responses == null ? null : new ResponsePermits(responses, clock::nanoTime);
     }
 
-    /** Notes the reply subject of a received message; one that is known already starts again. */
+    /** Permits the reply subject of a received message; an existing permit is reset. */
     public void allow(byte[] b, int off, int len) {
         Reply reply = new Reply(Arrays.copyOfRange(b, off, off + len));
         long now = nanoClock.getAsLong();
@@ -51,7 +50,7 @@ public final class ResponsePermits {
         }
     }
 
-    /** Takes one message of the permit for this subject; false when there is none, or no longer. */
+    /** Uses one response of the permit for this subject; returns false if there is no permit, or it has expired or is used up. */
     public boolean use(byte[] b, int off, int len) {
         Reply reply = new Reply(Arrays.copyOfRange(b, off, off + len));
         long now = nanoClock.getAsLong();

@@ -7,14 +7,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One list of permissions: subjects, each perhaps for certain queue groups only. Immutable; a check looks at every entry,
- * so those of the hot path are cached per connection.
+ * One permission list: subjects, each optionally restricted to queue groups. Immutable; a check scans every entry, so results on the hot path
+ * are cached per connection.
  */
 final class SubjectFilters {
     static final SubjectFilters NONE = new SubjectFilters(new byte[0][], new byte[0][], new byte[0][]);
 
     private final byte[][] subjects;
-    /** Entries {@code "subject queue"}, in two arrays side by side. */
+    /** Entries {@code "subject queue"}, in two parallel arrays. */
     private final byte[][] queueSubjects;
 
     private final byte[][] queues;
@@ -63,7 +63,7 @@ final class SubjectFilters {
         return subjects.length == 0 && queues.length == 0;
     }
 
-    /** Whether an entry without queue stands for this published subject. */
+    /** Whether an entry without a queue matches this published subject. */
     boolean matches(byte[] b, int off, int len) {
         for (byte[] filter : subjects) {
             if (Subjects.matches(filter, 0, filter.length, b, off, len)) {
@@ -73,7 +73,7 @@ final class SubjectFilters {
         return false;
     }
 
-    /** Whether an entry without queue stands for everything that a subscription asks for. */
+    /** Whether an entry without a queue covers the whole subscription. */
     boolean covers(byte[] subscribed) {
         for (byte[] filter : subjects) {
             if (Subjects.matches(filter, subscribed) && Subjects.covers(filter, subscribed)) {
@@ -93,7 +93,7 @@ final class SubjectFilters {
         return false;
     }
 
-    /** Whether an entry with a queue stands for this subject and queue; the queue of an entry may have wildcards. */
+    /** Whether an entry with a queue matches this subject and queue; the queue of an entry may have wildcards. */
     boolean matchesQueue(byte[] b, int off, int len, byte[] queue) {
         for (int i = 0; i < queues.length; i++) {
             if (Subjects.matches(queueSubjects[i], 0, queueSubjects[i].length, b, off, len)
@@ -104,7 +104,7 @@ final class SubjectFilters {
         return false;
     }
 
-    /** Whether an entry with a queue stands for everything that a queue subscription asks for. */
+    /** Whether an entry with a queue covers the whole queue subscription. */
     boolean coversQueue(byte[] subscribed, byte[] queue) {
         for (int i = 0; i < queues.length; i++) {
             if (Subjects.covers(queueSubjects[i], subscribed) && Subjects.covers(queues[i], queue)) {
@@ -114,7 +114,7 @@ final class SubjectFilters {
         return false;
     }
 
-    /** Whether some message of the subscription could match an entry that concerns its queue. */
+    /** Whether some message of the subscription could match an entry that applies to its queue. */
     boolean collides(byte[] subscribed, byte @Nullable [] queue) {
         for (byte[] filter : subjects) {
             if (Subjects.collides(filter, subscribed)) {

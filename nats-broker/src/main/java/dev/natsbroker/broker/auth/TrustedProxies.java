@@ -18,7 +18,7 @@ record TrustedProxies(List<String> keys) {
         return keys.contains(key);
     }
 
-    /** The key of the trusted proxy that has signed; null if none has. Takes a part of a millisecond for each key. */
+    /** The key of the trusted proxy that has signed; null if none has. Takes a fraction of a millisecond for each key. */
     @Nullable
     String signerOf(Credentials credentials) {
         return keys.stream().filter(credentials::isProxySignedBy).findFirst().orElse(null);

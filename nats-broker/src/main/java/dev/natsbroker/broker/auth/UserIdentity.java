@@ -5,15 +5,15 @@ import dev.natsbroker.broker.subject.Subjects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who an admitted connection is, with everything that holds for it.
+ * The identity of an admitted connection, with its permissions and limits.
  *
- * @param name what monitoring shows: the user name, the public NKey, {@code [REDACTED]} for a token, or null
- * @param permissions what it may do; null for no restriction
- * @param limits what applies beside the limits of its account, its expiry included
- * @param proof why it was admitted
+ * @param name the name in monitoring: the user name, the public NKey, {@code [REDACTED]} for a token, or null
+ * @param permissions the permissions; null for no restriction
+ * @param limits the user's limits and expiry, in addition to the limits of its account
+ * @param proof the proof with which it authenticated
  * @param proxyRequired whether a trusted proxy has to sign for the connection
  * @param proxy the public key of the trusted proxy that has signed; null if none has
- * @param signed what the user's JWT says; null for a configured user
+ * @param signed the claims of the user's JWT; null for a configured user
  */
 public record UserIdentity(
         @Nullable String name,
@@ -37,7 +37,7 @@ public record UserIdentity(
         return new UserIdentity(name, accountName, permissions, limits, proof, false, null, null);
     }
 
-    /** The user as log lines name it: {@code User "b"}, {@code Nkey "U…"}, {@code Token "[REDACTED]"}, {@code User "N/A"}. */
+    /** The user's label in log lines: {@code User "b"}, {@code Nkey "U…"}, {@code Token "[REDACTED]"}, {@code User "N/A"}. */
     public String logName() {
         if (name == null) {
             return "User \"N/A\"";
@@ -48,28 +48,28 @@ public record UserIdentity(
         return name.equals(REDACTED) ? TOKEN_LABEL : "User " + Subjects.quote(name);
     }
 
-    /** The same under another name. */
+    /** Returns a copy with the given name. */
     public UserIdentity named(@Nullable String newName) {
         return new UserIdentity(newName, accountName, permissions, limits, proof, proxyRequired, proxy, signed);
     }
 
-    /** The same with other permissions; null for no restriction. */
+    /** Returns a copy with the given permissions; null for no restriction. */
     public UserIdentity withPermissions(@Nullable Permissions newPermissions) {
         return new UserIdentity(name, accountName, newPermissions, limits, proof, proxyRequired, proxy, signed);
     }
 
-    /** The same, but a trusted proxy has to sign if {@code isRequired}. A requirement is never taken back. */
+    /** Returns a copy that requires a trusted proxy if {@code isRequired}. An existing requirement is never removed. */
     public UserIdentity requiringProxy(boolean isRequired) {
         return new UserIdentity(
                 name, accountName, permissions, limits, proof, proxyRequired || isRequired, proxy, signed);
     }
 
-    /** The same with what its JWT says. */
+    /** Returns a copy with the claims of the user's JWT. */
     public UserIdentity signedAs(@Nullable SignedUser user) {
         return new UserIdentity(name, accountName, permissions, limits, proof, proxyRequired, proxy, user);
     }
 
-    /** The same until its account expires, in seconds since 1970; 0 for never. For users without an expiry of their own. */
+    /** Returns a copy that expires with its account, in seconds since 1970; 0 for never. For users without their own expiry. */
     public UserIdentity endingWithAccount(long expiresSeconds) {
         UserLimits ending = new UserLimits(limits.maxSubscriptions(), limits.maxPayload(), expiresSeconds, true);
         return new UserIdentity(name, accountName, permissions, ending, proof, proxyRequired, proxy, signed);
@@ -83,7 +83,7 @@ public record UserIdentity(
         return new UserIdentity(name, accountName, permissions, limits, proof, proxyRequired, signingProxy, signed);
     }
 
-    /** Leaves the JWT out. */
+    /** Omits the JWT. */
     @Override
     public String toString() {
         return "UserIdentity[" + logName() + ", account=" + accountName + "]";

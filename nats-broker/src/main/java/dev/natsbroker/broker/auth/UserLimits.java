@@ -3,12 +3,12 @@ package dev.natsbroker.broker.auth;
 import dev.natsbroker.broker.config.AccountLimits;
 
 /**
- * What a user may use beside the limits of its account; -1 stands for no limit.
+ * The limits of a user, in addition to those of its account; -1 means unlimited.
  *
  * @param maxSubscriptions subscriptions of one connection
  * @param maxPayload largest message including headers, in bytes
- * @param expiresSeconds when the client has to leave, in seconds since 1970; 0 for never
- * @param endsWithAccount whether it is the account that expires then
+ * @param expiresSeconds the expiry time, in seconds since 1970; 0 for never
+ * @param endsWithAccount whether the expiry is that of the account
  */
 public record UserLimits(int maxSubscriptions, int maxPayload, long expiresSeconds, boolean endsWithAccount) {
     public static final UserLimits NONE = new UserLimits(AccountLimits.UNLIMITED, AccountLimits.UNLIMITED, 0, false);

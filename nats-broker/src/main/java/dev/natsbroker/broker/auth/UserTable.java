@@ -50,7 +50,7 @@ final class UserTable {
         return byNkey.get(nkey);
     }
 
-    /** Whether nothing but a certificate proves this user: it has no password, and some port would map a certificate to it. */
+    /** Whether only a certificate can authenticate this user: it has no password, and some port would map a certificate to it. */
     boolean isDefinedByCertificate(ConfiguredUser user) {
         return user.password().isEmpty() && mappingTypes.stream().anyMatch(user::allows);
     }

@@ -1,4 +1,4 @@
-/** Who may connect and do what: credentials, NKeys, users and permissions. */
+/** Authentication and authorization: credentials, NKeys, users and permissions. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.auth;

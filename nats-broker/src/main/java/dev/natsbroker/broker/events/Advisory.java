@@ -2,18 +2,18 @@ package dev.natsbroker.broker.events;
 
 import tools.jackson.core.JsonGenerator;
 
-/** Something that happened, as the account that owns it learns of it. Immutable. */
+/** An event that is published in the account that it concerns. Immutable. */
 public interface Advisory {
-    /** Where all advisories of JetStream go. */
+    /** The subject prefix of all JetStream advisories. */
     String PREFIX = "$JS.EVENT.ADVISORY.";
 
-    /** What the types of JetStream's advisories begin with. */
+    /** The type prefix of JetStream advisories. */
     String TYPE_PREFIX = "io.nats.jetstream.advisory.v1.";
 
     /** The subject that it is published to. */
     String subject();
 
-    /** The whole type. */
+    /** The full type name. */
     String type();
 
     /** Writes the fields between the timestamp and the domain. */

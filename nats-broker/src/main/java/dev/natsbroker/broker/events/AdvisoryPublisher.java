@@ -10,9 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/**
- * Publishes advisories of one account, if anybody listens. Owned by the thread of its publisher.
- */
+/** Publishes advisories of one account, if they have a subscriber. Owned by the thread of its publisher. */
 public final class AdvisoryPublisher {
     private static final byte[] NO_HEADERS = {};
 
@@ -23,9 +21,9 @@ public final class AdvisoryPublisher {
     private final @Nullable String domain;
 
     /**
-     * Advisories that leave by {@code publisher}.
+     * Creates a publisher of advisories on top of {@code publisher}.
      *
-     * @param ids makes unique ids
+     * @param ids generates unique IDs
      * @param domain the JetStream domain, which each advisory names; null if there is none
      */
     public AdvisoryPublisher(
@@ -41,7 +39,7 @@ public final class AdvisoryPublisher {
         this.domain = domain;
     }
 
-    /** Whether anybody listens to {@code subject}; to be asked before a costly advisory is made. */
+    /** Whether {@code subject} has a subscriber; check this before building an expensive advisory. */
     public boolean isWanted(String subject) {
         byte[] bytes = subject.getBytes(StandardCharsets.UTF_8);
         return publisher.hasInterest(bytes, 0, bytes.length);

@@ -3,17 +3,17 @@ package dev.natsbroker.broker.events;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * A request of the API was answered.
+ * The audit of a JetStream API request and its response.
  *
- * @param server the server that answered
- * @param client who asked
+ * @param server the server that responded
+ * @param client the requester
  * @param requestSubject the subject of the request
- * @param request its body
- * @param response the answer
+ * @param request the request body
+ * @param response the response body
  */
 public record ApiAudit(String server, ClientInfo client, String requestSubject, String request, String response)
         implements Advisory {
-    /** Where audits go. */
+    /** The subject of API audits. */
     public static final String SUBJECT = PREFIX + "API";
 
     @Override

@@ -3,10 +3,10 @@ package dev.natsbroker.broker.events;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * So many requests waited for the API that some were dropped.
+ * API requests were dropped because the request queue limit was reached.
  *
  * @param server the server
- * @param dropped how many
+ * @param dropped the number of dropped requests
  */
 public record ApiLimitReached(String server, long dropped) implements Advisory {
     @Override

@@ -5,14 +5,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * A stream or consumer was made, changed or deleted.
+ * A stream or consumer was created, updated or deleted.
  *
  * @param stream the stream
  * @param consumer the consumer, or null if it is about the stream
- * @param action what was done
+ * @param action the action
  */
 public record AssetAction(String stream, @Nullable String consumer, Action action) implements Advisory {
-    /** What can be done. */
+    /** The kind of action. */
     public enum Action {
         CREATE("CREATED"),
         MODIFY("UPDATED"),
@@ -25,12 +25,12 @@ public record AssetAction(String stream, @Nullable String consumer, Action actio
         }
     }
 
-    /** About a stream. */
+    /** Creates the advisory for a stream. */
     public static AssetAction ofStream(String stream, Action action) {
         return new AssetAction(stream, null, action);
     }
 
-    /** About a consumer. */
+    /** Creates the advisory for a consumer. */
     public static AssetAction ofConsumer(String stream, String consumer, Action action) {
         return new AssetAction(stream, consumer, action);
     }

@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Who asked for what an advisory tells of.
+ * The client whose request caused an advisory.
  *
- * @param json the object that shows it
+ * @param json the JSON object that describes the client
  */
 public record ClientInfo(String json) {
     /**
      * A client of this server.
      *
-     * @param served the account whose API was asked: another one than the client's if that imports it
+     * @param served the account whose API was called; differs from the client's account if that imports the API
      * @param cluster the name of the server's cluster; empty if it has none
      */
     public static ClientInfo of(SenderInfo client, String served, String server, String cluster) {
@@ -45,7 +45,7 @@ public record ClientInfo(String json) {
         }));
     }
 
-    /** Who the client of another account is, is not for the users of this one. */
+    /** Hides the details of a client of another account from the users of this account. */
     private static ClientInfo ofImporter(SenderInfo client, String served, String server, String cluster) {
         return new ClientInfo(GoJson.compactText((JsonWritable) json -> {
             json.writeStartObject();
@@ -71,7 +71,7 @@ public record ClientInfo(String json) {
         out.writeRawValue(json);
     }
 
-    /** Without the token itself: everybody in the account may read advisories. */
+    /** Omits the JWT itself, because any user of the account may read advisories. */
     private static void writeToken(JsonGenerator json, @Nullable SignedUser signed) {
         if (signed != null) {
             writeIfGiven(json, "issuer_key", signed.issuerKey());

@@ -5,12 +5,12 @@ import java.time.Instant;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * A consumer was paused or goes on.
+ * A consumer was paused or resumed.
  *
  * @param stream its stream
  * @param consumer the consumer
  * @param paused whether it is paused now
- * @param until until when; Go's zero time if it goes on
+ * @param until the end of the pause; Go's zero time if the consumer was resumed
  */
 public record ConsumerPaused(String stream, String consumer, boolean paused, Instant until) implements Advisory {
     @Override

@@ -3,11 +3,11 @@ package dev.natsbroker.broker.events;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * The disk of a server's streams has become full.
+ * The disk that stores a server's streams is full.
  *
  * @param server its name
  * @param serverId its id
- * @param cluster the name of its JetStream cluster; empty if it stands alone
+ * @param cluster the name of its JetStream cluster; empty for a standalone server
  */
 public record OutOfSpace(String server, String serverId, String cluster) implements Advisory {
     @Override

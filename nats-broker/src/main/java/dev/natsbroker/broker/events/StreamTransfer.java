@@ -7,16 +7,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * A snapshot or restore began or ended.
+ * A snapshot or restore started or completed.
  *
- * @param step which of these
+ * @param step the kind of event
  * @param stream the stream
  * @param state the state of the stream, when a snapshot begins
- * @param start when it began, told at the end
- * @param end when it ended, told at the end
- * @param bytes how much was received, told at the end of a restore
- * @param client who asked for it
- * @param error what went wrong, or null
+ * @param start the start time, set on completion
+ * @param end the end time, set on completion
+ * @param bytes the bytes received, set on completion of a restore
+ * @param client the requester
+ * @param error the error, or null
  */
 public record StreamTransfer(
         Step step,

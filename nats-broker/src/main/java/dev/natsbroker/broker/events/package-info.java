@@ -1,4 +1,4 @@
-/** What the server tells by itself: advisories, as records, and the port through which they leave. */
+/** Advisories: their records, and the publisher that sends them. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.events;

@@ -1,15 +1,15 @@
 package dev.natsbroker.broker.message;
 
-/** Where a message comes from, or who receives it. */
+/** The kind of a message's source or receiver. */
 public enum ConnectionKind {
     /** A client. */
     CLIENT,
-    /** A part of this server: streams, consumers, services. */
+    /** An internal component of this server: a stream, consumer or service. */
     SYSTEM,
     /** Another server of the same cluster. */
     ROUTE,
     /** A server of another cluster. */
     GATEWAY,
-    /** A server that extends this one, or that this one extends. */
+    /** A leaf node of this server, or its hub. */
     LEAF
 }

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one thread delivers between two flushes: remembers which receivers took something, so that each is flushed once per
- * read and not once per message. Owned by that thread.
+ * The deliveries of one thread between two flushes. Tracks which receivers have buffered output, so that each is flushed once per read instead
+ * of once per message. Owned by that thread.
  */
 public final class DeliveryBatch {
-    /** More receivers than this are flushed early: it bounds the memory that a wide fan-out stages. */
+    /** With more receivers than this the batch is flushed early, which bounds the memory that a wide fan-out stages. */
     private static final int TOUCHED_MAX = 512;
 
     private static final int FEW_RECEIVERS = 4;
@@ -21,16 +21,16 @@ public final class DeliveryBatch {
     private byte[] subjectSpace = new byte[256];
 
     /**
-     * A batch of the thread number {@code index}; numbers are unique within a broker and start at 0.
+     * Creates the batch of the thread {@code index}; indexes are unique within a broker and start at 0.
      *
-     * @param crossLoop passes on what receivers of other threads gave to it in their flush
+     * @param crossLoop hands the flushed output for receivers on other threads to those threads
      */
     public DeliveryBatch(int index, Runnable crossLoop) {
         this.index = index;
         this.crossLoop = crossLoop;
     }
 
-    /** The number of the owner thread. */
+    /** The index of the owner thread. */
     public int index() {
         return index;
     }
@@ -62,7 +62,7 @@ public final class DeliveryBatch {
         return true;
     }
 
-    /** Flushes early if very many receivers wait; called between two messages or deliveries. */
+    /** Flushes early if too many receivers have buffered output; called between two messages or deliveries. */
     public void flushIfWide() {
         if (touched.size() + touchedElsewhere.size() >= TOUCHED_MAX) {
             flush();
@@ -70,8 +70,8 @@ public final class DeliveryBatch {
     }
 
     /**
-     * Flushes every touched receiver, those of other threads first: a publisher that sees the answer to its PING knows then that
-     * its messages are on their way to everybody.
+     * Flushes every touched receiver, those of other threads first, so that a publisher that receives its PONG knows that its messages are in
+     * flight to all receivers.
      */
     public void flush() {
         if (!touchedElsewhere.isEmpty()) {
@@ -89,19 +89,19 @@ public final class DeliveryBatch {
         outputs.clear();
     }
 
-    /** Asks the publisher to pause for {@code nanos} because a receiver is filling up. */
+    /** Requests the publisher to pause for {@code nanos} because a receiver is filling up. */
     public void askToStall(long nanos) {
         stallNanos = Math.max(stallNanos, nanos);
     }
 
-    /** The pause that receivers asked for since the last call, 0 if none. */
+    /** The stall time that receivers requested since the last call, 0 if none. */
     public long takeStallNanos() {
         long nanos = stallNanos;
         stallNanos = 0;
         return nanos;
     }
 
-    /** At least {@code length} bytes for the subject that a message has for one receiver; valid until the next call. */
+    /** A scratch buffer of at least {@code length} bytes for a receiver-specific subject; valid until the next call. */
     public byte[] subjectSpace(int length) {
         if (subjectSpace.length < length) {
             subjectSpace = new byte[2 * length];

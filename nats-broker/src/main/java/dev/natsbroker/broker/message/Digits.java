@@ -2,7 +2,7 @@ package dev.natsbroker.broker.message;
 
 /** Numbers as ASCII digits, written and read in place. */
 public final class Digits {
-    /** The most bytes that a number takes, its sign included. */
+    /** The maximum length of a number in bytes, including its sign. */
     public static final int LENGTH_MAX = 20;
 
     private Digits() {}
@@ -32,7 +32,7 @@ public final class Digits {
         return digits;
     }
 
-    /** The number that {@code length} digits spell, or -1 if they are none or too many. */
+    /** Parses {@code length} digits; returns -1 if they are not digits or too many. */
     public static long parse(byte[] source, int offset, int length) {
         if (length <= 0 || length > 19) {
             return -1;

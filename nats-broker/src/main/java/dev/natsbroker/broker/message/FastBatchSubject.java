@@ -4,7 +4,7 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** The reply subject of a message in a fast batch, which says what the message is: it ends with {@value #SUFFIX}. */
+/** The reply subject of a message in a fast batch, which encodes the message's role and ends with {@value #SUFFIX}. */
 public final class FastBatchSubject {
     public static final String SUFFIX = ".$FI";
 
@@ -12,7 +12,7 @@ public final class FastBatchSubject {
 
     private FastBatchSubject() {}
 
-    /** Whether the subject is one. */
+    /** Whether the subject is a fast batch reply subject. */
     public static boolean isAt(byte[] bytes, int offset, int length) {
         int end = offset + length;
         return length > BYTES.length
@@ -20,7 +20,7 @@ public final class FastBatchSubject {
                 && Subjects.equal(BYTES, 0, bytes, end - BYTES.length, BYTES.length);
     }
 
-    /** That of {@code message}; null if it belongs to no fast batch. */
+    /** The fast batch reply subject of {@code message}; null if it is not part of a fast batch. */
     public static @Nullable String of(Message message) {
         return isAt(message.buffer(), message.replyOffset(), message.replyLength())
                 ? new String(message.buffer(), message.replyOffset(), message.replyLength(), StandardCharsets.UTF_8)

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Copies messages with one header set: all lines of its name are left out, and a new one is the last. Allocates nothing. */
+/** Copies messages and sets one header: all existing lines with its name are removed, and a new line is appended. Allocates nothing. */
 public final class HeaderEdit {
     private static final byte[] VERSION = "NATS/1.0\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] LINE_END = {'\r', '\n'};
@@ -12,13 +12,17 @@ public final class HeaderEdit {
     private final byte[] name;
     private final byte[] lastLines;
 
-    /** @param name without the colon */
+    /**
+     * Creates an edit that sets one header.
+     *
+     * @param name without the colon
+     */
     public HeaderEdit(String name, String value) {
         this.name = (name + ':').getBytes(StandardCharsets.UTF_8);
         this.lastLines = (name + ": " + value + "\r\n\r\n").getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The whole of {@code message} with the header, in the bytes of {@code target}. */
+    /** Copies {@code message} into {@code target} with the header set. */
     public Message copy(Message message, OutboundMessage target) {
         target.to(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
         if (message.isShownAsAnother()) {
@@ -27,7 +31,7 @@ public final class HeaderEdit {
         return copyBody(message, target.reply(message.buffer(), message.replyOffset(), message.replyLength()));
     }
 
-    /** The same where {@code target} has its subjects already. */
+    /** Like {@link #copy}, for a {@code target} whose subjects are already set. */
     public Message copyBody(Message message, OutboundMessage target) {
         int kept = keptLines(message, null);
         int payload = message.bodyLength() - message.headersLength();
@@ -44,7 +48,7 @@ public final class HeaderEdit {
         return target.view();
     }
 
-    /** Returns the length of the lines that stay, and appends them to {@code target} if there is one. */
+    /** Returns the length of the retained lines, and appends them to {@code target} if there is one. */
     private int keptLines(Message message, @Nullable OutboundMessage target) {
         byte[] bytes = message.buffer();
         int end = message.bodyOffset() + message.headersLength();
@@ -63,7 +67,7 @@ public final class HeaderEdit {
         return kept;
     }
 
-    /** Client libraries also end a line at an LF without CR, so the name counts there, too. */
+    /** Client libraries also accept a bare LF as a line terminator, so the name is matched there too. */
     private boolean isReplaced(byte[] bytes, int line, int end) {
         for (int at = line; at <= end - name.length; at++) {
             if ((at == line || bytes[at - 1] == '\n') && Subjects.equal(name, 0, bytes, at, name.length)) {

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds lines of a header block in place. Names are case-sensitive, and the first line with a name counts.
+ * Finds lines of a header block in place. Names are case-sensitive, and the first line with a name wins.
  *
  * @see <a href="https://github.com/nats-io/nats-architecture-and-design/blob/main/adr/ADR-4.md">ADR-4</a>
  */
@@ -13,7 +13,7 @@ public final class HeaderLines {
     private HeaderLines() {}
 
     /**
-     * Where the value of a header starts, after the blanks before it; -1 if the header is not there.
+     * The offset of a header's value, after leading blanks; -1 if the header is absent.
      *
      * @param name with the colon
      */
@@ -43,7 +43,7 @@ public final class HeaderLines {
                 : new String(bytes, start, lineEnd(bytes, start, end) - start, StandardCharsets.UTF_8).strip();
     }
 
-    /** Where the line that holds {@code from} ends: its CR, or the end of all. */
+    /** The end of the line that contains {@code from}: its CR, or {@code end}. */
     public static int lineEnd(byte[] bytes, int from, int end) {
         for (int i = from; i < end - 1; i++) {
             if (bytes[i] == '\r' && bytes[i + 1] == '\n') {

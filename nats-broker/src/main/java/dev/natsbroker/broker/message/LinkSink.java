@@ -3,47 +3,47 @@ package dev.natsbroker.broker.message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to another server. Its subscriptions stand for those of the other server's clients, so that it takes a message once, whatever
- * the number of subscriptions that match.
+ * The sink for another server. Its subscriptions represent those of the remote server's clients, and it receives a message once, however many
+ * subscriptions match.
  */
 public interface LinkSink extends MessageSink {
-    /** What kind of server is at the other end. */
+    /** The kind of connection to the remote server. */
     ConnectionKind kind();
 
     /**
-     * Whether messages of {@code source} may go this way at all. For example, what comes from a route never goes on to another route.
+     * Whether messages from {@code source} may use this link at all. For example, a message from a route is never forwarded to another route.
      *
-     * @param directed whether the source asks for a queue group that only this link can serve
+     * @param directed whether the source names a queue group that only this link can serve
      */
     boolean takesFrom(MessageSource source, boolean directed);
 
-    /** The same for messages that {@code source} publishes in another account, whose stream this link's account imports. */
+    /** Whether imported messages may use this link, which {@code source} publishes in an account that exports a stream to this link's account. */
     default boolean takesImportsFrom(MessageSource source) {
         return false;
     }
 
-    /** What would keep {@code message} from going this way, or null; asked for traces, and before a queue group is left to it. */
+    /** Returns why {@code message} cannot use this link, or null; checked for traces, and before a queue group is assigned to the link. */
     default @Nullable DeliveryDenial denialOf(Message message) {
         return null;
     }
 
-    /** Whether members of {@code queue} at the other server may have {@code message}. Called on the thread that owns {@code batch}. */
+    /** Whether members of {@code queue} on the remote server may receive {@code message}. Called on the thread that owns {@code batch}. */
     default boolean servesQueue(Message message, byte[] queue, DeliveryBatch batch) {
         return true;
     }
 
-    /** How many ways of the same kind are shorter: a queue group is served by the nearest one that has it. */
+    /** The number of nearer links of the same kind; a queue group is served by the nearest link that has members. */
     default int rank() {
         return 0;
     }
 
     /**
-     * Takes a copy of {@code message} for all subscriptions of the other server. Called on the thread that owns {@code batch}; must not
+     * Accepts a copy of {@code message} for all subscriptions of the other server. Called on the thread that owns {@code batch}; must not
      * block.
      *
      * @param source where the message comes from
-     * @param queues the queue groups that the other server has to serve
-     * @return whether the message was taken
+     * @param queues the queue groups that the remote server must deliver to
+     * @return whether the message was accepted
      */
     boolean forward(Message message, MessageSource source, QueueNames queues, DeliveryBatch batch);
 
@@ -52,7 +52,7 @@ public interface LinkSink extends MessageSink {
         return false;
     }
 
-    /** {@inheritDoc} What routes and gateways lead to is known to all servers by connections of their own. */
+    /** {@inheritDoc} Every server learns the interest behind routes and gateways over its own connections. */
     @Override
     default boolean isAnnounced() {
         return false;
@@ -61,6 +61,6 @@ public interface LinkSink extends MessageSink {
     /** {@inheritDoc} Not used for a link: see {@link #forward}. */
     @Override
     default boolean deliver(Message message, Subscription subscription, DeliveryBatch batch) {
-        throw new IllegalStateException("A link takes a message once for all of its subscriptions");
+        throw new IllegalStateException("A link receives a message once for all of its subscriptions");
     }
 }

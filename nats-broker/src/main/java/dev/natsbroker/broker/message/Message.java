@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * One message in the bytes in which it was received: a view, not a copy.
  *
- * <p>Owned by the thread that decodes; the same object shows one message after the other, so whoever wants to keep anything
- * beyond the call copies the bytes. Layout of the viewed bytes:
+ * <p>Owned by the thread that decodes; the object is reused for each message, so a caller that retains anything
+ * beyond the call must copy the bytes. Layout of the viewed bytes:
  *
  * <pre>
  *   PUB subject [reply] size CRLF payload CRLF
  *               '------------ tail -----------'      HPUB: [reply] headers-size total-size CRLF headers payload CRLF
  * </pre>
  *
- * <p>The tail is what every receiver gets unchanged after {@code MSG subject sid }, so a delivery copies it in one piece.
+ * <p>The tail is what every receiver gets unchanged after {@code MSG subject sid }, so a delivery copies it in one operation.
  */
 public final class Message {
     private static final byte[] ACK = "$JS.ACK.".getBytes(StandardCharsets.US_ASCII);
@@ -39,7 +39,7 @@ public final class Message {
 
     /** Points the view at the subject, reply ({@code replyLength} 0: none) and body in {@code buffer}. */
     public void point(byte[] buffer, int subjectOffset, int subjectLength, int replyOffset, int replyLength) {
-        if (this.buffer != buffer) { // it nearly never changes, and storing a reference costs the collector's mark
+        if (this.buffer != buffer) { // it rarely changes, and storing a reference incurs a GC write barrier
             this.buffer = buffer;
         }
         subject(buffer, subjectOffset, subjectLength);
@@ -47,7 +47,7 @@ public final class Message {
         this.replyLength = replyLength;
     }
 
-    /** Points at the subject that finds the receivers, which need not be in the buffer: after a mapping it is another one. */
+    /** Sets the routing subject, which need not be in the buffer, for example after a mapping. */
     public void subject(byte[] subjectBuffer, int subjectOffset, int subjectLength) {
         if (this.subjectBuffer != subjectBuffer) {
             this.subjectBuffer = subjectBuffer;
@@ -57,14 +57,14 @@ public final class Message {
         this.shownLength = 0;
     }
 
-    /** The same, but a stored message keeps the subject that receivers see. */
+    /** Sets the routing subject, but a stored message keeps the subject that receivers see. */
     public void reroute(byte[] subjectBuffer, int subjectOffset, int subjectLength) {
         int shown = shownLength;
         subject(subjectBuffer, subjectOffset, subjectLength);
         shownLength = shown;
     }
 
-    /** Points at the subject that receivers see, if it is another one: a stored message goes to an inbox under its own subject. */
+    /** Sets the subject that receivers see, if it differs from the routing subject: a stored message is sent to an inbox under its own subject. */
     public void shownAs(byte[] shownBuffer, int shownOffset, int shownLength) {
         if (this.shownBuffer != shownBuffer) {
             this.shownBuffer = shownBuffer;
@@ -89,7 +89,7 @@ public final class Message {
         this.tailLength = tailLength;
     }
 
-    /** Leaves out {@code bytes} at the beginning of the reply subject; a negative number shows them again. */
+    /** Skips {@code bytes} at the start of the reply subject; a negative number restores them. */
     public void moveReply(int bytes) {
         replyOffset += bytes;
         replyLength -= bytes;
@@ -97,14 +97,14 @@ public final class Message {
         tailLength -= bytes;
     }
 
-    /** Says who published what the view shows from now on. */
+    /** Sets the publisher of the messages that the view shows from now on. */
     public void origin(@Nullable MessageSender sender) {
         if (this.origin != sender) {
             this.origin = sender;
         }
     }
 
-    /** Who published it, or null if it was the server itself. */
+    /** The publisher, or null if it was the server itself. */
     public @Nullable MessageSender origin() {
         return origin;
     }
@@ -129,12 +129,12 @@ public final class Message {
         return shownLength > 0 ? shownLength : subjectLength;
     }
 
-    /** Whether receivers see another subject than the one that finds them. */
+    /** Whether receivers see a subject other than the routing subject. */
     public boolean isShownAsAnother() {
         return shownLength > 0;
     }
 
-    /** The bytes that hold the subject that finds the receivers. */
+    /** The bytes that hold the routing subject. */
     public byte[] subjectBuffer() {
         return subjectBuffer;
     }
@@ -159,12 +159,12 @@ public final class Message {
         return replyLength;
     }
 
-    /** Whether the publisher asked for a reply. */
+    /** Whether the message has a reply subject. */
     public boolean hasReply() {
         return replyLength > 0;
     }
 
-    /** Whether the reply subject is that of a consumer's acknowledgements. */
+    /** Whether the reply subject is a consumer's ack subject. */
     public boolean awaitsAck() {
         return replyLength > ACK.length && Subjects.equal(ACK, 0, buffer, replyOffset, ACK.length);
     }

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.message;
 
-/** Who published a message, for those who report on it (audit advisories). Thread-safe. */
+/** The publisher of a message, for reporting (audit advisories). Thread-safe. */
 public interface MessageSender {
-    /** What is known of the sender now. */
+    /** The current details of the sender. */
     SenderInfo describe();
 
     /** The account of the sender. */
@@ -10,7 +10,7 @@ public interface MessageSender {
         return describe().account();
     }
 
-    /** The last measured round trip, 0 if there is none. */
+    /** The last measured round-trip time, 0 if there is none. */
     default long roundTripNanos() {
         return describe().roundTripNanos();
     }

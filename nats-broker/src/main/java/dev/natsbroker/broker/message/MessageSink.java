@@ -2,47 +2,47 @@ package dev.natsbroker.broker.message;
 
 import org.jspecify.annotations.Nullable;
 
-/** Takes messages for its subscriptions: a client, a stream, a service of the server. Other servers are {@link LinkSink}s. */
+/** Receives messages for its subscriptions: a client, a stream, a service of the server. Other servers are {@link LinkSink}s. */
 public interface MessageSink {
     /**
-     * Takes a copy of {@code message} for {@code subscription}. Called on the thread that owns {@code batch}; must not block.
-     * A sink that collects messages calls {@link DeliveryBatch#touch} with the first one of a batch to be flushed at its end.
+     * Accepts a copy of {@code message} for {@code subscription}. Called on the thread that owns {@code batch}; must not block. A sink that
+     * buffers messages calls {@link DeliveryBatch#touch} for the first message of a batch, so that it is flushed at the end.
      *
-     * @return whether the message was taken; if not, another member of the queue group is asked
+     * @return whether the message was accepted; if not, it is offered to another member of the queue group
      */
     boolean deliver(Message message, Subscription subscription, DeliveryBatch batch);
 
-    /** Whether messages go to it as they are; if not, they go to another server or account. */
+    /** Whether this sink is the final receiver, rather than a link to another server or account. */
     default boolean isReceiver() {
         return true;
     }
 
-    /** Whether the other servers of a cluster have to know that it listens, because it may get messages that are published there. */
+    /** Whether its interest is announced to the other servers of the cluster, because it may receive messages published there. */
     default boolean isAnnounced() {
         return !isObserver();
     }
 
-    /** Whether it takes requests to a service of another account. */
+    /** Whether this sink forwards requests to a service of another account. */
     default boolean isServiceImport() {
         return false;
     }
 
-    /** Whether it only looks on: it takes nothing, and nobody counts it as somebody who listens. */
+    /** Whether this sink only observes: it accepts no messages, and does not count as interest. */
     default boolean isObserver() {
         return false;
     }
 
-    /** Whether it is a part of this server, such as a stream or a service, and no client. */
+    /** Whether this sink is an internal component, such as a stream or a service, rather than a client. */
     default boolean isInternal() {
         return false;
     }
 
-    /** The connection that its messages leave by, or null if they stay in this server; asked for traces. */
+    /** The connection on which its messages are sent, or null if they stay in this server; used for traces. */
     default @Nullable TracedConnection traced() {
         return null;
     }
 
-    /** Whether its permissions keep {@code message} from {@code subscription}; asked for traces. */
+    /** Whether its permissions deny {@code message} for {@code subscription}; used for traces. */
     default boolean denies(Message message, Subscription subscription) {
         return false;
     }

@@ -3,19 +3,19 @@ package dev.natsbroker.broker.message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who publishes, as far as the routing has to know. Made once for each connection; owned by its thread.
+ * The source of messages, as far as routing is concerned. Created once for each connection; owned by its thread.
  *
- * <p>What comes from another server names the queue groups to serve: the server that the publisher is connected to has chosen a
- * member of each group, wherever it is.
+ * <p>A message from another server names the queue groups to deliver to: the publisher's server has already chosen a member of each group,
+ * wherever it is connected.
  */
 public final class MessageSource {
     /** This server itself. */
     public static final MessageSource SYSTEM = new MessageSource(ConnectionKind.SYSTEM, null);
 
-    /** The same for a request or response of another account: third accounts that import streams do not get it. */
+    /** This server, forwarding a request or response of another account; stream imports of third accounts do not receive it. */
     public static final MessageSource SERVICE_IMPORT = new MessageSource(ConnectionKind.SYSTEM, null);
 
-    /** How many bytes stand before a reply subject that {@link #hidesReply() hides} names: {@code _GR_.<cluster>.<server>.} */
+    /** The length of the {@link #hidesReply() hidden} gateway prefix of a reply subject: {@code _GR_.<cluster>.<server>.} */
     public static final int HIDDEN_REPLY_LENGTH = 19;
 
     private final ConnectionKind kind;
@@ -34,7 +34,11 @@ public final class MessageSource {
         this.isHub = isHub;
     }
 
-    /** @param skipped a receiver that gets none of the messages: a client without echo; null if there is none */
+    /**
+     * Creates a source of the given kind.
+     *
+     * @param skipped a receiver that gets none of the messages: a client without echo; null if there is none
+     */
     public MessageSource(ConnectionKind kind, @Nullable MessageSink skipped) {
         this(kind, skipped, null, false);
     }
@@ -42,29 +46,29 @@ public final class MessageSource {
     /**
      * Another server.
      *
-     * @param link the way back to it, which gets none of its messages; null if there is none
-     * @param queues filled for each message with the queue groups to serve; null if this server chooses for all groups
+     * @param link the link back to that server, which receives none of its messages; null if there is none
+     * @param queues filled for each message with the queue groups to deliver to; null if this server chooses for all groups
      */
     public static MessageSource ofServer(ConnectionKind kind, @Nullable MessageSink link, @Nullable QueueNames queues) {
         return new MessageSource(kind, link, queues, false);
     }
 
-    /** The same for a server that this one extends as a leaf node. */
+    /** The hub of this leaf node. */
     public static MessageSource ofHub(MessageSink link, @Nullable QueueNames queues) {
         return new MessageSource(ConnectionKind.LEAF, link, queues, true);
     }
 
-    /** What kind of connection publishes. */
+    /** The kind of the publishing connection. */
     public ConnectionKind kind() {
         return kind;
     }
 
-    /** Whether this server is a leaf node of the one that publishes. */
+    /** Whether the source is the hub of this server. */
     public boolean isHub() {
         return isHub;
     }
 
-    /** The cluster of the leaf node that the present message comes from, on its way over other servers perhaps; null for none. */
+    /** The cluster of the leaf node from which the current message originates, possibly through other servers; null for none. */
     public byte @Nullable [] origin() {
         return origin;
     }
@@ -74,22 +78,22 @@ public final class MessageSource {
         this.origin = cluster;
     }
 
-    /** Whether the reply subject of the present message begins with names that only servers see. */
+    /** Whether the reply subject of the current message has a gateway prefix that only servers see. */
     public boolean hidesReply() {
         return hidesReply;
     }
 
-    /** Sets whether the reply subject of the next message begins with names that only servers see. */
+    /** Sets whether the reply subject of the next message has a gateway prefix that only servers see. */
     public void hidesReply(boolean hidden) {
         this.hidesReply = hidden;
     }
 
-    /** Whether plain subscriptions get the present message by another way. */
+    /** Whether the current message is only for queue groups, because plain subscriptions receive it by another path. */
     public boolean isForGroupsOnly() {
         return isForGroupsOnly;
     }
 
-    /** Sets whether plain subscriptions get the next message by another way. */
+    /** Sets whether the next message is only for queue groups, because plain subscriptions receive it by another path. */
     public void forGroupsOnly(boolean only) {
         this.isForGroupsOnly = only;
     }
@@ -99,12 +103,12 @@ public final class MessageSource {
         return skipped;
     }
 
-    /** The only queue groups to serve, or null if this server chooses for all groups. */
+    /** The only queue groups to deliver to, or null if this server chooses for all groups. */
     public @Nullable QueueNames queues() {
         return queues;
     }
 
-    /** Whether the queue group is to be served: another server names the groups that its message is for. */
+    /** Whether the message is for this queue group; a remote server names the groups of its message. */
     public boolean isFor(byte[] queue) {
         QueueNames wanted = queues();
         return wanted == null || wanted.contains(queue);

@@ -3,11 +3,10 @@ package dev.natsbroker.broker.message;
 import java.util.Arrays;
 
 /**
- * A message that a part of the server writes, in the bytes in which it is delivered. Reused for one message after the other;
- * owned by the thread that fills it.
+ * A message that the server itself builds, encoded as it is delivered. Reused for successive messages; owned by the thread that fills it.
  *
- * <p>Filled in this order: {@link #to}, perhaps {@link #shownAs}, perhaps {@link #reply}, {@link #openBody}, {@link #put} as
- * often as needed, {@link #close}.
+ * <p>Filled in this order: {@link #to}, optionally {@link #shownAs}, optionally {@link #reply}, {@link #openBody}, {@link #put} as often as
+ * needed, {@link #close}.
  */
 public final class OutboundMessage {
     private final Message view = new Message();
@@ -34,12 +33,12 @@ public final class OutboundMessage {
         return this;
     }
 
-    /** The same for a whole array. */
+    /** Begins a message whose subject is the whole array. */
     public OutboundMessage to(byte[] subject) {
         return to(subject, 0, subject.length);
     }
 
-    /** Shows receivers another subject than the one that it is routed by. */
+    /** Sets the subject that receivers see, if it differs from the routing subject. */
     public OutboundMessage shownAs(byte[] subject, int offset, int size) {
         put(subject, offset, size);
         shownLength = size;
@@ -48,7 +47,7 @@ public final class OutboundMessage {
         return this;
     }
 
-    /** Asks receivers to reply to {@code subject}. */
+    /** Sets the reply subject. */
     public OutboundMessage reply(byte[] subject, int offset, int size) {
         replyLength = size;
         if (size > 0) {
@@ -76,7 +75,7 @@ public final class OutboundMessage {
         return this;
     }
 
-    /** Appends bytes of what was begun last. */
+    /** Appends bytes to the part that was begun last. */
     public OutboundMessage put(byte[] source, int offset, int size) {
         ensure(size);
         System.arraycopy(source, offset, bytes, length, size);
@@ -92,8 +91,8 @@ public final class OutboundMessage {
     /** Ends the message. */
     public OutboundMessage close() {
         if (length != bodyOffset + headersLength + payloadLength) {
-            throw new IllegalStateException("Body has " + (length - bodyOffset) + " bytes, announced were "
-                    + headersLength + " of headers and " + payloadLength + " of payload");
+            throw new IllegalStateException("Body has " + (length - bodyOffset) + " bytes, expected " + headersLength
+                    + " of headers and " + payloadLength + " of payload");
         }
         ensure(2);
         bytes[length++] = '\r';
@@ -118,7 +117,7 @@ public final class OutboundMessage {
         return view;
     }
 
-    /** Appends {@code value} (not negative) as digits; {@link Digits#count} tells how many. */
+    /** Appends {@code value} (not negative) as digits; {@link Digits#count} returns their number. */
     public OutboundMessage putNumber(long value) {
         ensure(Digits.LENGTH_MAX);
         length = Digits.write(value, bytes, length);

@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What a receiver keeps for each thread that publishes to it, found by the thread's number ({@link DeliveryBatch#index()}). It is made when
- * the thread comes for the first time, so that threads may be added at any time. Thread-safe; what is found belongs to its thread.
+ * A receiver's state for each thread that publishes to it, indexed by {@link DeliveryBatch#index()}. A slot is created on a thread's first
+ * access, so threads may be added at any time. Thread-safe; each value is owned by its thread.
  */
 public final class PerThreadSlots<T> {
     private static final Object[] NONE = {};
@@ -16,21 +16,25 @@ public final class PerThreadSlots<T> {
     private final Supplier<T> maker;
     private final AtomicReference<Object[]> places = new AtomicReference<>(NONE);
 
-    /** @param maker makes what is kept for one thread */
+    /**
+     * Creates empty slots.
+     *
+     * @param maker creates the state of one thread
+     */
     public PerThreadSlots(Supplier<T> maker) {
         this.maker = maker;
     }
 
-    /** What is kept for the thread with this number. Called on that thread. */
-    @SuppressWarnings("unchecked") // only add() fills the places
+    /** The state of the thread with this index. Called on that thread. */
+    @SuppressWarnings("unchecked") // only add() fills the slots
     public T at(int index) {
         Object[] present = places.get();
         Object found = index < present.length ? present[index] : null;
         return found == null ? add(index) : (T) found;
     }
 
-    /** Shows what is kept for each thread; other threads see it as it was a moment ago. */
-    @SuppressWarnings("unchecked") // only add() fills the places
+    /** Visits the state of each thread; other threads may see slightly stale values. */
+    @SuppressWarnings("unchecked") // only add() fills the slots
     public void forEach(Consumer<T> action) {
         Arrays.stream(places.get()).filter(Objects::nonNull).forEach(kept -> action.accept((T) kept));
     }

@@ -3,14 +3,14 @@ package dev.natsbroker.broker.message;
 import java.util.Arrays;
 
 /**
- * The queue groups that one server asks another to serve with a message: it has chosen for these, and for no others. Reused for one
- * message after the other; owned by one thread.
+ * The queue groups to which a remote server must deliver a message; the sending server has chosen it for these groups and no others. Reused
+ * for successive messages; owned by one thread.
  */
 public final class QueueNames {
     private byte[][] names = new byte[4][];
     private int count;
 
-    /** Forgets all names. */
+    /** Removes all names. */
     public void clear() {
         Arrays.fill(names, 0, count, null);
         count = 0;

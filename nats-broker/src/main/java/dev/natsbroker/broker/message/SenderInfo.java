@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
  * @param start when it connected
  * @param host its address
  * @param id its connection id
- * @param type how it is connected, {@code nats} or {@code websocket}; {@link #LEAF_NODE} if it is no client
+ * @param type how it is connected, {@code nats} or {@code websocket}; {@link #LEAF_NODE} if it is not a client
  * @param account its account
  * @param user its user name, if it has one
- * @param name the name that it gave itself
+ * @param name the name in its CONNECT
  * @param language the language of its client library
  * @param version the version of its client library
- * @param roundTripNanos the last measured round trip, 0 if none
- * @param signed what its token says; null outside of operator mode
+ * @param roundTripNanos the last measured round-trip time, 0 if none
+ * @param signed the claims of its JWT; null outside of operator mode
  */
 public record SenderInfo(
         Instant start,
@@ -30,15 +30,15 @@ public record SenderInfo(
         @Nullable String version,
         long roundTripNanos,
         @Nullable SignedUser signed) {
-    /** The type of a leaf node: none. */
+    /** The type of a leaf node, which is empty. */
     public static final String LEAF_NODE = "";
 
-    /** The same after another measurement of the round trip. */
+    /** Returns a copy with the given round-trip time. */
     public SenderInfo withRoundTrip(long nanos) {
         return new SenderInfo(start, host, id, type, account, user, name, language, version, nanos, signed);
     }
 
-    /** The account's name for people. */
+    /** The display name of the account. */
     public String accountName() {
         return signed == null ? account : signed.accountName();
     }

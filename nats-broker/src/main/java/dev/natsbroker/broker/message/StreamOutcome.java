@@ -3,12 +3,12 @@ package dev.natsbroker.broker.message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a stream does with a message, for its trace.
+ * The outcome of a message in a stream, for its trace.
  *
  * @param stream the name of the stream
- * @param subject the subject that the message is stored under; null if it is refused before that matters
+ * @param subject the subject that the message is stored under; null if it is rejected before that matters
  * @param isUnwanted whether it is not stored because no consumer is interested
- * @param error why it is refused; null if it is not
+ * @param error why it is rejected; null if it is not
  */
 public record StreamOutcome(
         String stream,

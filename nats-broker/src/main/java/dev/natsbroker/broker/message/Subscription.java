@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A receiver's interest in a subject.
  *
- * <p>Made and removed by the receiver's thread; the delivery count is advanced by the publishers' threads, each of which may
- * deliver at the same time.
+ * <p>Created and removed by the receiver's thread; the delivery count is advanced by the publishers' threads, which may deliver concurrently.
  */
 public final class Subscription {
     private static final VarHandle DELIVERED;
@@ -32,18 +31,18 @@ public final class Subscription {
     private volatile boolean closed;
     private @Nullable Object indexEntry;
 
-    @SuppressWarnings("UnusedVariable") // through DELIVERED
+    @SuppressWarnings("UnusedVariable") // accessed through DELIVERED
     private long delivered;
 
     /** Deliveries by the receiver's own thread, which need no atomic operation while there is no limit. */
     private long deliveredByOwner;
 
-    /** An interest of {@code sink} in {@code subject}, as a member of {@code queue} if given, named {@code sid} by the client. */
+    /** Creates a subscription of {@code sink} to {@code subject}, in the group {@code queue} if given, with the client's ID {@code sid}. */
     public Subscription(MessageSink sink, byte[] subject, byte @Nullable [] queue, byte[] sid) {
         this(sink, subject, queue, sid, null);
     }
 
-    /** The same for a leaf node of the cluster {@code origin}, wherever in this cluster it is connected. */
+    /** Creates a subscription for a leaf node of the cluster {@code origin}, which may be connected to any server of this cluster. */
     public Subscription(
             MessageSink sink, byte[] subject, byte @Nullable [] queue, byte[] sid, byte @Nullable [] origin) {
         this.sink = sink;
@@ -54,7 +53,7 @@ public final class Subscription {
         this.ofReceiver = sink.isReceiver();
     }
 
-    /** Who receives. */
+    /** The receiver. */
     public MessageSink sink() {
         return sink;
     }
@@ -69,27 +68,27 @@ public final class Subscription {
         return queue;
     }
 
-    /** The client's name for this subscription; not to be changed. */
+    /** The client's ID for this subscription; not to be changed. */
     public byte[] sid() {
         return sid;
     }
 
-    /** The cluster of the leaf node that listens, or null if it is no leaf node; not to be changed. */
+    /** The cluster of the subscribing leaf node, or null if the subscriber is not a leaf node; not to be changed. */
     public byte @Nullable [] origin() {
         return origin;
     }
 
-    /** Whether its sink is a receiver in this account, not the way to another server or account. */
+    /** Whether its sink is a receiver in this account, not a link to another server or account. */
     public boolean isOfReceiver() {
         return ofReceiver;
     }
 
-    /** For how many members of the queue group it stands: more than one only for another server. */
+    /** The number of queue group members that it represents; more than one only for a remote server. */
     public int weight() {
         return weight;
     }
 
-    /** Sets for how many members of the queue group it stands. */
+    /** Sets the number of queue group members that it represents. */
     public void weight(int members) {
         this.weight = members;
     }
@@ -104,17 +103,17 @@ public final class Subscription {
         closed = true;
     }
 
-    /** How many messages were delivered since SUB. Other threads than the receiver's see a recent value. */
+    /** How many messages were delivered since SUB. Threads other than the receiver's may see a slightly stale value. */
     public long delivered() {
         return (long) DELIVERED.getOpaque(this) + deliveredByOwner;
     }
 
-    /** The number of messages after which it ends, 0 for no limit. */
+    /** The auto-unsubscribe limit, 0 for none. */
     public long deliveredMax() {
         return deliveredMax;
     }
 
-    /** Sets the number of messages, counted from SUB, after which it ends; 0 for no limit. */
+    /** Sets the auto-unsubscribe limit, counted from SUB; 0 for none. */
     public void deliveredMax(long max) {
         long own = deliveredByOwner;
         deliveredByOwner = 0;
@@ -126,7 +125,7 @@ public final class Subscription {
      * Counts one delivery.
      *
      * @param byOwner whether the calling thread is the receiver's
-     * @return a positive number, which is that of this delivery if there is a limit; -1 if the limit was reached before
+     * @return a positive number, which is the ordinal of this delivery if there is a limit; -1 if the limit was already reached
      */
     public long countDelivery(boolean byOwner) {
         long max = deliveredMax;
@@ -141,7 +140,7 @@ public final class Subscription {
         return number;
     }
 
-    /** What the index needs to remove it again. */
+    /** The handle with which the index removes it. */
     public @Nullable Object indexEntry() {
         return indexEntry;
     }

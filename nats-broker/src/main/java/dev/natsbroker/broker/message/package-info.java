@@ -1,4 +1,4 @@
-/** What travels: the message view, subscriptions, and the port through which receivers take messages. */
+/** The message view, subscriptions, and the sink interface through which receivers get messages. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.message;

@@ -8,9 +8,9 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.trace.Trace;
 import org.jspecify.annotations.Nullable;
 
-/** Takes messages of one account into another one. */
+/** Forwards messages from one account to another. */
 interface AccountBridge extends MessageSink {
-    /** Publishes {@code message} in the other account, by the router of this thread; returns how many receivers took it there. */
+    /** Publishes {@code message} in the other account, using this thread's router; returns how many receivers accepted it there. */
     int cross(Message message, MessageSource source, Router router, @Nullable Trace trace);
 
     @Override

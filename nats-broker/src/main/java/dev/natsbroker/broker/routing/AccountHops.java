@@ -6,30 +6,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that one thread takes into other accounts at this moment. A service may itself be imported from a third account, so one
- * message may cross while another one does. Owned by the thread.
+ * The stack of messages that one thread is currently forwarding to other accounts. A service may itself be imported from a third account, so
+ * crossings can nest. Owned by that thread.
  */
 final class AccountHops {
-    /** Longer ways are loops that were not noticed in the configuration. */
+    /** A longer chain is an import cycle that configuration validation did not detect. */
     private static final int DEPTH_MAX = 8;
 
     private final List<Crossing> hops = new ArrayList<>();
     private int depth;
 
-    /** One message on its way, used again for later ones. */
+    /** The state of one message in transit; reused for later messages. */
     static final class Crossing {
         /** The message as it is published in the other account. */
         final OutboundMessage message = new OutboundMessage();
-        /** Who has asked in the requests that crossed last. */
+        /** Cached requester headers of the most recent requests. */
         final RequestInfo.Recent requesters = new RequestInfo.Recent();
 
         /** The account in which the request was first published; null for a response. */
         @Nullable
         String firstAccount;
-        /** The reply subject with which it was first published, if that is of a fast batch. */
+        /** The original reply subject, if it belongs to a fast batch. */
         @Nullable
         String batchReply;
-        /** The account that it goes to. */
+        /** The destination account. */
         String account = "";
 
         private byte[] subject = {};
@@ -49,7 +49,7 @@ final class AccountHops {
         return depth < DEPTH_MAX;
     }
 
-    /** Begins; {@link #end} has to follow. */
+    /** Begins a crossing; the caller must call {@link #end}. */
     Crossing begin(String account) {
         if (depth == hops.size()) {
             hops.add(new Crossing());
@@ -65,12 +65,12 @@ final class AccountHops {
         depth--;
     }
 
-    /** Whether the message that is published now has crossed before. */
+    /** Whether the message being published has already crossed an account boundary. */
     boolean isUnderWay() {
         return depth > 0;
     }
 
-    /** The message that crosses now. */
+    /** The current crossing. */
     Crossing current() {
         return hops.get(depth - 1);
     }

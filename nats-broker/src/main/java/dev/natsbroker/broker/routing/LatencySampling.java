@@ -7,26 +7,26 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the requests to a service that are measured: a share of all, or those whose headers say that they are traced (Jaeger, B3, W3C Trace
+ * Selects the service requests whose latency is measured: a percentage of all requests, or those with tracing headers (Jaeger, B3, W3C Trace
  * Context). Thread-safe.
  */
 final class LatencySampling {
-    /** A header that asks for a measurement, which shows it. */
+    /** A header that triggers a measurement and is included in it. */
     record Trigger(String name, String value) {}
 
-    /** What is measured without such a header. */
+    /** The trigger of a request that is sampled without such a header. */
     static final Trigger NONE = new Trigger("", "");
 
     private final int percent;
     private final RandomGenerator random;
 
-    /** @param percent the share of all requests; 0 for those that are traced */
+    /** @param percent the percentage of requests to sample; 0 for those with tracing headers */
     LatencySampling(int percent, RandomGenerator random) {
         this.percent = percent;
         this.random = random;
     }
 
-    /** Why the request is measured, or null if it is not. */
+    /** Returns the trigger for measuring the request, or null if it is not sampled. */
     @Nullable
     Trigger choose(Message request) {
         if (percent > 0) {
@@ -51,7 +51,7 @@ final class LatencySampling {
                         line.substring(colon + 1).strip());
     }
 
-    /** As Go's HTTP package writes names: each word with a capital letter. */
+    /** Canonicalizes a header name like Go's HTTP package: each word is capitalized. */
     private static String canonical(String name) {
         StringBuilder text = new StringBuilder(name.toLowerCase(Locale.ROOT));
         for (int i = 0; i < text.length(); i++) {

@@ -8,12 +8,12 @@ import dev.natsbroker.broker.subject.Matches;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a subscription that was made for one subject from those that only happen to match it. */
+/** Distinguishes a subscription to a literal subject from wildcard subscriptions that merely match it. */
 final class LiteralInterest {
 
     private LiteralInterest() {}
 
-    /** Whether one of {@code matches} names {@code subject} itself, in {@code queue} or, if that is null, in no queue group. */
+    /** Whether one of {@code matches} subscribes to exactly {@code subject}, in {@code queue} or, if that is null, outside any queue group. */
     static boolean exists(Matches<Subscription> matches, byte[] subject, byte @Nullable [] queue) {
         if (queue == null) {
             for (int i = 0; i < matches.plainCount(); i++) {

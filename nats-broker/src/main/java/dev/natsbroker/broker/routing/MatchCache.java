@@ -8,10 +8,10 @@ import java.util.IntSummaryStatistics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Subject bytes to receivers, for one account and one publishing thread, which owns it.
+ * Caches the receivers of subjects for one account and one publishing thread, which owns it.
  *
- * <p>A table without chains: two subjects that fall on the same place take turns. It grows while that happens often, up to a
- * bound, so that an account with few subjects costs little.
+ * <p>A direct-mapped table: two subjects that hash to the same slot evict each other. The table grows up to a limit while collisions are
+ * frequent, so an account with few subjects uses little memory.
  */
 public final class MatchCache {
     private static final int FIRST_CAPACITY = 64;
@@ -22,7 +22,7 @@ public final class MatchCache {
     private final Account account;
     private final Interest interest;
     private @Nullable Receivers[] table = new @Nullable Receivers[FIRST_CAPACITY];
-    /** The route of the last message: publishers often stay with one subject, which then need not be hashed. */
+    /** The receivers of the last message. Publishers often repeat a subject, which then need not be hashed. */
     private @Nullable Receivers last;
 
     private int lastChange;
@@ -74,18 +74,15 @@ public final class MatchCache {
             slot = slot(hash);
         }
         misses++;
-        // The generations were read before the match: a change in between makes the route outdated, never wrong for
-        // long.
+        // The generations were read before the match, so a concurrent change marks the entry as stale instead of
+        // leaving it wrong.
         Receivers found = new Receivers(
                 bytes, offset, key, prefix, hash, literal, wildcard, interest.match(bytes, offset, length));
         table[slot] = found;
         return found;
     }
 
-    /**
-     * How many bytes of the subject decide about its receivers: all of them, but for {@link PrefixedSubjects}, which would never be
-     * found in the cache otherwise.
-     */
+    /** The length of the subject's cache key: the whole subject, except for {@link PrefixedSubjects}, which would otherwise never hit the cache. */
     private int keyLength(byte[] bytes, int offset, int length) {
         if (bytes[offset] == '$' || (bytes[offset] == '_' && length > 1 && bytes[offset + 1] == 'R')) {
             for (PrefixedSubjects family : PREFIXED) {
@@ -98,7 +95,7 @@ public final class MatchCache {
         return length;
     }
 
-    /** The low bits choose the generation's stripe; the place in the table comes from the high ones too. */
+    /** The low bits select the generation stripe, so the slot also uses the high bits. */
     private int slot(int hash) {
         return (hash ^ (hash >>> 15)) & (table.length - 1);
     }
@@ -111,7 +108,7 @@ public final class MatchCache {
         }
     }
 
-    /** The numbers of receivers of the subjects that are cached and still valid. */
+    /** Statistics of the receiver counts of the valid cache entries. */
     public IntSummaryStatistics fanouts() {
         IntSummaryStatistics fanouts = new IntSummaryStatistics();
         for (Receivers receivers : table) {
@@ -125,12 +122,12 @@ public final class MatchCache {
         return fanouts;
     }
 
-    /** How many subjects were found here. */
+    /** The number of cache hits. */
     public long hits() {
         return hits;
     }
 
-    /** How many subjects had to be asked for. */
+    /** The number of cache misses. */
     public long misses() {
         return misses;
     }

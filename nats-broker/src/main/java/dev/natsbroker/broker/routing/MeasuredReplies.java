@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reply subjects of measured requests, {@code _R_.<account>.<request>.<server>.T}. They ask the server of the responder to send what it
- * has measured to {@code $SYS.LATENCY.M2.<server>}.
+ * The reply subjects of measured requests, {@code _R_.<account>.<request>.<server>.T}. They request the responder's server to send its
+ * measurement to {@code $SYS.LATENCY.M2.<server>}.
  */
 final class MeasuredReplies {
     static final String REPORTS = "$SYS.LATENCY.M2.";
@@ -21,12 +21,12 @@ final class MeasuredReplies {
 
     private MeasuredReplies() {}
 
-    /** What the reply subjects of the server with this short name end in. */
+    /** The suffix of the reply subjects of the server with this short name. */
     static String suffix(String server) {
         return '.' + server + ".T";
     }
 
-    /** The subject as text if it is one of these, else null. Allocates nothing for others. */
+    /** Returns the subject as a string if it is such a reply subject; otherwise returns null without allocating. */
     static @Nullable String read(byte[] bytes, int offset, int length) {
         if (length != LENGTH || bytes[offset + length - 1] != 'T' || bytes[offset + 1] != 'R') {
             return null;
@@ -35,7 +35,7 @@ final class MeasuredReplies {
         return FORM.matcher(subject).matches() ? subject : null;
     }
 
-    /** Where the server of {@code reply} wants the report. */
+    /** The subject on which the server of {@code reply} expects the report. */
     static String reportsOf(String reply) {
         int from = ServiceResponses.SUBJECT_LENGTH + 1;
         return REPORTS + reply.substring(from, from + NAME_LENGTH);

@@ -8,10 +8,10 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Reports the measured requests that get no response in time. Thread-safe.
+ * Reports measured requests that time out. Thread-safe.
  *
- * <p>They all have the same threshold, so the oldest is due first, and one timer serves them all. A timer for each would keep a request that was
- * answered at once for the whole threshold.
+ * <p>All requests have the same threshold, so the oldest expires first and one timer is enough. A timer per request would retain each request
+ * for the whole threshold, even after an immediate response.
  */
 final class MeasuredRequests {
     /** A measured request has one response, so neither its time nor its number changes. */
@@ -34,13 +34,13 @@ final class MeasuredRequests {
         this.watch = watch;
     }
 
-    /** Waits for the response to a request that is open. */
+    /** Starts the timeout of an open request. */
     void add(OpenRequest request) {
         waiting.add(request);
         watchOldest();
     }
 
-    /** The request has ended in time. */
+    /** Removes a request that completed in time. */
     void remove(OpenRequest request) {
         waiting.remove(request);
     }

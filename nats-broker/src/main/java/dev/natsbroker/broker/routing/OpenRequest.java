@@ -4,9 +4,9 @@ import dev.natsbroker.broker.account.Account;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A request to a service of another account that is not answered yet. {@link OpenRequests} says which thread may use it. */
+/** An outstanding request to a service of another account. {@link OpenRequests} defines which thread may access it. */
 final class OpenRequest {
-    /** The number that responses name, or a negative one while it waits for none. */
+    /** The ID by which responses refer to the request; negative while no response is expected. */
     final AtomicLong number = new AtomicLong(OpenRequests.TAKEN);
 
     Account requester;
@@ -15,7 +15,7 @@ final class OpenRequest {
     int replyLength;
     ServiceLatency.@Nullable Measurement measurement;
 
-    /** When it was made, or answered last. */
+    /** The time of the request, or of its last response. */
     final AtomicLong lastNanos = new AtomicLong();
 
     OpenRequest(Account requester, ServiceResponses.Terms terms) {
@@ -23,7 +23,7 @@ final class OpenRequest {
         this.terms = terms;
     }
 
-    /** Responses go to this subject from {@code now} on. */
+    /** Sets the subject that responses are forwarded to, and the start time {@code now}. */
     void replyTo(byte[] subject, int offset, int length, long now) {
         if (reply.length < length) {
             reply = new byte[length];

@@ -11,28 +11,28 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that one account has not answered yet, by random numbers. Thread-safe.
+ * The outstanding requests to the services of one account, indexed by random numbers. Thread-safe.
  *
- * <p>A request that waits for one response has an even number and a slot that is used again, so it makes no garbage. A slot belongs to the
- * thread that has set its number to {@link #TAKEN}. All others, and those that find no slot, have an odd number and an entry in a map.
+ * <p>A request that expects a single response has an even number and a reusable slot, so it allocates nothing. A slot is owned by the thread
+ * that set its number to {@link #TAKEN}. All other requests, and those that find no free slot, have an odd number and a map entry.
  */
 final class OpenRequests {
-    /** In place of a number: a thread fills or reads the request. */
+    /** Sentinel number: a thread is writing or reading the request. */
     static final long TAKEN = -2;
 
-    /** In place of a number: there is no request. */
+    /** Sentinel number: there is no request. */
     static final long NONE = -1;
 
     private static final int FEW_SLOTS = 16;
     private static final int MANY_SLOTS = 1024;
 
-    /** The bit of a number that says that its slot is one of the many. The bits above it name the slot. */
+    /** The bit of a number that selects the large slot table. The higher bits are the slot index. */
     private static final long OF_MANY = 2;
 
     private static final int KIND_BITS = 2;
     private static final int DRAWS = 8;
 
-    /** More than one, so that looking keeps up with adding. */
+    /** Greater than one, so that expiry checks keep up with insertions. */
     private static final int LOOKS_FOR_OVERDUE = 3;
 
     private final long numbers;
@@ -40,21 +40,21 @@ final class OpenRequests {
             new AtomicReferenceArray<>(FEW_SLOTS + MANY_SLOTS);
     private final Map<Long, OpenRequest> others = new ConcurrentHashMap<>();
 
-    /** The entries of the map that no timer looks after take turns here to be looked at. */
+    /** The map entries without a timer, checked for expiry in round-robin order. */
     private final Queue<OpenRequest> turns = new ConcurrentLinkedQueue<>();
 
-    /** Set once the few slots were crowded; a quiet service never fills the many. */
+    /** Set once the small slot table has been crowded; a low-traffic service never populates the large table. */
     private volatile boolean isBusy;
 
-    /** Threads may race for it: whose slot is taken draws again. */
+    /** Threads may race on this field; a thread whose slot is taken retries. */
     private int nextTurn;
 
-    /** @param numbers how many numbers there are; a power of two */
+    /** @param numbers the size of the number range; a power of two */
     OpenRequests(long numbers) {
         this.numbers = numbers;
     }
 
-    /** Notes a request that waits for one response; returns its number, or {@link #NONE} if the slots are crowded. */
+    /** Registers a request that expects a single response; returns its number, or {@link #NONE} if no slot is free. */
     long addToSlot(Message request, Account requester, ServiceResponses.Terms terms, long now, RandomGenerator random) {
         forgetOverdue(now);
         for (int draw = 0; draw < DRAWS; draw++) {
@@ -72,7 +72,7 @@ final class OpenRequests {
         return NONE;
     }
 
-    /** Slots take turns: the next one is the oldest, and probably free. The rest of a number is random, so that it cannot be guessed. */
+    /** Slots are used round-robin, so the next one is the oldest and probably free. The other bits are random to prevent guessing. */
     private long drawNumber(RandomGenerator random) {
         long turn = nextTurn++ & (MANY_SLOTS - 1);
         return (random.nextLong(numbers) & -((long) MANY_SLOTS << KIND_BITS))
@@ -92,13 +92,13 @@ final class OpenRequests {
         return isFree && slot.number.compareAndSet(present, TAKEN) ? slot : null;
     }
 
-    /** A number has one slot, so two open requests never have the same number. */
+    /** A number maps to one slot, so two open requests never have the same number. */
     private static int slotOf(long number) {
         int bits = (int) (number >> KIND_BITS);
         return (number & OF_MANY) == 0 ? bits & (FEW_SLOTS - 1) : FEW_SLOTS + (bits & (MANY_SLOTS - 1));
     }
 
-    /** Notes any request, and returns its number. */
+    /** Registers a request of any kind and returns its number. */
     long add(OpenRequest request, RandomGenerator random) {
         forgetOverdue(request.lastNanos.get());
         long number;
@@ -127,7 +127,7 @@ final class OpenRequests {
         }
     }
 
-    /** The request with this number, or null. It may be read until {@link #release}, which has to follow. */
+    /** Acquires the request with this number, or returns null. The caller may read it until it calls {@link #release}, which it must do. */
     @Nullable
     OpenRequest take(long number) {
         if (!isOfSlot(number)) {
@@ -137,7 +137,7 @@ final class OpenRequests {
         return slot != null && slot.number.compareAndSet(number, TAKEN) ? slot : null;
     }
 
-    /** Ends what {@link #take} has begun, and the request if {@code isOver}; returns false if another thread has ended it first. */
+    /** Releases a request acquired by {@link #take}, and completes it if {@code isOver}; returns false if another thread completed it first. */
     boolean release(long number, OpenRequest request, boolean isOver) {
         if (!isOfSlot(number)) {
             return !isOver || others.remove(number, request);

@@ -3,8 +3,8 @@ package dev.natsbroker.broker.routing;
 import dev.natsbroker.broker.runtime.BrokerClock;
 
 /**
- * The time of the messages that one thread routes. Those of one read have arrived together, so the clock is asked once for them: asking takes
- * as long as delivering a message. Owned by that thread.
+ * The timestamp of the messages that one thread routes. Messages of one socket read arrived together, so they share one clock reading, which
+ * costs as much as delivering a message. Owned by that thread.
  */
 public final class ReadTime {
     private boolean isInRead;
@@ -18,7 +18,7 @@ public final class ReadTime {
         isInRead = true;
     }
 
-    /** The clock is asked for each message again. */
+    /** Returns to reading the clock for each message. */
     public void endRead() {
         isInRead = false;
         isKnown = false;

@@ -12,9 +12,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receivers of one subject as found at two generations of an account's interest. Immutable; owned by the cache of one thread.
+ * The receivers of one subject with the two generations of the account's interest at which they were matched. Immutable; owned by the cache of
+ * one thread.
  *
- * <p>A route may also stand for all subjects that start with the same bytes: see {@link MatchCache#keyLength}.
+ * <p>An entry may also represent all subjects with the same prefix: see {@link MatchCache#keyLength}.
  */
 final class Receivers {
     private final int hash;
@@ -68,7 +69,7 @@ final class Receivers {
         return true;
     }
 
-    /** Whether {@code sink} listens in another account, which imports the stream. */
+    /** Whether {@code sink} subscribes in another account that imports the stream. */
     static boolean isOfImporter(MessageSink sink) {
         return sink instanceof ShadowSink || sink instanceof ShadowLink;
     }
@@ -77,7 +78,7 @@ final class Receivers {
         return hash;
     }
 
-    /** Whether it is that of the subject, or of the subject's beginning if it stands for a prefix. */
+    /** Whether this entry is for the given subject, or for its prefix if this is a prefix entry. */
     boolean isFor(byte[] bytes, int offset, int length) {
         int own = key.length;
         return (prefix ? own < length : own == length) && Subjects.equal(key, 0, bytes, offset, own);
@@ -91,7 +92,7 @@ final class Receivers {
         return literalGeneration == currentLiteral && wildcardGeneration == currentWildcard;
     }
 
-    /** Who listens. */
+    /** The matching subscriptions. */
     Matches<Subscription> matches() {
         return matches;
     }
@@ -101,19 +102,19 @@ final class Receivers {
         return local;
     }
 
-    /** The way to another server, if its one plain subscription is all that listens; otherwise null. */
+    /** The link to another server if its single plain subscription is the only match; otherwise null. */
     @Nullable
     LinkSink onlyLink() {
         return onlyLink;
     }
 
-    /** The same for the way into another account. */
+    /** The bridge to another account if it is the only match; otherwise null. */
     @Nullable
     AccountBridge onlyBridge() {
         return onlyBridge;
     }
 
-    /** Whether somebody listens in an account that imports the stream. */
+    /** Whether an account that imports the stream has a subscriber. */
     boolean isImported() {
         return imported;
     }

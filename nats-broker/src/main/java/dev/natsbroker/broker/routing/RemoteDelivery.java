@@ -16,19 +16,19 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers messages that come from other servers, or go to other servers and accounts. Each server gets a message once, with the names of
- * the queue groups that it has to serve.
+ * Delivers messages that come from other servers, or go to other servers and accounts. Each server gets a message once, with the names of the
+ * queue groups that it must deliver to.
  *
- * <p>A queue group is served by a member that is as near as possible: see {@link #distance}. Among members of the same distance the choice
- * is random, and a server counts as many times as it has members. Owned by the thread of its router.
+ * <p>The nearest member of a queue group is preferred: see {@link #distance}. Among members of the same distance the choice is random, and a
+ * server is weighted by its number of members. Owned by the thread of its router.
  */
 final class RemoteDelivery {
     /** The distance of the nearest other cluster. */
     private static final int OTHER_CLUSTER = 4;
-    /** Farther than any member that may be chosen: of more other clusters, the last ones count as equally far. */
+    /** Greater than the distance of any eligible member; if there are more remote clusters, the farthest ones share one distance. */
     private static final int OUT_OF_REACH = OTHER_CLUSTER + 8;
 
-    /** A server that gets the message, and what it has to do with it. */
+    /** A destination server, and the deliveries that it must make. */
     private static final class Departure {
         private @Nullable LinkSink link;
         private final QueueNames queues = new QueueNames();
@@ -37,7 +37,7 @@ final class RemoteDelivery {
     private final Router router;
     private final DeliveryBatch batch;
     private final RandomGenerator random;
-    /** Used again for each message; {@link #used} of them are in use. */
+    /** Reused for each message; the first {@link #used} elements are in use. */
     private final List<Departure> departures = new ArrayList<>();
 
     private final QueueNames noQueues = new QueueNames();
@@ -45,7 +45,7 @@ final class RemoteDelivery {
     private int used;
     private int taken;
 
-    /** Stands between the present message and its receivers, if it is traced. */
+    /** Intercepts the deliveries of the current message if it is traced. */
     private @Nullable TracedDelivery traced;
 
     RemoteDelivery(Router router, DeliveryBatch batch, RandomGenerator random) {
@@ -57,11 +57,11 @@ final class RemoteDelivery {
     /**
      * Delivers to all {@code matches} that may receive from {@code source}.
      *
-     * @return how many receivers took the message; another server counts as one
+     * @return how many receivers accepted the message; another server counts as one
      */
     int deliver(Message message, Matches<Subscription> matches, MessageSource source, @Nullable TracedDelivery tracer) {
         taken = 0;
-        if (traced != null || tracer != null) { // storing a reference costs the collector's mark
+        if (traced != null || tracer != null) { // storing a reference incurs a GC write barrier
             traced = tracer;
         }
         for (int i = 0, n = source.isForGroupsOnly() ? 0 : matches.plainCount(); i < n; i++) {
@@ -79,7 +79,7 @@ final class RemoteDelivery {
         return takenHere + cross(message, matches, source, tracer == null ? null : tracer.trace());
     }
 
-    /** The same without a trace. If only one other server or account listens, there is nothing to choose or to collect. */
+    /** Delivers without tracing, with a fast path if the only receiver is one other server or account. */
     int deliver(Message message, Receivers receivers, MessageSource source) {
         AccountBridge bridge = receivers.onlyBridge();
         if (bridge != null) {
@@ -96,7 +96,7 @@ final class RemoteDelivery {
         return isTaken ? 1 : 0;
     }
 
-    /** Takes the message into other accounts. Last, because it may come back here there. */
+    /** Forwards the message to other accounts. Must come last, because publishing there may reenter this object. */
     private int cross(Message message, Matches<Subscription> matches, MessageSource source, @Nullable Trace trace) {
         int takenThere = 0;
         for (int i = 0, n = source.isForGroupsOnly() ? 0 : matches.plainCount(); i < n; i++) {
@@ -125,7 +125,7 @@ final class RemoteDelivery {
         }
     }
 
-    /** What one tenant asks of a service is not for the others, even if the account of the service exports that subject as a stream. */
+    /** One tenant's service requests must not reach other tenants, even if the service's account exports that subject as a stream. */
     private static boolean isKeptFrom(MessageSink sink, MessageSource source) {
         return source == MessageSource.SERVICE_IMPORT && Receivers.isOfImporter(sink);
     }
@@ -138,7 +138,7 @@ final class RemoteDelivery {
         return isTaken;
     }
 
-    /** Asks members until one takes the message, the nearest first; another server is not asked but always takes it. */
+    /** Offers the message to the members, nearest first, until one accepts it; a remote server always accepts. */
     private void offerToGroup(Message message, Matches<Subscription> matches, int group, MessageSource source) {
         if (matches.groupSize(group) == 1) {
             Subscription only = matches.member(group, 0);
@@ -154,7 +154,7 @@ final class RemoteDelivery {
         }
     }
 
-    /** A replica on this server saves a hop, and answers while another server hangs. */
+    /** A replica on this server saves a hop, and responds even if another server hangs. */
     private boolean offerHere(Message message, Matches<Subscription> matches, int group, MessageSource source) {
         int size = matches.groupSize(group);
         int first = random.nextInt(size);
@@ -201,7 +201,7 @@ final class RemoteDelivery {
         return false;
     }
 
-    /** A server that may not have the message would take the turn of the whole group. */
+    /** Choosing a server that is not permitted to receive the message would lose it for the whole group. */
     private static boolean isReachable(Subscription member, Message message) {
         return !(member.sink() instanceof LinkSink link) || link.denialOf(message) == null;
     }
@@ -218,9 +218,9 @@ final class RemoteDelivery {
     }
 
     /**
-     * How far a member of a queue group is from the publisher. For a client of this server: the clients of the cluster, then leaf nodes,
-     * then other clusters. For a message that another server has sent to the group here: this server's own clients, then leaf nodes, then
-     * other routes, in case that the member left meanwhile.
+     * The distance of a queue group member from the publisher. For a message from a local client, the order is clients of the cluster, leaf
+     * nodes, other clusters. For a message that another server sent to the group here, it is local clients, leaf nodes, then other routes, in
+     * case the local member has unsubscribed in the meantime.
      */
     private static int distance(Subscription member, MessageSource source) {
         MessageSink sink = member.sink();
@@ -256,7 +256,7 @@ final class RemoteDelivery {
         return added;
     }
 
-    /** Sends the message to each server that has to get it. */
+    /** Sends the message to each destination server. */
     private void depart(Message message, MessageSource source) {
         for (int i = 0; i < used; i++) {
             Departure departure = departures.get(i);

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the header {@code Nats-Request-Info}, by which a service of another account learns who asks: the account and the round trip, and
- * everything that is known of the client if the import says {@code share}.
+ * Writes the {@code Nats-Request-Info} header, which identifies the requester to a service of another account: the account and the round-trip
+ * time, plus all client details if the import sets {@code share}.
  */
 public final class RequestInfo {
     private static final String NAME = "Nats-Request-Info";
@@ -21,10 +21,10 @@ public final class RequestInfo {
     private final boolean share;
 
     /**
-     * The headers for one service.
+     * Creates the header writer for one service.
      *
      * @param server the name of this server
-     * @param cluster the name of its cluster; null if it stands alone
+     * @param cluster the name of its cluster; null for a standalone server
      */
     public RequestInfo(String server, Supplier<@Nullable String> cluster, boolean share) {
         this.server = server;
@@ -32,7 +32,7 @@ public final class RequestInfo {
         this.share = share;
     }
 
-    /** A header, with all that it depends on. */
+    /** A cached header with the inputs that it was built from. */
     private record Written(
             RequestInfo info,
             @Nullable MessageSender origin,
@@ -41,15 +41,15 @@ public final class RequestInfo {
             @Nullable String service,
             HeaderEdit header) {}
 
-    /** The headers that one thread has written last, because requesters ask again. Owned by that thread. */
+    /** The headers that one thread wrote most recently, cached because requesters send repeatedly. Owned by that thread. */
     static final class Recent {
         private final @Nullable Written[] written = new @Nullable Written[64];
     }
 
     /**
-     * The header. It replaces one that the request has: services trust it.
+     * Returns the header. It replaces any such header in the request, because services trust it.
      *
-     * @param origin who asks; null for a leaf node and the server itself
+     * @param origin the requester; null for a leaf node and the server itself
      * @param firstAccount the account in which the request was published
      * @param service the account that imports the service from a third one, if the request came through it
      */
@@ -71,7 +71,7 @@ public final class RequestInfo {
         return known.header;
     }
 
-    /** The same with the reply subject that the import replaces: a stream reads a fast batch from it. */
+    /** Returns the header including the original reply subject, from which a stream reads the state of a fast batch. */
     HeaderEdit headerWithReply(
             @Nullable MessageSender origin, String firstAccount, @Nullable String service, String reply) {
         StringBuilder json =

@@ -5,18 +5,21 @@ import dev.natsbroker.broker.subject.Matches;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the client that has asked a service of another account still listens for responses. Owned by the thread of the routes. */
+/**
+ * Checks whether a client that sent a request to another account's service is still subscribed to the responses. Owned by the thread of the
+ * match cache.
+ */
 final class RequesterInterest implements BooleanSupplier {
     private final byte[] inbox;
     private final MatchCache matchCache;
 
-    /** @param matchCache those of the requester's account */
+    /** @param matchCache the cache of the requester's account */
     RequesterInterest(byte[] inbox, MatchCache matchCache) {
         this.inbox = inbox;
         this.matchCache = matchCache;
     }
 
-    /** The requester whom responses to {@code reply} reach; null if it is not the subject of an open request. */
+    /** The requester that receives responses to {@code reply}; null if it is not the reply subject of an open request. */
     static @Nullable RequesterInterest behind(byte[] reply, MatchCache matchCache, Router router) {
         if (reply.length != ServiceResponses.SUBJECT_LENGTH && reply.length != MeasuredReplies.LENGTH) {
             return null;

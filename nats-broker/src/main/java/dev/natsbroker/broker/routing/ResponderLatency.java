@@ -12,9 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The responder's half of a measurement: times the responses of clients to measured requests of other servers, and reports there. Thread-safe. */
+/**
+ * The responder's half of a latency measurement: times local clients' responses to measured requests from other servers, and reports the
+ * result to those servers. Thread-safe.
+ */
 final class ResponderLatency {
-    /** Requests that are never answered have to go some time: a request is forgotten after so many later ones. */
+    /** Bounds the requests that never get a response: a request is evicted after this many later ones. */
     private static final int WAITING_MAX = 1 << 15;
 
     private final Account system;
@@ -26,7 +29,7 @@ final class ResponderLatency {
     private final Queue<String> byAge = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queued = new AtomicInteger();
 
-    /** @param ownSuffix ends the reply subjects of this server, which measures these requests as a whole */
+    /** @param ownSuffix the suffix of this server's reply subjects, whose requests it measures end to end */
     ResponderLatency(
             Account system,
             String ownSuffix,
@@ -40,7 +43,7 @@ final class ResponderLatency {
         this.publishing = publishing;
     }
 
-    /** For the clients of the account with this name. */
+    /** The watcher for the clients of the given account. */
     ResponseWatcher watcherOf(String account) {
         return new ResponseWatcher() {
             @Override

@@ -12,13 +12,17 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes to the subscribers of an account by a router. Owned by the router's thread. */
+/** Publishes to the subscribers of an account through a router. Owned by the router's thread. */
 public final class RoutedPublisher implements Publisher {
     private final Router router;
     private final MatchCache matchCache;
     private final LongSupplier stallNanos;
 
-    /** @param stallNanos how long receivers have asked publishers to pause since it was asked last */
+    /**
+     * Creates a publisher.
+     *
+     * @param stallNanos supplies the stall time that receivers have requested since the previous call
+     */
     public RoutedPublisher(Router router, Account account, LongSupplier stallNanos) {
         this.router = router;
         this.matchCache = router.cacheOf(account);

@@ -16,9 +16,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings messages to their receivers: every plain subscription that matches, and one member of each queue group.
+ * Delivers messages to their receivers: every plain subscription that matches, and one member of each queue group.
  *
- * <p>There is one router for each thread that publishes; it owns its caches and its batch.
+ * <p>There is one router for each publishing thread; it owns its caches and its batch.
  */
 public final class Router {
     private static final byte[] NO_SUBJECT = {};
@@ -39,22 +39,22 @@ public final class Router {
         this.tracing = new Tracing(this, random);
     }
 
-    /** Begins the traces of this thread's messages. */
+    /** Starts the traces of this thread's messages. */
     public Tracing tracing() {
         return tracing;
     }
 
-    /** What was staged and is not flushed yet. */
+    /** The deliveries that are staged but not yet flushed. */
     public DeliveryBatch batch() {
         return batch;
     }
 
-    /** The messages that this thread takes into other accounts. */
+    /** The messages that this thread is forwarding to other accounts. */
     AccountHops hops() {
         return hops;
     }
 
-    /** The time of this thread's messages. */
+    /** The timestamp source for this thread's messages. */
     public ReadTime time() {
         return time;
     }
@@ -64,21 +64,20 @@ public final class Router {
         return random;
     }
 
-    /** This thread's cache for {@code account}; publishers keep it instead of asking for each message. */
+    /** This thread's cache for {@code account}; publishers keep it instead of looking it up for each message. */
     public MatchCache cacheOf(Account account) {
         return caches.computeIfAbsent(account, MatchCache::new);
     }
 
-    /** Forgets an account that is gone. */
+    /** Discards the cache of a removed account. */
     public void forget(Account account) {
         caches.remove(account);
     }
 
     /**
-     * Gives a message that enters an account the subject that the account's mappings say. Applied once, to what clients and leaf nodes
-     * publish.
+     * Applies the account's subject mappings to an inbound message. Applied once, to messages published by clients and leaf nodes.
      *
-     * @return whether the message goes on; if not, the mappings drop it, and its subject is empty
+     * @return whether to route the message; if false, the mappings dropped it and its subject is empty
      */
     public static boolean map(Message message, MatchCache matchCache) {
         MappingTable mappings = matchCache.account().mappings();
@@ -98,7 +97,7 @@ public final class Router {
      * Delivers {@code message} to the receivers of its subject.
      *
      * @param matchCache this thread's cache for the publisher's account
-     * @return how many receivers took it
+     * @return how many receivers accepted it
      */
     public int publish(Message message, MatchCache matchCache, MessageSource source) {
         Receivers receivers =
@@ -126,7 +125,7 @@ public final class Router {
         return taken;
     }
 
-    /** The same for a message that may have a trace. */
+    /** Delivers a message that may be traced. */
     public int publish(Message message, MatchCache matchCache, MessageSource source, @Nullable Trace trace) {
         if (trace == null) {
             return publish(message, matchCache, source);
@@ -140,7 +139,7 @@ public final class Router {
                 new TracedDelivery(trace, matchCache.account().name(), source, batch));
     }
 
-    /** A random member gets the message; if it does not take it, the next one is asked, until all were. */
+    /** Offers the message to a random member, then to each following member until one accepts it. */
     private boolean offerToGroup(
             Message message, Matches<Subscription> matches, int group, @Nullable MessageSink skipped) {
         int size = matches.groupSize(group);
@@ -159,7 +158,7 @@ public final class Router {
         return sink != skipped && sink.deliver(message, subscription, batch);
     }
 
-    /** Whether anybody listens to the subject. */
+    /** Whether the subject has a subscriber. */
     public static boolean hasInterest(byte[] subject, int offset, int length, MatchCache matchCache) {
         Matches<Subscription> matches = matchCache.find(subject, offset, length).matches();
         return matches.groupCount() > 0 || hasPlainListener(matches);
@@ -174,7 +173,7 @@ public final class Router {
         return false;
     }
 
-    /** Whether a member of {@code queue} listens to the subject. */
+    /** Whether a member of {@code queue} subscribes to the subject. */
     public static boolean hasInterest(byte[] subject, byte[] queue, MatchCache matchCache) {
         Matches<Subscription> matches =
                 matchCache.find(subject, 0, subject.length).matches();

@@ -18,8 +18,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service of another account, as one account uses it. A request is published there with a reply subject of that account, and with a header
- * that says who asks; {@link ServiceResponses} bring the responses back. Thread-safe.
+ * An account's import of a service from another account. A request is republished in the exporting account with a reply subject of that
+ * account and a header that identifies the requester; {@link ServiceResponses} routes the responses back. Thread-safe.
  */
 public final class ServiceImport implements AccountBridge {
     private final Account importer;
@@ -31,13 +31,13 @@ public final class ServiceImport implements AccountBridge {
     private final @Nullable ServiceLatency latency;
 
     /**
-     * A service.
+     * Creates a service import.
      *
-     * @param subjects the subjects of requests here, and those there
-     * @param responses those of the account that exports
-     * @param terms how many responses a request gets, and how long that may take
-     * @param info tells the service who asks
-     * @param latency measures the service; null if nobody wants that
+     * @param subjects pairs the request subjects of the importing and the exporting account
+     * @param responses the response router of the exporting account
+     * @param terms the response type and threshold
+     * @param info identifies the requester to the service
+     * @param latency tracks the latency of the service; null if tracking is disabled
      */
     public ServiceImport(
             Account importer,
@@ -56,7 +56,7 @@ public final class ServiceImport implements AccountBridge {
         this.latency = latency;
     }
 
-    /** {@inheritDoc} A request is taken over by the server that the requester is connected to. */
+    /** {@inheritDoc} A request is imported by the server that the requester is connected to. */
     @Override
     public boolean isAnnounced() {
         return false;
@@ -72,10 +72,10 @@ public final class ServiceImport implements AccountBridge {
         AccountHops hops = router.hops();
         boolean isOfOtherServer = source.kind() == ConnectionKind.ROUTE || source.kind() == ConnectionKind.GATEWAY;
         if (isOfOtherServer || !hops.mayBegin()) {
-            return 0; // the server that the requester is connected to has done it
+            return 0; // the requester's server has already imported it
         }
-        // First, since publishing uses the batch's space for subjects. Not for the server's own messages: a metric
-        // would cause the next.
+        // Must come first, since publishing reuses the batch's subject buffer. Skips the server's own messages: one
+        // metric would trigger the next.
         if (latency != null && !request.hasReply() && source.kind() != ConnectionKind.SYSTEM) {
             latency.refuse(request, info.json(request.origin(), null), router);
         }
@@ -102,7 +102,7 @@ public final class ServiceImport implements AccountBridge {
         if (!terms.allowsTrace() || !TraceHeaders.isUsable(destination)) {
             return trace.isOnly() ? 0 : send(TracedDelivery.disabled(request), subject, subject.length, router, null);
         }
-        // Other servers report in the account of the service; their reports come back as responses do.
+        // Other servers publish trace events in the service's account; the events are routed back like responses.
         HeaderEdit wayBack =
                 new HeaderEdit(TraceHeaders.DESTINATION, responses.expectReports(destination, importer, router));
         Message onward = wayBack.copy(request, new OutboundMessage());
@@ -120,8 +120,8 @@ public final class ServiceImport implements AccountBridge {
                 isAnswered ? responses.expect(request, importer, terms, measurement, router) : OpenRequests.NONE;
         AccountHops.Crossing crossing = hops.begin(exporter.name());
         try {
-            // Not the subject that a stored message is shown under: the importer chooses that, and JetStream would act
-            // on it.
+            // Not the subject that a stored message is delivered under: the importer controls that subject, and
+            // JetStream would act on it.
             crossing.message.to(subject, 0, length);
             write(request, before, expected, measurement, crossing, router.batch());
             if (measurement != null) {
@@ -160,7 +160,7 @@ public final class ServiceImport implements AccountBridge {
         String first = before == null || before.firstAccount == null ? importer.name() : before.firstAccount;
         crossing.firstAccount = first;
         MessageSender origin = request.origin();
-        // The service acts for the account that imports it, so that is named if the requester is of another.
+        // The service acts for the importing account, so that account is named if the requester belongs to another.
         boolean isPassedOn =
                 before != null || (origin != null && !origin.account().equals(importer.name()));
         String service = isPassedOn ? importer.name() : null;

@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures a service that accounts share, and publishes what it has measured in the account that exports it: how long the service took, and the
- * way to the requester and to the service. Thread-safe.
+ * Tracks the latency of an exported service and publishes the measurements in the exporting account: the service time, and the network time to
+ * the requester and to the responder. Thread-safe.
  *
  * @see <a href="https://github.com/nats-io/nats-architecture-and-design/blob/main/adr/ADR-3.md">ADR-3</a>
  */
@@ -37,13 +37,13 @@ public final class ServiceLatency {
     private final Supplier<String> ids;
 
     /**
-     * Measurements of one service.
+     * Creates the latency tracker of one service.
      *
-     * @param subject where they are published
-     * @param samplingPercent the share of the requests; 0 for those that are traced
-     * @param responders describes clients with all that is known of them
-     * @param shared has the servers of responders take part; null where there are none
-     * @param ids makes unique ids
+     * @param subject the subject on which measurements are published
+     * @param samplingPercent the percentage of requests to sample; 0 for those with tracing headers
+     * @param responders describes clients with all known details
+     * @param shared collects measurements from the responders' servers; null if there are no other servers
+     * @param ids generates unique IDs
      */
     public ServiceLatency(
             Account exporter,
@@ -63,7 +63,7 @@ public final class ServiceLatency {
         this.ids = ids;
     }
 
-    /** Begins to measure {@code request}, or returns null if it is not chosen. */
+    /** Begins to measure {@code request}, or returns null if it is not sampled. */
     @Nullable
     Measurement begin(Message request, String requester) {
         LatencySampling.Trigger trigger = sampling.choose(request);
@@ -73,7 +73,7 @@ public final class ServiceLatency {
                 : new Measurement(requester, origin == null ? 0 : origin.roundTripNanos(), trigger);
     }
 
-    /** Reports a request that names no subject for its response, if it is chosen. */
+    /** Reports a request without a reply subject, if it is sampled. */
     void refuse(Message request, String requester, Router router) {
         Measurement measurement = begin(request, requester);
         if (measurement != null) {
@@ -90,13 +90,13 @@ public final class ServiceLatency {
     }
 
     /**
-     * What the server of a responder has measured.
+     * The measurement of the responder's server.
      *
-     * @param responder its description in JSON
+     * @param responder the description of the responder in JSON
      */
     record Report(String responder, long roundTripNanos, long serviceNanos) {}
 
-    /** One request. */
+    /** The measurement of one request. */
     final class Measurement {
         private final String requester;
         private final long requesterNanos;
@@ -106,13 +106,13 @@ public final class ServiceLatency {
         private final AtomicBoolean isPublished = new AtomicBoolean();
         private long handedOverNanos = beganNanos;
 
-        /** The reply subject by which it has asked for a report; null if it has not. */
+        /** The reply subject with which a report was requested; null if none was requested. */
         private volatile @Nullable String reply;
 
-        /** Report and response come on different connections, in any order. */
+        /** The report and the response arrive on different connections, in any order. */
         private volatile @Nullable Report report;
 
-        /** From the hand-over to a response of another server; negative before that. */
+        /** The time from forwarding the request until a response from another server; negative until then. */
         private volatile long awayNanos = -1;
 
         private Measurement(String requester, long requesterNanos, LatencySampling.Trigger trigger) {
@@ -121,17 +121,17 @@ public final class ServiceLatency {
             this.trigger = trigger;
         }
 
-        /** Whether the service belongs to this account; a client of another one that has seen the request is no responder. */
+        /** Whether the service belongs to this account; a client of another account that saw the request is not a responder. */
         boolean isOf(String account) {
             return exporter.name().equals(account);
         }
 
-        /** The request is on its way to the service. */
+        /** Records that the request was forwarded to the service. */
         void handedOver() {
             handedOverNanos = clock.nanoTime();
         }
 
-        /** The reply subject in place of {@code plain}: it asks the responder's server for its half, where there may be one. */
+        /** The reply subject that replaces {@code plain}; if the responder may be remote, it requests a report from the responder's server. */
         byte[] replyFor(byte[] plain) {
             if (shared == null) {
                 return plain;
@@ -141,7 +141,7 @@ public final class ServiceLatency {
             return asking.getBytes(StandardCharsets.US_ASCII);
         }
 
-        /** The service has responded. */
+        /** Records the service's response. */
         void answered(Message response, MessageSource source, Router router) {
             long nanos = Math.max(0, clock.nanoTime() - handedOverNanos);
             MessageSender responder = response.origin();
@@ -163,7 +163,7 @@ public final class ServiceLatency {
             }
         }
 
-        /** The server of the responder has sent its half. */
+        /** Records the report of the responder's server. */
         void reported(Report half, Router router) {
             report = half;
             long nanos = awayNanos;
@@ -172,7 +172,7 @@ public final class ServiceLatency {
             }
         }
 
-        /** @param nanos from the hand-over to the response; what the responder has not used of it was spent between servers */
+        /** @param nanos the time from forwarding to the response; the part not spent by the responder was spent between servers */
         private void succeeded(@Nullable Report half, long nanos, Router router) {
             long handOver = handedOverNanos - beganNanos;
             long total = requesterNanos + handOver + nanos;
@@ -191,7 +191,7 @@ public final class ServiceLatency {
             }
         }
 
-        /** There was no response. */
+        /** Records that the request got no response. */
         void failed(int status, Router router) {
             String text = switch (status) {
                 case BAD_REQUEST -> "Bad Request";

@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The responses that an account owes to requesters of other accounts. A service replies to {@code _R_.<account>.<request>}, six random
- * characters each; the response goes on to the subject that the requester listens to. Thread-safe.
+ * Routes the responses of an account's services back to requesters in other accounts. A service replies to {@code _R_.<account>.<request>},
+ * six random characters each, and the response is forwarded to the requester's reply subject. Thread-safe.
  */
 public final class ServiceResponses implements AccountBridge {
     private static final String DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
@@ -28,7 +28,7 @@ public final class ServiceResponses implements AccountBridge {
             IntStream.range(0, 256).map(DIGITS::indexOf).toArray();
     private static final int BASE = DIGITS.length();
     private static final int ID_LENGTH = 6;
-    /** The largest power of two below the number of names, so that drawing one needs no division. */
+    /** The largest power of two below the number of possible IDs, so that generating a random ID needs no division. */
     private static final long IDS = Long.highestOneBit((long) Math.pow(BASE, ID_LENGTH));
 
     private static final String MARK = "_R_.";
@@ -37,20 +37,20 @@ public final class ServiceResponses implements AccountBridge {
     static final int SUBJECT_LENGTH = MARK.length() + ID_LENGTH + 1 + ID_LENGTH;
 
     /**
-     * What a requester may expect.
+     * The response settings of a service.
      *
-     * @param isSingle whether there is one response; if not, an empty one is the last
-     * @param thresholdNanos how long a response may take, or the pause between two of them
-     * @param allowsTrace whether the trace of a request goes on in the account of the service
+     * @param isSingle whether there is a single response; if not, an empty message ends the responses
+     * @param thresholdNanos the maximum time until a response, or between two responses
+     * @param allowsTrace whether the trace of a request continues into the account of the service
      */
     public record Terms(boolean isSingle, long thresholdNanos, boolean allowsTrace) {}
 
-    /** Any number of servers may report on a traced request, and none has a reason to take long. */
+    /** Any number of servers may send trace events for a request, and all of them should do so promptly. */
     private static final Terms OF_REPORTS = new Terms(false, TimeUnit.SECONDS.toNanos(10), false);
 
-    /** Looks whether a response is there when its time is over. */
+    /** Schedules the check for a response timeout. */
     public interface Watch {
-        /** Runs {@code task} when the clock shows {@code dueNanos}, on a thread that publishes by the router that the task gets. */
+        /** Runs {@code task} at {@code dueNanos}, on a publishing thread whose router is passed to the task. */
         void at(long dueNanos, Consumer<Router> task);
     }
 
@@ -63,9 +63,9 @@ public final class ServiceResponses implements AccountBridge {
     private final Map<Terms, MeasuredRequests> measured = new ConcurrentHashMap<>();
 
     /**
-     * The responses of {@code account}.
+     * Creates the response router of {@code account}.
      *
-     * @param overdue looks after measured requests, which get no response
+     * @param overdue reports measured requests that get no response
      */
     public ServiceResponses(Account account, BrokerClock clock, RandomGenerator random, Watch overdue) {
         this.account = account;
@@ -83,7 +83,7 @@ public final class ServiceResponses implements AccountBridge {
         }
     }
 
-    /** The number of the request that a response to this subject answers; negative if it names none. */
+    /** The request number encoded in a response subject; negative if there is none. */
     private long numberOf(byte[] subject, int offset, int length) {
         if (length != SUBJECT_LENGTH && length != MeasuredReplies.LENGTH) {
             return OpenRequests.NONE;
@@ -99,14 +99,14 @@ public final class ServiceResponses implements AccountBridge {
         return number;
     }
 
-    /** Writes the {@link #SUBJECT_LENGTH} bytes of the subject where the service has to reply, and returns {@code target}. */
+    /** Writes the {@link #SUBJECT_LENGTH} bytes of the subject that the service must reply to, and returns {@code target}. */
     byte[] subjectOf(long number, byte[] target) {
         System.arraycopy(start, 0, target, 0, start.length);
         writeId(number, target, start.length);
         return target;
     }
 
-    /** Notes a request of {@code requester}, which has a reply subject, and returns its number. */
+    /** Registers a request of {@code requester}, which has a reply subject, and returns its number. */
     long expect(
             Message request,
             Account requester,
@@ -135,7 +135,7 @@ public final class ServiceResponses implements AccountBridge {
         return measured.computeIfAbsent(terms, key -> new MeasuredRequests(open, key.thresholdNanos(), clock, overdue));
     }
 
-    /** The subject in this account by which reports on a traced request reach {@code destination} in that of the requester. */
+    /** Returns a subject in this account that forwards the trace events of a request to {@code destination} in the requester's account. */
     String expectReports(byte[] destination, Account requester, Router router) {
         listen();
         OpenRequest added = new OpenRequest(requester, OF_REPORTS);
@@ -152,7 +152,7 @@ public final class ServiceResponses implements AccountBridge {
         }
     }
 
-    /** Who waits for responses to {@code reply}; null if no such request is open. */
+    /** The requester that awaits responses to {@code reply}; null if no such request is open. */
     @Nullable
     RequesterInterest requesterOf(byte[] reply, Router router) {
         long number = numberOf(reply, 0, reply.length);
@@ -168,7 +168,7 @@ public final class ServiceResponses implements AccountBridge {
         }
     }
 
-    /** Nobody has taken the request. */
+    /** Discards a request that no receiver accepted. */
     void forget(long number) {
         OpenRequest request = open.take(number);
         if (request == null) {
@@ -211,7 +211,7 @@ public final class ServiceResponses implements AccountBridge {
             int length = request.replyLength;
             byte[] inbox = crossing.keepSubject(request.reply, length);
             if (!open.release(number, request, isLast)) {
-                return 0; // another one was quicker
+                return 0; // another thread completed it first
             }
             if (measurement != null && isLast) {
                 measuredOn(request.terms).remove(request);
@@ -230,7 +230,8 @@ public final class ServiceResponses implements AccountBridge {
         int ownLength = response.subjectLength();
         MessageSender responder = response.origin();
         response.reroute(inbox, 0, length);
-        // The requester chooses the reply subject: a service there must not take the responder for its client.
+        // The requester controls the reply subject, so a service on that subject must not see the responder as its
+        // client.
         response.origin(null);
         try {
             return router.publish(response, matchCache, MessageSource.SERVICE_IMPORT);

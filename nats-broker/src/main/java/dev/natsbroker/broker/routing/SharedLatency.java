@@ -19,14 +19,14 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Lets two servers measure a request together, if its responder is connected to another server than its requester. Takes the reports of
- * other servers to the measurements here, and has the responses of clients here timed for others. Thread-safe.
+ * Measures a request across two servers when the responder and the requester are connected to different servers. Passes reports from other
+ * servers to local measurements, and times local clients' responses for other servers. Thread-safe.
  */
 public final class SharedLatency implements AccountBridge {
     /** The length of the short name that the constructor takes. */
     public static final int NAME_LENGTH = MeasuredReplies.NAME_LENGTH;
 
-    /** A report follows the response at once. None comes from a leaf node that does not share the system account. */
+    /** A report follows the response immediately. A leaf node that does not share the system account sends none. */
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Account system;
@@ -36,14 +36,14 @@ public final class SharedLatency implements AccountBridge {
     private final ResponderLatency responses;
     private final AtomicBoolean listens = new AtomicBoolean();
 
-    /** By their reply subjects. */
+    /** The open measurements by reply subject. */
     private final Map<String, ServiceLatency.Measurement> open = new ConcurrentHashMap<>();
 
     /**
-     * The part of one server.
+     * Creates this server's part of the measurements.
      *
-     * @param name a short name that no other server has
-     * @param responders describes clients with all that is known of them
+     * @param name a short name that is unique among the servers
+     * @param responders describes clients with all known details
      */
     public SharedLatency(
             Account system, String name, RequestInfo responders, BrokerClock clock, ServiceResponses.Watch watch) {
@@ -54,7 +54,7 @@ public final class SharedLatency implements AccountBridge {
         this.responses = new ResponderLatency(system, MeasuredReplies.suffix(name), responders, clock, watch);
     }
 
-    /** Says whether {@code account} exports a service that is measured. */
+    /** Sets whether {@code account} exports a service with latency tracking. */
     public void configure(Account account, boolean isMeasured) {
         account.responseWatcher(isMeasured ? responses.watcherOf(account.name()) : null);
         if (isMeasured && !listens.getAndSet(true)) {
@@ -63,24 +63,24 @@ public final class SharedLatency implements AccountBridge {
         }
     }
 
-    /** Expects a report on the request with the reply subject {@code plain}, and returns the subject that asks for one. */
+    /** Expects a report on the request with the reply subject {@code plain}, and returns the reply subject that requests the report. */
     String expect(String plain, ServiceLatency.Measurement measurement) {
         String reply = plain + MeasuredReplies.suffix(name);
         open.put(reply, measurement);
         return reply;
     }
 
-    /** The measurement has ended. */
+    /** Discards a completed measurement. */
     void forget(String reply) {
         open.remove(reply);
     }
 
-    /** Runs {@code task} when a report would have come. */
+    /** Runs {@code task} after the report timeout. */
     void afterReportTime(Consumer<Router> task) {
         watch.at(clock.nanoTime() + REPORT_NANOS, task);
     }
 
-    /** Takes a report. */
+    /** Handles a report. */
     @Override
     public int cross(Message report, MessageSource source, Router router, @Nullable Trace trace) {
         int payload = report.bodyOffset() + report.headersLength();
@@ -91,7 +91,7 @@ public final class SharedLatency implements AccountBridge {
             return 0; // not from a server
         }
         String reply = json.path("req_id").asString("");
-        // Behind a gateway, the names of cluster and server may stand before it.
+        // Across a gateway, the subject may be prefixed with the cluster and server names.
         ServiceLatency.Measurement measurement =
                 open.get(reply.substring(Math.max(0, reply.length() - MeasuredReplies.LENGTH)));
         JsonNode responder = json.path("m2").path("responder");

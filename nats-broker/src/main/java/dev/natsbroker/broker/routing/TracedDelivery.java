@@ -22,13 +22,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a traced message to the receivers that {@link RemoteDelivery} has chosen, or only finds out whether they would take it, and tells the
- * trace. Owned by the thread of {@code batch}.
+ * Delivers a traced message to the receivers that {@link RemoteDelivery} has chosen, or only checks whether they would accept it, and records
+ * the result in the trace. Owned by the thread of {@code batch}.
  *
  * @param account the account that the message is in now
  */
 record TracedDelivery(Trace trace, String account, MessageSource source, DeliveryBatch batch) {
-    /** The publisher listens itself, but does not want its own messages. */
+    /** Records a subscription of the publisher itself that is skipped because echo is disabled. */
     void skipped(Subscription subscription) {
         TracedConnection client =
                 subscription.isOfReceiver() ? subscription.sink().traced() : null;
@@ -37,7 +37,7 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
         }
     }
 
-    /** Returns whether the receiver takes the message, or would. */
+    /** Returns whether the receiver accepts the message, or would accept it. */
     boolean offer(Message message, Subscription subscription) {
         if (!(subscription.sink() instanceof ShadowSink shadow)) {
             return offer(message, subscription, subscription, account);
@@ -55,7 +55,7 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
     private boolean offer(Message message, Subscription receiver, Subscription shown, String owner) {
         MessageSink sink = receiver.sink();
         if (sink instanceof DeferredSink deferred && !receiver.isClosed()) {
-            // What is stored must not be traced again with each delivery.
+            // A stored message must not be traced again on each delivery.
             deferred.deliverTraced(disabled(message), batch, trace.isOnly(), trace.awaitStream());
             return true;
         }
@@ -81,7 +81,7 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
                 : DeliveryDenial.CONNECTION_CLOSED;
     }
 
-    /** Returns whether the other server takes the message. */
+    /** Returns whether the other server accepts the message. */
     boolean forward(Message message, LinkSink link, QueueNames queues) {
         if (link instanceof ShadowLink shadow) {
             return forwardImported(message, shadow, queues);
@@ -102,7 +102,7 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
         return denial == null;
     }
 
-    /** The trace ends here: the leaf node would report in the account that imports, to a subject that a stranger has chosen. */
+    /** The trace ends here: the leaf node would publish trace events in the importing account, on a subject chosen by another account. */
     private boolean forwardImported(Message message, ShadowLink shadow, QueueNames queues) {
         StreamImport imported = shadow.imported();
         LinkSink link = shadow.link();
@@ -117,7 +117,7 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
         return denial == null;
     }
 
-    /** A view of the same bytes, under the subject in the account that imports. */
+    /** A view of the same bytes, under the subject in the importing account. */
     private Message export(Message message, StreamImport imported) {
         byte[] subject =
                 imported.subjects().map(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
@@ -135,7 +135,7 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
     }
 
     private Message withHop(Message message, String hop) {
-        // A route shows the hidden part of the reply subject again, so the copy needs it.
+        // A route restores the hidden part of the reply subject, so the copy must include it.
         int hidden = source.hidesReply() ? MessageSource.HIDDEN_REPLY_LENGTH : 0;
         message.moveReply(-hidden);
         Message copy = new HeaderEdit(TraceHeaders.HOP, hop).copy(message, new OutboundMessage());

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Begins the traces of the messages that come in on one event loop, which owns it. */
+/** Starts the traces of inbound messages on one event loop, which owns it. */
 public final class Tracing {
     private final Router router;
     private final RandomGenerator random;
@@ -24,18 +24,18 @@ public final class Tracing {
         this.random = random;
     }
 
-    /** Sets who publishes the reports, before connections are accepted. Any thread. */
+    /** Sets the publisher of trace events, before connections are accepted. May be called on any thread. */
     public void reportTo(TraceReports publisher) {
         reports = publisher;
     }
 
-    /** Whether a message that enters the account of {@code routes} asks for a trace. */
+    /** Whether a message that enters the account of {@code matchCache} requests a trace. */
     public static boolean isAskedFor(Message message, MatchCache matchCache) {
         return message.headersLength() > 0
                 && TraceHeaders.askForTrace(message, matchCache.account().tracing() != null);
     }
 
-    /** Whether a client's message that asks for a trace gets one: the account may want a share of them only. */
+    /** Whether a client message that requests a trace is sampled; the account may trace only a percentage. */
     public boolean isSampled(Message message, MatchCache matchCache) {
         TraceOptions options = matchCache.account().tracing();
         return options == null
@@ -48,7 +48,7 @@ public final class Tracing {
         return TraceHeaders.DISABLE.copy(message, disabled);
     }
 
-    /** The trace of a message that asks for one; null if a reload has just taken its destination away. */
+    /** Starts the trace of a message that requests one; returns null if a reload has just removed the destination. */
     public @Nullable Trace begin(Message message, MatchCache matchCache, TracedConnection from) {
         byte[] destination = TraceHeaders.destination(message);
         TraceOptions options = matchCache.account().tracing();
@@ -61,7 +61,7 @@ public final class Tracing {
                 : new Trace(message, from, matchCache.account(), destination, publisher);
     }
 
-    /** Traces and publishes what comes by a route or gateway: the server that it was published at has checked and mapped it. */
+    /** Traces and publishes a message from a route or gateway; the origin server has already checked and mapped it. */
     public void publish(Message message, MatchCache matchCache, MessageSource source, TracedConnection from) {
         Trace trace = begin(message, matchCache, from);
         router.publish(message, matchCache, source, trace);

@@ -1,4 +1,4 @@
-/** From a published message to its receivers: matching, queue groups and fan-out. */
+/** Routes published messages to their receivers: matching, queue groups and fan-out. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.routing;

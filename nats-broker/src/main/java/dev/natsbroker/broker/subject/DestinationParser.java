@@ -23,7 +23,7 @@ final class DestinationParser {
         return token.length() > 4 && token.startsWith("{{") && token.endsWith("}}");
     }
 
-    /** Throws unless the token calls a function that exists; its arguments are not looked at. */
+    /** Throws unless the token calls a function that exists; its arguments are not checked. */
     static void checkKnown(String token) {
         for (TransformFunction function : TransformFunction.values()) {
             if (function.pattern().matcher(token).find()) {

@@ -49,7 +49,7 @@ final class DestinationToken {
         return function == null && Subjects.isRest(text, 0, text.length);
     }
 
-    /** The same token reading these tokens of the source in place of the numbered wildcards. */
+    /** Returns a copy that reads the given source tokens instead of the numbered wildcards. */
     DestinationToken reading(int[] sourceTokens) {
         return new DestinationToken(text, function, sourceTokens, number);
     }
@@ -91,7 +91,7 @@ final class DestinationToken {
         out.append(b, start + first, len - first);
     }
 
-    /** Chunks of {@code number} bytes, but for the first one and what remains for the last. */
+    /** Writes chunks of {@code number} bytes, except for the first chunk and the remainder in the last. */
     private void writeSlices(byte[] b, int start, int len, int first, SubjectBuffer out) {
         out.append(b, start, first);
         for (int done = first; done < len; done += number) {

@@ -37,7 +37,7 @@ class FilterNode<T> extends Keyed {
         return plain != null || groups != null;
     }
 
-    /** The members that a subscription with this queue name joins, made when it is the first one. */
+    /** The member list for this queue name, created on first use. */
     final Slots<T> slotsFor(byte @Nullable [] queue) {
         if (queue == null) {
             return plain == null ? plain = new Slots<>(this, null) : plain;

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.subject;
 
 import java.io.Serial;
 
-/** A subject mapping or transform that cannot be used; the texts are those of nats-server. */
+/** Thrown for an invalid subject mapping or transform; the messages match nats-server's. */
 public final class InvalidMappingException extends IllegalArgumentException {
     @Serial
     private static final long serialVersionUID = 1;

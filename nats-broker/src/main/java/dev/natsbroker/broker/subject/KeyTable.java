@@ -4,9 +4,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open hash table of {@link Keyed} values: linear probing, the hashes beside the values so that a probe touches a
- * value only when its hash is equal. Not thread-safe. The home of a hash is its share of the capacity (hash × capacity
- * / 2³²), which lets the table grow by half instead of doubling.
+ * An open-addressing hash table of {@link Keyed} values with linear probing. Hashes are stored next to the values, so that a probe
+ * dereferences a value only if its hash matches. Not thread-safe. The initial slot of a hash is hash × capacity / 2³², which lets the table
+ * grow by half instead of doubling.
  */
 final class KeyTable<V extends Keyed> {
     private static final int MIN_CAPACITY = 4;
@@ -44,7 +44,7 @@ final class KeyTable<V extends Keyed> {
         size++;
     }
 
-    /** Puts a value in the place of another one with the same key. */
+    /** Replaces a value with another that has the same key. */
     void replace(V present, V replacement, int hash) {
         values[slotOf(present, hash)] = replacement;
     }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.subject;
 
-/** Something that a {@link KeyTable} finds by its bytes; the key is never modified. */
+/** A value that a {@link KeyTable} looks up by a byte key; the key is never modified. */
 abstract class Keyed {
     final byte[] key;
 

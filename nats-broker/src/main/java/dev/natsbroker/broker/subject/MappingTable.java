@@ -13,14 +13,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subject mappings of an account: each source goes to one of its destinations, chosen at random by weight. A
- * mapping is applied once to a message that enters the account, never to its own result. A literal source is preferred
- * to wildcard sources; among these the first one that matches counts. Used by all event loops at once.
+ * The subject mappings of an account: each source goes to one of its destinations, chosen at random by weight. A mapping is applied once to a
+ * message that enters the account, never to its own result. A literal source is preferred to wildcard sources; among wildcard sources the
+ * first match wins. Shared by all event loops.
  *
  * @see <a href="https://docs.nats.io/nats-concepts/subject_mapping">Subject Mapping and Partitioning</a>
  */
 public final class MappingTable {
-    /** The result, always this very array, for a subject that stays as it is. */
+    /** The sentinel result, compared by identity, for a subject that is not changed. */
     public static final byte[] UNCHANGED = {};
 
     private final KeyTable<Mapping> literals = new KeyTable<>();
@@ -52,8 +52,8 @@ public final class MappingTable {
     /**
      * Maps the subject of a message.
      *
-     * @return the new subject in an array of its own; {@link #UNCHANGED} when no mapping applies or the share that keeps
-     *     its subject was drawn; null when the share that is lost on purpose was drawn
+     * @return the new subject in a new array; {@link #UNCHANGED} if no mapping applies or the random choice keeps the subject; null if the
+     *     random choice drops the message
      */
     public byte @Nullable [] map(byte[] b, int off, int len) {
         Mapping mapping = literals.isEmpty() ? null : literals.get(b, off, len, Subjects.hash(b, off, len));
@@ -68,7 +68,7 @@ public final class MappingTable {
     /**
      * A builder for an empty table.
      *
-     * @param random seeds the draws of the table; it is used while building only
+     * @param random seeds the table's random choices; used only while building
      */
     public static Builder builder(RandomGenerator random) {
         return new Builder(random);
@@ -96,13 +96,13 @@ public final class MappingTable {
         }
 
         /**
-         * Adds one of the destinations of a source. Where the weights of a source sum up to less than 100, the remainder
-         * keeps its subject, or is lost if the source itself is among the destinations.
+         * Adds one of the destinations of a source. Where the weights of a source add up to less than 100, the remainder keeps its subject, or
+         * is dropped if the source itself is among the destinations.
          *
          * @param destination subject or transform
          * @param weightPercent share of the messages, 0 to 100
          * @param scope name of the cluster in which it applies; null for any that has none of its own
-         * @throws InvalidMappingException when the source or the destination cannot be used
+         * @throws InvalidMappingException when the source or the destination is invalid
          */
         public Builder add(String source, String destination, int weightPercent, @Nullable String scope) {
             try {
@@ -121,7 +121,7 @@ public final class MappingTable {
         }
     }
 
-    /** What is known of one source while building: its destinations by cluster name, "" for any cluster. */
+    /** The builder state of one source: its destinations by cluster name, "" for any cluster. */
     private static final class Source {
         private final String subject;
         private final Set<String> destinations = new HashSet<>();
@@ -159,7 +159,7 @@ public final class MappingTable {
 
     private record Choice(SubjectTransform transform, int weight) {}
 
-    /** One source, keyed by it, with the choices of this server's cluster. */
+    /** The mapping of one source, keyed by that source, with the destinations for this server's cluster. */
     private static final class Mapping extends Keyed {
         private final Choice[] choices;
         private final boolean losesRemainder;

@@ -3,8 +3,8 @@ package dev.natsbroker.broker.subject;
 import java.util.Arrays;
 
 /**
- * Who receives a message: every plain subscription, and one member of each queue group. Immutable and safe to share
- * between threads; reading allocates nothing. The order of subscriptions carries no meaning.
+ * The receivers of a message: every plain subscription, and one member of each queue group. Immutable and safe to share between threads;
+ * reading allocates nothing. The order of subscriptions is unspecified.
  */
 public final class Matches<T> {
     private static final Object[] NO_VALUES = {};
@@ -22,7 +22,7 @@ public final class Matches<T> {
         this.queues = queues;
     }
 
-    /** The result for a subject that nobody listens to; always the same instance. */
+    /** The result for a subject without subscribers; always the same instance. */
     @SuppressWarnings("unchecked")
     public static <T> Matches<T> empty() {
         return (Matches<T>) EMPTY;

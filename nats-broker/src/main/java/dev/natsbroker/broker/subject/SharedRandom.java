@@ -3,8 +3,8 @@ package dev.natsbroker.broker.subject;
 import java.util.random.RandomGenerator;
 
 /**
- * A quick source of draws that all event loops share without synchronisation (SplitMix64). Two loops that draw at the
- * same instant may get the same number, which does no harm to the shares of a mapping.
+ * A fast random generator (SplitMix64) that all event loops share without synchronization. Two concurrent calls may return the same number,
+ * which does not skew the weights of a mapping.
  */
 final class SharedRandom implements RandomGenerator {
     private long state;

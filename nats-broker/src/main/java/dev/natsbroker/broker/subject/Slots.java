@@ -37,7 +37,7 @@ final class Slots<T> extends Keyed {
         entry.place(this, count++);
     }
 
-    /** Fills the freed slot with the last member; the order of members carries no meaning. */
+    /** Fills the freed slot with the last member; the order of members is unspecified. */
     void removeAt(int slot) {
         SubjectIndex.Entry<T> last = entries[--count];
         entries[slot] = last;

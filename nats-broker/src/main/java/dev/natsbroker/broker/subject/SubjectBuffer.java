@@ -2,7 +2,7 @@ package dev.natsbroker.broker.subject;
 
 import java.util.Arrays;
 
-/** A subject under construction, and where the tokens of the subject begin that it is made from. Used by one thread. */
+/** A subject under construction, with the token offsets of its source subject. Used by one thread. */
 final class SubjectBuffer {
     private byte[] bytes;
     private int length;
@@ -41,7 +41,7 @@ final class SubjectBuffer {
         }
     }
 
-    /** Notes where the tokens of the subject to transform begin. */
+    /** Records the token offsets of the subject to transform. */
     void splitSource(byte[] b, int off, int len) {
         int tokenCount = 0;
         int end = off + len;

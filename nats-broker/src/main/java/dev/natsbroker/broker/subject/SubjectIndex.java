@@ -4,15 +4,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All subscriptions of an account, found by the subject of a message. Literal subjects stand in one hash table, where a
- * subject with a single subscription costs no more than the entry itself and its place in the table; filters with a
- * wildcard token stand in a trie.
+ * All subscriptions of an account, indexed by subject. Literal subjects are stored in one hash table, where a subject with a single
+ * subscription costs no more than the entry itself and its table slot; filters with a wildcard token are stored in a trie.
  *
  * <p>Not thread-safe, not even for {@link #match}: the owner guards it and shares the immutable results.
  */
 public final class SubjectIndex<T> {
     private final long seed;
-    /** Holds an {@link Entry} where it is the only one on its subject, else a {@link FilterNode}. */
+    /** Holds an {@link Entry} for a subject with a single subscription, otherwise a {@link FilterNode}. */
     private final KeyTable<Keyed> literals = new KeyTable<>();
 
     private final WildcardTrie<T> wildcards;
@@ -25,7 +24,11 @@ public final class SubjectIndex<T> {
         this(0);
     }
 
-    /** @param seed of the hash; an unknown one keeps clients from choosing subjects that all collide */
+    /**
+     * Creates an index.
+     *
+     * @param seed the hash seed; a secret seed prevents clients from choosing colliding subjects
+     */
     public SubjectIndex(long seed) {
         this.seed = seed;
         this.wildcards = new WildcardTrie<>(seed);
@@ -34,8 +37,8 @@ public final class SubjectIndex<T> {
     /**
      * Adds a subscription; the same subject, queue and value may be added any number of times.
      *
-     * @param subject a valid subject or filter ({@link Subjects#isValid}); kept, so it must not be modified afterwards
-     * @param queue the queue name, or null for a plain subscription; kept as well
+     * @param subject a valid subject or filter ({@link Subjects#isValid}); retained, so it must not be modified afterwards
+     * @param queue the queue name, or null for a plain subscription; also retained
      * @return the handle to {@link #remove} it
      * @throws IllegalArgumentException when the subject is not valid
      */
@@ -120,7 +123,7 @@ public final class SubjectIndex<T> {
         wildcards.forEachNode(node -> node.forEachEntry(action));
     }
 
-    /** Whether anything is stored at all; an index without subscriptions must not keep nodes either. */
+    /** Whether any nodes exist; an index without subscriptions must not retain nodes. */
     boolean hasNodes() {
         return !literals.isEmpty() || !wildcards.isEmpty();
     }
@@ -143,7 +146,7 @@ public final class SubjectIndex<T> {
         return join(node(present), present.key, queue, value);
     }
 
-    /** Adds an entry to a node; equal subjects and queue names are kept once, whoever sent them first. */
+    /** Adds an entry to a node; equal subjects and queue names share the array of the first subscriber. */
     private static <T> Entry<T> join(FilterNode<T> node, byte[] subject, byte @Nullable [] queue, T value) {
         Slots<T> slots = node.slotsFor(queue);
         byte[] shared = slots.count() == 0 ? subject : slots.get(0).key;
@@ -221,7 +224,7 @@ public final class SubjectIndex<T> {
         return (FilterNode<T>) literal;
     }
 
-    /** One subscription in an index, and the handle to remove it. Owned by the guard of the index. */
+    /** One subscription in an index, and the handle to remove it. Guarded by the owner of the index. */
     public static final class Entry<T> extends Keyed {
         private static final int REMOVED = -1;
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Two patterns that name the same subjects in two accounts, wildcard for wildcard: {@code orders.*.>} there and {@code shop.orders.*.>} here.
- * Wildcards go together in their order, or as {@code $1}, {@code $2} say on one side. Immutable.
+ * Wildcards are paired in order, or as specified by {@code $1}, {@code $2} on one side. Immutable.
  */
 public final class SubjectPairing {
     private static final byte[] STAR = {'*'};
@@ -59,18 +59,18 @@ public final class SubjectPairing {
         return to.pattern.clone();
     }
 
-    /** The subject on the second side that goes with one that the first pattern matches. */
+    /** Maps a subject that matches the first pattern to the second pattern. */
     public byte[] map(byte[] subject, int offset, int length) {
         byte[] target = new byte[spaceFor(length)];
         return Arrays.copyOf(target, map(subject, offset, length, target));
     }
 
-    /** How long a subject of {@code length} bytes is on the second side at most. */
+    /** The maximum mapped length of a subject of {@code length} bytes. */
     public int spaceFor(int length) {
         return to.pattern.length + length * to.wildcards; // a wildcard may be named more than once
     }
 
-    /** The same without garbage: writes the subject into {@code target}, which has {@link #spaceFor} it, and returns its length. */
+    /** Maps without allocating: writes the subject into {@code target}, sized by {@link #spaceFor}, and returns its length. */
     public int map(byte[] subject, int offset, int length, byte[] target) {
         if (keepsSubjects) {
             System.arraycopy(subject, offset, target, 0, length);
@@ -104,10 +104,7 @@ public final class SubjectPairing {
         return start;
     }
 
-    /**
-     * The pattern on the second side for what a subscription with {@code filter} on the first side would receive, or null if the
-     * first pattern has nothing in common with the filter.
-     */
+    /** Maps a subscription's {@code filter} from the first side to the second; returns null if the filter does not overlap the first pattern. */
     public byte @Nullable [] mapFilter(byte[] filter) {
         byte[][] common = intersection(Side.split(filter, 0, filter.length), from.shown);
         return common == null ? null : join(common);
@@ -146,7 +143,7 @@ public final class SubjectPairing {
         return all;
     }
 
-    /** The tokens of the pattern that matches what both match, or null if that is nothing. */
+    /** The tokens of the intersection of two patterns, or null if they do not overlap. */
     private static byte @Nullable [][] intersection(byte[][] a, byte[][] b) {
         List<byte[]> common = new ArrayList<>();
         for (int i = 0; i < a.length || i < b.length; i++) {

@@ -7,14 +7,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many filters that are compared with each other, or with many others, at once: token by token in a tree, and not each with each.
- * Immutable. The filters are known by their places in the list that the set was made of.
+ * A set of filters stored as a token trie, so that they can be compared with each other or with another set without pairwise comparison.
+ * Immutable. Filters are identified by their index in the list from which the set was created.
  */
 public final class SubjectSet {
-    /** No filter; higher than all places. */
+    /** No filter; greater than all indexes. */
     private static final int NONE = Integer.MAX_VALUE;
 
-    /** One token of filters that begin alike. Places are those of the first filters of their kind. */
+    /** One token of filters with a common prefix. Each index is that of the first filter of its kind. */
     private static final class Node extends Keyed {
         private final int hash;
         private @Nullable KeyTable<Node> named;
@@ -23,11 +23,11 @@ public final class SubjectSet {
         private int end = NONE;
 
         private boolean isEndRepeated;
-        /** The filter that goes on with {@code >}, and whether there is another one. */
+        /** The filter that continues with {@code >}, and whether there is another one. */
         private int rest = NONE;
 
         private boolean isRestRepeated;
-        /** The filter that goes on with another token. */
+        /** The filter that continues with another token. */
         private int longer = NONE;
 
         Node(byte[] token, int hash) {
@@ -83,7 +83,7 @@ public final class SubjectSet {
             }
         }
 
-        /** Adds the tokens that both have. */
+        /** Adds the pairs of nodes whose token is in both tables. */
         void addSame(@Nullable KeyTable<Node> some, @Nullable KeyTable<Node> others) {
             if (some == null || others == null) {
                 return;
@@ -142,7 +142,7 @@ public final class SubjectSet {
         }
     }
 
-    /** The place of the first filter that has a subject in common with a later one, or -1; see {@link Subjects#collides}. */
+    /** The index of the first filter that overlaps a later one, or -1; see {@link Subjects#collides}. */
     public int firstOverlapping() {
         int first = NONE;
         Pairs pairs = new Pairs(root, root);
@@ -157,7 +157,7 @@ public final class SubjectSet {
         return first == NONE ? -1 : first;
     }
 
-    /** Whether a filter of this set has a subject in common with one of the other. */
+    /** Whether a filter of this set overlaps a filter of the other set. */
     public boolean overlaps(SubjectSet other) {
         Pairs pairs = new Pairs(root, other.root);
         while (pairs.next()) {
@@ -202,7 +202,7 @@ public final class SubjectSet {
         pairs.addSame(wide.named, narrow.named);
     }
 
-    /** The place of the first filter all of whose subjects another one stands for, or -1; see {@link Subjects#covers}. */
+    /** The index of the first filter that another filter covers, or -1; see {@link Subjects#covers}. */
     public int firstCovered() {
         int first = NONE;
         Pairs pairs = new Pairs(root, root);

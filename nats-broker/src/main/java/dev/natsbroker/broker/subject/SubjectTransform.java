@@ -6,7 +6,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Rewrites a subject: the tokens that the wildcards of a source filter stand for go into a destination such as
+ * Rewrites a subject: the tokens matched by the wildcards of a source filter are inserted into a destination such as
  * <code>orders.{{partition(3,1)}}.{{wildcard(1)}}</code>. Lengths and positions count bytes. Immutable.
  *
  * @see <a href="https://docs.nats.io/nats-concepts/subject_mapping">Subject Mapping and Partitioning</a>
@@ -32,7 +32,7 @@ public final class SubjectTransform {
     /**
      * A transform for subject mappings.
      *
-     * @throws InvalidMappingException with nats-server's text when source or destination cannot be used
+     * @throws InvalidMappingException with nats-server's message if the source or destination is invalid
      */
     public static SubjectTransform parse(String source, String destination) {
         checkDestination(destination);
@@ -42,16 +42,13 @@ public final class SubjectTransform {
     /**
      * A transform for imports, which must be reversible: only references to wildcards, and to all of them.
      *
-     * @throws InvalidMappingException with nats-server's text when source or destination cannot be used
+     * @throws InvalidMappingException with nats-server's message if the source or destination is invalid
      */
     public static SubjectTransform parseStrict(String source, String destination) {
         return compile(source, destination, true);
     }
 
-    /**
-     * Whether the source stands for this published subject. Unlike in a subscription, a token {@code >} in the subject
-     * is matched by {@code >} only.
-     */
+    /** Whether the source matches this published subject. Unlike in a subscription, a token {@code >} in the subject is matched by {@code >} only. */
     public boolean matches(byte[] b, int off, int len) {
         return standsFor(source, b, off, len);
     }
@@ -61,7 +58,7 @@ public final class SubjectTransform {
     }
 
     /**
-     * The destination for a subject that the source {@linkplain #matches stands for}, in an array of its own.
+     * Returns, in a new array, the destination for a subject that the source {@linkplain #matches matches}.
      *
      * @param random for {@code random(n)}
      */
@@ -136,7 +133,7 @@ public final class SubjectTransform {
         return token.reading(sourceTokens);
     }
 
-    /** What a mapping's destination must hold beyond the rules of a transform. */
+    /** Checks the rules that a mapping's destination must satisfy beyond those of a transform. */
     private static void checkDestination(String destination) {
         boolean afterRest = false;
         for (String token : destination.split("\\.", -1)) {

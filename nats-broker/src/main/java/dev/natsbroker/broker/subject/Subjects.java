@@ -8,10 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * The rules of subjects, on ranges of bytes. A subject is a list of tokens separated by {@code .}; a token that is
- * exactly {@code *} stands for one token, a last token that is exactly {@code >} for one or more. Bytes are opaque:
- * there is no character set and no case folding. The {@code String} forms take text from configuration and use its
- * UTF-8 bytes.
+ * Subject validation and matching on byte ranges. A subject is a list of tokens separated by {@code .}; a token that is exactly {@code *}
+ * matches one token, a last token that is exactly {@code >} for one or more. Bytes are opaque: there is no character set and no case folding.
+ * The {@code String} forms take text from configuration and use its UTF-8 bytes.
  *
  * <p>All methods are pure and allocate nothing, except {@link #quote} and the {@code String} forms.
  *
@@ -45,15 +44,15 @@ public final class Subjects {
         }
     }
 
-    /** Whether the text is a legal subject of the configuration: valid, and free of blanks and line ends. */
+    /** Whether the string is a valid subject in the configuration: well-formed, and free of spaces and line breaks. */
     public static boolean isValid(String subject) {
         byte[] b = bytes(subject);
         return !hasWhitespace(b, 0, b.length) && subject.indexOf('\f') < 0 && isValid(b, 0, b.length);
     }
 
     /**
-     * Whether there is a blank or a line end, which would forge arguments or operations in a control line. To be asked of every subject that
-     * comes from a header, JSON or an archive instead of a control line.
+     * Whether there is a space or a line break, which could inject arguments or operations into a control line. Must be checked for every
+     * subject that comes from a header, JSON or an archive instead of a control line.
      */
     public static boolean hasWhitespace(byte[] b, int off, int len) {
         for (int i = off; i < off + len; i++) {
@@ -92,7 +91,7 @@ public final class Subjects {
         return !isLiteral(b, off, len);
     }
 
-    /** The check of pedantic mode for a subject that is published to: no empty token, no wildcard token. */
+    /** The pedantic mode check of a publish subject: no empty token, no wildcard token. */
     public static boolean isValidPublish(byte[] b, int off, int len) {
         return isValid(b, off, len) && isLiteral(b, off, len);
     }
@@ -155,7 +154,7 @@ public final class Subjects {
         return matches(bytes(filter), bytes(subject));
     }
 
-    /** Whether every subject that {@code narrow} stands for is one that {@code wide} stands for. Both must be valid. */
+    /** Whether {@code wide} matches every subject that {@code narrow} matches. Both must be valid. */
     public static boolean covers(byte[] wide, int wideOff, int wideLen, byte[] narrow, int narrowOff, int narrowLen) {
         int wideEnd = wideOff + wideLen;
         int narrowEnd = narrowOff + narrowLen;
@@ -191,7 +190,7 @@ public final class Subjects {
         return covers(bytes(wide), bytes(narrow));
     }
 
-    /** Whether some subject is one that both filters stand for. Both must be valid. */
+    /** Whether some subject matches both filters. Both must be valid. */
     public static boolean collides(byte[] a, int aOff, int aLen, byte[] b, int bOff, int bLen) {
         int aEnd = aOff + aLen;
         int bEnd = bOff + bLen;
@@ -229,7 +228,7 @@ public final class Subjects {
         return hash(b, off, len, 0);
     }
 
-    /** A well-mixed hash of the bytes; tables that hold what strangers send use a seed that strangers do not know. */
+    /** A well-mixed hash of the bytes; tables with untrusted keys use a secret seed. */
     public static int hash(byte[] b, int off, int len, long seed) {
         long h = seed ^ (len * MULTIPLIER_2);
         int end = off + len;
@@ -246,7 +245,7 @@ public final class Subjects {
         return (int) (h ^ (h >>> 32));
     }
 
-    /** The text that Go's {@code %q} prints, quotation marks included; the -ERR texts show subjects in this form. */
+    /** The text that Go's {@code %q} prints, quotation marks included; the -ERR messages show subjects in this form. */
     public static String quote(byte[] b, int off, int len) {
         return GoQuote.quote(b, off, len);
     }
@@ -283,8 +282,8 @@ public final class Subjects {
     }
 
     /**
-     * Whether two ranges of the same length hold the same bytes. For the short ranges that subjects are it is quicker than
-     * {@link Arrays#equals(byte[], int, int, byte[], int, int)}, which is made for long ones.
+     * Whether two ranges of the same length hold the same bytes. For short ranges such as subjects it is faster than
+     * {@link Arrays#equals(byte[], int, int, byte[], int, int)}, which is optimized for long ones.
      */
     public static boolean equal(byte[] a, int aOff, byte[] b, int bOff, int len) {
         if (len < Long.BYTES) {

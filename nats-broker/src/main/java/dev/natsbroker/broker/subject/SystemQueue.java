@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The queue group that only servers may join. Its members answer direct gets. */
+/** The queue group that only servers may join. Its members serve Direct Get requests. */
 public final class SystemQueue {
-    /** Its name. */
+    /** The name of the queue group. */
     public static final String NAME = "_sys_";
 
     private static final byte[] BYTES = NAME.getBytes(StandardCharsets.US_ASCII);

@@ -31,7 +31,7 @@ final class WildcardTrie<T> {
         return root.hasNoChildren();
     }
 
-    /** The node of a valid filter, made where it is missing. */
+    /** The node of a valid filter, created if missing. */
     TrieNode<T> nodeFor(byte[] filter) {
         TrieNode<T> node = root;
         int start = 0;
@@ -45,7 +45,7 @@ final class WildcardTrie<T> {
         }
     }
 
-    /** Removes the node and all ancestors that lead nowhere else. */
+    /** Removes the node and all ancestors that become empty. */
     void prune(TrieNode<T> from) {
         TrieNode<T> node = from;
         TrieNode<T> parent = node.parent;
@@ -150,7 +150,7 @@ final class WildcardTrie<T> {
         tokenHashes[tokenCount++] = hash;
     }
 
-    /** Follows the path of equal tokens, or the star's where only that exists; where both do, the star waits. */
+    /** Follows the literal child, or the {@code *} child if only that exists; if both exist, the {@code *} child is visited later. */
     private void walk(TrieNode<T> from, int fromLevel, byte[] b) {
         TrieNode<T> node = from;
         for (int level = fromLevel; level < tokenCount; level++) {

@@ -21,15 +21,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens to one traced message on this server. Owned by the thread that routes the message; streams add their events from their lanes,
- * and whoever is last hands it to the reports.
+ * The trace events of one message on this server. Owned by the thread that routes the message; streams add their events from their lanes, and
+ * the last one to finish publishes the report.
  *
  * @see <a href="https://github.com/nats-io/nats-architecture-and-design/blob/main/adr/ADR-41.md">ADR-41</a>
  */
 public final class Trace {
     private static final Set<String> YES = Set.of("1", "true", "on");
 
-    /** About what an event takes of the heap. */
+    /** The approximate heap size of an event. */
     private static final int EVENT_BYTES = 512;
 
     private final TraceReports reports;
@@ -44,12 +44,12 @@ public final class Trace {
     private final TraceEvent ingress;
     private final Queue<TraceEvent> events = new ConcurrentLinkedQueue<>();
 
-    /** The routing, and the streams that have not told their outcome yet. */
+    /** Counts the routing, plus the streams that have not reported their outcome yet. */
     private final AtomicInteger unfinished = new AtomicInteger(1);
 
     private int hops;
 
-    /** Begins the trace of a message that {@code from} has published in {@code account}; {@link #end} has to follow. */
+    /** Begins the trace of a message that {@code from} has published in {@code account}; the caller must call {@link #end}. */
     public Trace(Message message, TracedConnection from, Account account, byte[] destination, TraceReports reports) {
         this.reports = reports;
         this.account = account;
@@ -73,12 +73,12 @@ public final class Trace {
         return destination;
     }
 
-    /** Whether the account's configuration has named the destination, and not the publisher. */
+    /** Whether the destination comes from the account's configuration rather than from the publisher. */
     public boolean isOfAccount() {
         return isOfAccount;
     }
 
-    /** Whether the message is only traced, and delivered to nobody. */
+    /** Whether the message is only traced, and not delivered. */
     public boolean isOnly() {
         return isOnly;
     }
@@ -92,27 +92,27 @@ public final class Trace {
         return headers.getOrDefault(name, List.of("")).get(0);
     }
 
-    /** The message was not let in. */
+    /** Records that the message was rejected on ingress. */
     public void refused(String error) {
         ingress.with("error", error);
     }
 
-    /** A mapping has given {@code message} the subject that it has now. */
+    /** Records a subject mapping to the current subject of {@code message}. */
     public void mapped(Message message) {
         add("sm").with("to", subjectOf(message));
     }
 
-    /** The message goes to an account that imports it as a stream. */
+    /** Records that the message is exported to an account that imports it as a stream. */
     public void exported(String importer, byte[] subject) {
         add("se").with("acc", importer).with("to", text(subject));
     }
 
-    /** A request goes to the account of its service, or a response to that of its requester. */
+    /** Records that a request crosses to the service's account, or a response to the requester's account. */
     public void imported(String other, Message message, byte[] subject) {
         add("si").with("acc", other).with("from", subjectOf(message)).with("to", text(subject));
     }
 
-    /** The message leaves for a client of the account {@code owner}, unless there is an obstacle. */
+    /** Records the delivery to a client of the account {@code owner}, or the reason why it was denied. */
     public void delivered(
             TracedConnection to, String owner, Subscription subscription, @Nullable DeliveryDenial denial) {
         byte[] queue = subscription.queue();
@@ -122,13 +122,13 @@ public final class Trace {
                 .withIfGiven("error", denial == null ? null : denial.text());
     }
 
-    /** Names the way to one more server: the way to this one, and a number. */
+    /** Returns the hop ID for the next server: this server's hop ID with a number appended. */
     public String nextHop() {
         hops++;
         return hop.isEmpty() ? Integer.toString(hops) : hop + '.' + hops;
     }
 
-    /** The message leaves for a server, unless there is an obstacle; {@code way} is empty if the trace ends here. */
+    /** Records the forwarding to a server, or the reason why it was denied; {@code way} is the hop ID, empty if the trace ends here. */
     public void forwarded(TracedConnection to, String owner, String way, @Nullable DeliveryDenial denial) {
         egress(to, owner, way).withIfGiven("error", denial == null ? null : denial.text());
     }
@@ -137,7 +137,7 @@ public final class Trace {
         return add("eg").of(to).withIfGiven("hop", way).withIfGiven("acc", owner.equals(account.name()) ? null : owner);
     }
 
-    /** Holds the report back until the result is called, once, by any thread. */
+    /** Defers the report until the returned callback is called, once, on any thread. */
     public Consumer<@Nullable StreamOutcome> awaitStream() {
         unfinished.incrementAndGet();
         return this::stored;
@@ -156,7 +156,7 @@ public final class Trace {
         end();
     }
 
-    /** The message is routed. */
+    /** Marks the routing as complete. */
     public void end() {
         if (unfinished.decrementAndGet() == 0) {
             reports.publish(this);
@@ -169,7 +169,7 @@ public final class Trace {
         return event;
     }
 
-    /** About how many bytes of the heap it holds. */
+    /** The approximate heap size of the trace in bytes. */
     public long weight() {
         long lines = headers.values().stream().mapToLong(List::size).sum();
         return headersLength + (lines + events.size()) * EVENT_BYTES;

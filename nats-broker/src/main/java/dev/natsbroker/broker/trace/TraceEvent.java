@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
-/** One thing that has happened to a traced message. Filled by one thread before the trace is complete. */
+/** One event of a message trace. Filled by one thread before the trace is complete. */
 final class TraceEvent implements JsonWritable {
     private final Map<String, Object> members = new LinkedHashMap<>();
 

@@ -13,22 +13,22 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The headers that ask for a trace. Every message with headers is searched for them, so that is done in place. */
+/** The headers that request a trace. Every message with headers is searched for them, so that is done in place. */
 public final class TraceHeaders {
     /** Names the subject for the reports. */
     public static final String DESTINATION = "Nats-Trace-Dest";
 
-    /** Says by which way a message has come to a server. */
+    /** Identifies the path by which a message reached a server. */
     public static final String HOP = "Nats-Trace-Hop";
 
     static final String ONLY = "Nats-Trace-Only";
 
-    /** Far below the length of a control line that would end a connection between servers. */
+    /** Far below the control line length that would close a connection between servers. */
     private static final int DESTINATION_MAX = 1024;
 
     private static final String NOWHERE = "trace disabled";
 
-    /** Keeps all servers from tracing a message any further. */
+    /** Disables further tracing of a message on all servers. */
     public static final HeaderEdit DISABLE = new HeaderEdit(DESTINATION, NOWHERE);
 
     private static final byte[] NOWHERE_BYTES = ascii(NOWHERE);
@@ -40,9 +40,9 @@ public final class TraceHeaders {
     private TraceHeaders() {}
 
     /**
-     * Whether {@code message} asks for a trace.
+     * Whether {@code message} requests a trace.
      *
-     * @param followsParents whether its account traces what W3C Trace Context has sampled
+     * @param followsParents whether its account traces messages that are sampled according to W3C Trace Context
      */
     public static boolean askForTrace(Message message, boolean followsParents) {
         byte[] bytes = message.buffer();
@@ -61,7 +61,7 @@ public final class TraceHeaders {
         return start < 0 ? null : Arrays.copyOfRange(message.buffer(), start, valueEnd(message.buffer(), start, end));
     }
 
-    /** Whether reports can be published to {@code destination}. It comes from a header, so no decoder has looked at it. */
+    /** Whether reports can be published to {@code destination}. It comes from a header, so no decoder has validated it. */
     public static boolean isUsable(byte[] destination) {
         for (byte character : destination) {
             if (character >= 0 && character <= ' ') {
@@ -71,14 +71,14 @@ public final class TraceHeaders {
         return destination.length <= DESTINATION_MAX && Subjects.isValidPublish(destination, 0, destination.length);
     }
 
-    /** {@code Nats-Trace-Only} means nothing without a destination, and must not begin to when a server adds one. */
+    /** {@code Nats-Trace-Only} has no effect without a destination, and must not take effect when a server adds one. */
     public static Message delivering(Message message) {
         return HeaderLines.value(message, ascii(ONLY + ':')) == null
                 ? message
                 : new HeaderEdit(ONLY, "false").copy(message, new OutboundMessage());
     }
 
-    /** Where the value starts, -1 if there is none. Horspool's search: it passes over most bytes without a look. */
+    /** The offset of the value, -1 if there is none. Uses Horspool's algorithm, which skips most bytes. */
     private static int destinationStart(Message message) {
         byte[] bytes = message.buffer();
         int end = message.bodyOffset() + message.headersLength();
@@ -131,7 +131,7 @@ public final class TraceHeaders {
         return false;
     }
 
-    /** Of {@code version-trace-parent-flags}, the lowest bit of the flags. */
+    /** Tests the lowest bit of the flags in {@code version-trace-parent-flags}. */
     private static boolean isSampled(byte[] bytes, int start, int stop) {
         int dashes = 0;
         for (int i = start; i < stop; i++) {

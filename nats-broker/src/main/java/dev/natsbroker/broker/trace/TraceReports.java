@@ -2,11 +2,11 @@ package dev.natsbroker.broker.trace;
 
 import java.time.Instant;
 
-/** Publishes what a server has seen of traced messages. Thread-safe. */
+/** Publishes this server's trace reports. Thread-safe. */
 public interface TraceReports {
-    /** The time for an event. */
+    /** The timestamp for an event. */
     Instant now();
 
-    /** Takes a trace that is complete; must not block. */
+    /** Publishes a completed trace; must not block. */
     void publish(Trace trace);
 }

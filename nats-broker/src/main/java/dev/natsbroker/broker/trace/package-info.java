@@ -1,4 +1,4 @@
-/** Message tracing (ADR-41): which messages ask for it, and what a server reports of their way. */
+/** Message tracing (ADR-41): detects trace requests, and reports the path of a message through a server. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.trace;

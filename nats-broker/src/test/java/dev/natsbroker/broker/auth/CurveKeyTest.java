@@ -95,6 +95,6 @@ class CurveKeyTest {
         String user = NKey.randomPublicKey(NKey.Type.USER, RANDOM);
 
         assertThatThrownBy(() -> alice.seal(MESSAGE, zero)).isInstanceOf(InvalidNKeyException.class);
-        assertThatThrownBy(() -> alice.seal(MESSAGE, user)).hasMessageContaining("begin with X");
+        assertThatThrownBy(() -> alice.seal(MESSAGE, user)).hasMessageContaining("expected the prefix X");
     }
 }
