@@ -50,7 +50,7 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         this(clients, loop, remoteAddress, null);
     }
 
-    /** The same for a client that came by WebSocket with the request {@code web}, unless that is null. */
+    /** Creates a connection; {@code web} is the upgrade request of a WebSocket client, or null. */
     public ClientConnection(
             Clients clients, LoopContext loop, InetSocketAddress remoteAddress, @Nullable WebRequest web) {
         super(loop, settingsOf(clients, web).link());
@@ -72,7 +72,7 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         if (!isClosing()) {
             session.begin();
         }
-        flush(); // last: a client that has read INFO finds the timeouts running
+        flush(); // flushed last, so that the timeouts are running when the client reads INFO
     }
 
     // ---- the PROXY protocol ----
@@ -87,7 +87,7 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         label.settleAddress(source);
     }
 
-    /** A proxy has sent a header that is wrong or incomplete. */
+    /** A proxy has sent an invalid or incomplete header. */
     public void proxyHeaderFailed(String problem) {
         if (!isClosing()) {
             clients.log().warn(label() + "Error reading PROXY protocol header: " + problem);
@@ -161,7 +161,7 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         }
     }
 
-    /** Counts messages of this client, with {@code bytes} of headers and payload in all. */
+    /** Counts messages of this client, with {@code bytes} of headers and payload in total. */
     void countPublished(int messages, long bytes) {
         inMessages += messages;
         inBytes += bytes;
@@ -211,7 +211,7 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         return new TracedConnection(ConnectionKind.CLIENT, id, name == null ? "" : name, false);
     }
 
-    /** What the event loop has staged for the client. */
+    /** The output that the event loop has staged for the client. */
     Staging staged() {
         return link.staged();
     }
@@ -269,7 +269,7 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         abort(CloseReason.READ_ERROR);
     }
 
-    // ---- changes from outside ----
+    // ---- external changes ----
 
     void settingsChanged() {
         link.limits(settings().link());
@@ -288,22 +288,22 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         return clients.log();
     }
 
-    /** The connection's number. */
+    /** The connection ID. */
     public long id() {
         return id;
     }
 
-    /** Whether the client may do more than CONNECT. */
+    /** Whether the client is authenticated, and so may send operations other than CONNECT. */
     public boolean isLoggedIn() {
         return !session.connectRequired();
     }
 
-    /** What the client may do, or null without restrictions; may be asked from any thread. */
+    /** The client's permissions, or null if it is unrestricted. Any thread. */
     public @Nullable Permissions permissions() {
         return session.permissions();
     }
 
-    /** Asks the client to reconnect to another server. Returns false if it would not understand that. Any thread may call it. */
+    /** Requests the client to reconnect to another server. Returns false if the client does not support that. Any thread. */
     public boolean requestDeparture() {
         if (!session.takesInfo()) {
             return false;
@@ -330,7 +330,7 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         return web == null ? ConnectionType.STANDARD : ConnectionType.WEBSOCKET;
     }
 
-    /** The options of CONNECT, with those that the HTTP request adds. */
+    /** The CONNECT options, completed with those from the HTTP request. */
     ConnectOptions complete(ConnectOptions options) {
         return web == null ? options : web.complete(options);
     }
@@ -344,13 +344,13 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         return label.ip();
     }
 
-    /** The client's address for INFO; null while it is not settled. */
+    /** The client's address for INFO; null while it is not final. */
     @Nullable
     String settledIp() {
         return label.isAddressSettled() ? label.ip() : null;
     }
 
-    /** The client logged in, as the user of that name if it has one. */
+    /** Records that the client has authenticated, as the named user if it has a name. */
     void identify(ConnectOptions options, String account, @Nullable String userName) {
         label.identify(options, account, userName);
     }
@@ -360,7 +360,7 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         return label.text();
     }
 
-    /** What monitoring shows; may be asked from any thread. */
+    /** A snapshot for monitoring. Any thread. */
     public ClientSnapshot snapshot(boolean withSubscriptions) {
         return session.snapshot(
                 new ClientSnapshot.Traffic(

@@ -9,9 +9,9 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands before each log line about a client: {@code 127.0.0.1:4711 - cid:5 - "v2.1:java:name" - "$G/user:u" - }; {@code wid} for a
- * WebSocket client. The software and the user are those of the client's first login and stay. Set by the client's event loop, read by any thread; the text is
- * built only when it is asked for.
+ * The prefix of each log line about a client: {@code 127.0.0.1:4711 - cid:5 - "v2.1:java:name" - "$G/user:u" - }; {@code wid} for a WebSocket
+ * client. The client library and the user are fixed at the first authentication. Set by the client's event loop, read by any thread; the text
+ * is built lazily.
  */
 final class ClientLabel {
     private volatile InetSocketAddress remote;
@@ -30,12 +30,12 @@ final class ClientLabel {
         this.web = web;
     }
 
-    /** A proxy may still say where the client is. */
+    /** A PROXY header may still change the client's address. */
     void awaitAddress() {
         awaitsAddress = true;
     }
 
-    /** @param source where the client is; null if the socket's address is right */
+    /** @param source the client's address; null to use the socket's remote address */
     void settleAddress(@Nullable InetSocketAddress source) {
         awaitsAddress = false;
         if (source != null) {
@@ -47,7 +47,7 @@ final class ClientLabel {
         return !awaitsAddress;
     }
 
-    /** The client logged in for the first time; later calls change nothing. */
+    /** Records the client's first authentication; later calls have no effect. */
     void identify(ConnectOptions options, String account, @Nullable String userName) {
         if (identified) {
             return;
@@ -72,7 +72,7 @@ final class ClientLabel {
         }
     }
 
-    /** How the client logged in; the name counts for one that sent no credentials, or proved itself by its certificate. */
+    /** Describes how the client authenticated; {@code userName} is used if it sent no credentials or authenticated by certificate. */
     private static @Nullable String login(ConnectOptions options, @Nullable String userName) {
         if (isGiven(options.nkey())) {
             return "nkey:" + options.nkey();
@@ -90,13 +90,13 @@ final class ClientLabel {
         return value != null && !value.isEmpty();
     }
 
-    /** The label with its last separator. */
+    /** The label, including its trailing separator. */
     String text() {
         String known = text;
         if (known == null) {
             boolean complete = identified;
             known = build(complete);
-            if (complete) { // a text from before the login would hide what is known now
+            if (complete) { // a label cached before authentication would lack the later details
                 text = known;
             }
         }
@@ -126,7 +126,7 @@ final class ClientLabel {
         }
     }
 
-    /** The client's address, a v6 address in its short form. */
+    /** The client's address, an IPv6 address in its short form. */
     String ip() {
         InetAddress address = remote.getAddress();
         return address instanceof Inet6Address ? NetUtil.toAddressString(address) : address.getHostAddress();

@@ -7,7 +7,7 @@ import dev.natsbroker.broker.message.Message;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Messages in the form in which clients get them:
+ * Encodes messages for clients:
  *
  * <pre>
  *   MSG  subject sid [reply] size CRLF payload CRLF
@@ -24,7 +24,7 @@ final class ClientMessages {
 
     private ClientMessages() {}
 
-    /** Adds {@code message} for the subscription {@code sid}, without its headers if the client does not understand them. */
+    /** Appends {@code message} for the subscription {@code sid}, without its headers if the client does not support them. */
     static void append(Staging target, Message message, byte[] sid, boolean withHeaders) {
         int headersLength = message.headersLength();
         if (headersLength > 0 && !withHeaders) {
@@ -76,7 +76,7 @@ final class ClientMessages {
         putLineEnd(chunk);
     }
 
-    /** Adds the status 503 that tells a requester that nobody listens to the subject of {@code request}. */
+    /** Appends the "no responders" status 503 for {@code request}. */
     static void appendNoResponders(Staging target, Message request, byte[] sid) {
         int subjectLength = request.subjectLength();
         int headersLength = STATUS_HEAD.length + subjectLength + 4;

@@ -21,14 +21,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** PUB and HPUB of one client: checks, mappings, routing and the answer when nobody listens. Owned by the event loop. */
+/** Handles PUB and HPUB of one client: checks, mappings, routing and the "no responders" status. Owned by the event loop. */
 final class ClientPublisher implements MessageSender {
     private static final byte[] GATEWAY_REPLY = ascii("_GR_.");
     private static final byte[] SERVICE_REPLY = ascii("_R_.");
     private static final byte[] JETSTREAM_ACK = ascii("$JS.ACK.");
     private static final byte[] RAFT_GROUP = ascii("$NRG.");
 
-    /** Servers believe what reaches them here over a route, so not even a client of the system account may publish it. */
+    /** Servers trust messages on these subjects that arrive over a route, so not even a system account client may publish to them. */
     private static final byte[] REPLICATION = ascii("$NRG.JVM.");
 
     private final ClientConnection connection;
@@ -69,14 +69,14 @@ final class ClientPublisher implements MessageSender {
         Trace trace =
                 tracing.isSampled(message, matchCache) ? tracing.begin(message, matchCache, connection.traced()) : null;
         if (trace == null) {
-            publish(tracing.disabled(message), matchCache, null); // or other servers would trace it
+            publish(tracing.disabled(message), matchCache, null); // otherwise other servers would trace it
         } else if (trace.isOfAccount() || mayReportTo(trace.destination())) {
             publish(message, matchCache, trace);
             trace.end();
         }
     }
 
-    /** A permission to respond is for one response, while every server on the way sends a report. */
+    /** A response permission covers one response, while every server on the path sends a trace event. */
     private boolean mayReportTo(byte[] subject) {
         Permissions permissions = login.permissions();
         if (isReserved(subject, 0, subject.length)
@@ -180,7 +180,7 @@ final class ClientPublisher implements MessageSender {
         }
     }
 
-    /** The status goes to a plain subscription of the requester itself, to one if several match. */
+    /** The status is sent to a plain subscription of the requester itself; to only one if several match. */
     private void answerNoResponders(Message request, MatchCache matchCache) {
         Subscription inbox = Router.plainSubscription(
                 connection, request.buffer(), request.replyOffset(), request.replyLength(), matchCache);

@@ -5,7 +5,7 @@ import dev.natsbroker.broker.protocol.ClientDecoder;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.DecoderState;
 
-/** Gives the bytes of one client to its session. Owned by the connection's event loop. */
+/** Decodes the bytes of one client for its session. Owned by the connection's event loop. */
 final class ClientReader implements Inbound.Reader {
     private final ClientConnection connection;
     private final ClientDecoder decoder;
@@ -49,7 +49,7 @@ final class ClientReader implements Inbound.Reader {
         connection.close(CloseReason.CLIENT_CLOSED);
     }
 
-    /** Forgets an operation that is not complete. */
+    /** Discards an incomplete operation. */
     void discard() {
         state.clear();
     }

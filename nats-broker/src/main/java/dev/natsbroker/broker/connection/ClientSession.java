@@ -21,10 +21,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client's operations mean: it keeps the client's CONNECT options and hands each operation to the part that knows it.
+ * Handles a client's protocol operations: stores its CONNECT options and dispatches each operation to its handler.
  *
- * <p>Owned by the connection's event loop, but for the questions that {@link ClientConnection#deliver} asks from publishers'
- * threads: these read fields that were set before a subscription became visible.
+ * <p>Owned by the connection's event loop, except for the queries that {@link ClientConnection#deliver} makes on publishers' threads, which
+ * read fields that were set before a subscription became visible.
  */
 final class ClientSession implements ClientOperations {
     private static final long FIRST_PING_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -43,13 +43,13 @@ final class ClientSession implements ClientOperations {
     private boolean verbose = true;
     private boolean connected;
     private boolean connecting;
-    /** Whether a PING came after CONNECT: the first one is answered with INFO as well, if the client understands that. */
+    /** Whether a PING came after CONNECT: the first one is answered with INFO as well, if the client supports that. */
     private volatile boolean pinged;
 
     private boolean activeInRead;
     private int publishedInRead;
     private long bytesInRead;
-    /** Whether a subscription was ended since the last PING, while other loops may have messages for it on the way. */
+    /** Whether a subscription was removed since the last PING; other loops may still have messages for it in flight. */
     private boolean unsubscribed;
 
     private boolean awaitingOthers;
@@ -66,7 +66,7 @@ final class ClientSession implements ClientOperations {
         this.subscriptions = new ClientSubscriptions(connection, login, trace, clients);
     }
 
-    /** Sends INFO unless it is held back for a TLS handshake, and turns the client away if the server is full. */
+    /** Sends INFO unless it is held back for a TLS handshake, and rejects the client if the server is full. */
     void greet(boolean admitted, boolean withInfo) {
         login.prepareNonce();
         if (withInfo) {
@@ -77,13 +77,13 @@ final class ClientSession implements ClientOperations {
         }
     }
 
-    /** @param encrypted whether the client began with the TLS handshake, which was no choice for it then */
+    /** @param encrypted whether the client began with the TLS handshake, in which case TLS was not optional for it */
     void sendHeldInfo(boolean encrypted) {
         ServerInfo info = settings.info();
         sendInfo(encrypted ? info.requiringTls() : info, null);
     }
 
-    /** It is settled whether the connection is encrypted: the client's time runs from now on. */
+    /** Starts the client's timeouts, once it is known whether the connection is encrypted. */
     void begin() {
         login.begin();
         liveness.start();
@@ -100,7 +100,7 @@ final class ClientSession implements ClientOperations {
         connection.send(info.encode(personal));
     }
 
-    // ---- what the decoder asks ----
+    // ---- queries of the decoder ----
 
     @Override
     public int maxControlLine() {
@@ -135,11 +135,11 @@ final class ClientSession implements ClientOperations {
         activeInRead = true;
         ConnectOptions merged = ConnectReader.read(options, bytes, offset, length);
         if (merged == null) {
-            onMalformed("CONNECT with options that are no valid JSON object");
+            onMalformed("CONNECT with options that are not a valid JSON object");
             return;
         }
         if (connected || login.requirements().authRequired()) {
-            subscriptions.removeAll(); // they are of the user who the client was until now
+            subscriptions.removeAll(); // the subscriptions belong to the previous user
         }
         connected = true;
         connecting = true;
@@ -159,17 +159,17 @@ final class ClientSession implements ClientOperations {
         }
     }
 
-    /** What the client has said in CONNECT. */
+    /** The client's CONNECT options. */
     ConnectOptions options() {
         return options;
     }
 
-    /** Whether a CONNECT has come that is not answered yet. */
+    /** Whether a CONNECT is still being processed. */
     boolean isConnecting() {
         return connecting;
     }
 
-    /** The client is admitted: looks at what else its CONNECT asked for, if it has sent one. */
+    /** Processes the remaining options of the client's CONNECT, if it sent one, after the client is admitted. */
     void admitted() {
         maxPayload = login.maxPayload(settings.maxPayload());
         if (!connecting) {
@@ -226,8 +226,8 @@ final class ClientSession implements ClientOperations {
     }
 
     /**
-     * Answers the PING after what other loops are delivering to subscriptions that were ended: a client that drains waits for
-     * the answer and then forgets them.
+     * Sends the PONG after other loops' in-flight deliveries to removed subscriptions: a draining client discards the subscriptions once it
+     * receives the PONG.
      */
     private void answerBehindOtherLoops() {
         awaitingOthers = true;
@@ -254,7 +254,7 @@ final class ClientSession implements ClientOperations {
         }
     }
 
-    /** Asks the client whether it lives. */
+    /** Sends a liveness PING to the client. */
     void sendPing() {
         connection.send(ControlLines.PING);
         trace.out("PING");
@@ -295,7 +295,7 @@ final class ClientSession implements ClientOperations {
         connection.close(CloseReason.PROTOCOL_VIOLATION);
     }
 
-    /** Sends {@code +OK} to a client that wants it. */
+    /** Sends {@code +OK} to a verbose client. */
     void acknowledge() {
         if (verbose) {
             connection.send(ControlLines.OK);
@@ -303,12 +303,12 @@ final class ClientSession implements ClientOperations {
         }
     }
 
-    /** Sends the error, and ends the connection if that is what the error does. */
+    /** Sends the error, and closes the connection if the error is fatal. */
     void fail(ProtocolError error) {
         fail(error, error.closeReason());
     }
 
-    /** The same with another reason for monitoring; null if the connection stays. */
+    /** Sends the error with the given close reason; null keeps the connection open. */
     void fail(ProtocolError error, @Nullable CloseReason reason) {
         log(error);
         connection.send(error.line());
@@ -318,7 +318,7 @@ final class ClientSession implements ClientOperations {
         }
     }
 
-    /** What nobody can do anything about is logged for debugging only; whoever refuses a login has said why. */
+    /** Errors that an operator cannot act on are logged at debug level; authentication failures are already logged with their reason. */
     private void log(ProtocolError error) {
         switch (error) {
             case INVALID_SUBJECT, INVALID_PUBLISH_SUBJECT, AUTHORIZATION_VIOLATION -> {}
@@ -328,13 +328,13 @@ final class ClientSession implements ClientOperations {
         }
     }
 
-    /** Sends an error that does not end the connection. */
+    /** Sends and logs an error without closing the connection. */
     void deny(byte[] line, String logText) {
         refuse(line);
         clients.log().error(connection.label() + logText);
     }
 
-    /** Sends an error that neither ends the connection nor is logged with it. */
+    /** Sends an error without logging it or closing the connection. */
     void refuse(byte[] line) {
         connection.send(line);
         trace.outError(line);
@@ -349,14 +349,14 @@ final class ClientSession implements ClientOperations {
         countPublished();
     }
 
-    /** Adds the messages of this read to the figures, all at once. */
+    /** Adds the messages of this read to the counters in one step. */
     void countPublished() {
         connection.countPublished(publishedInRead, bytesInRead);
         publishedInRead = 0;
         bytesInRead = 0;
     }
 
-    // ---- what deliveries ask, from publishers' threads ----
+    // ---- queries of deliveries, on publishers' threads ----
 
     boolean mayReceive(Message message, Subscription subscription) {
         return login.mayReceive(message, subscription);
@@ -376,9 +376,9 @@ final class ClientSession implements ClientOperations {
         }
     }
 
-    // ---- changes from outside ----
+    // ---- external changes ----
 
-    /** A subscription got the last message that it asked for. */
+    /** A subscription has reached its auto-unsubscribe limit. */
     void subscriptionDone(Subscription subscription) {
         if (clients.log().isEnabled(ServerLog.Level.DEBUG)) {
             clients.debug(
@@ -397,7 +397,7 @@ final class ClientSession implements ClientOperations {
         login.settingsChanged();
     }
 
-    /** The permissions or limits of the user, or of its account, may be others now. */
+    /** The permissions or limits of the user or its account may have changed. */
     void rightsChanged() {
         maxPayload = login.maxPayload(settings.maxPayload());
         subscriptions.permissionsChanged();
@@ -407,7 +407,7 @@ final class ClientSession implements ClientOperations {
         }
     }
 
-    /** Tells a client that understands it that the server's INFO changed. */
+    /** Sends the changed INFO to a client that supports asynchronous INFO. */
     void announceInfo() {
         if (takesInfo() && !connection.isClosing()) {
             settings = connection.settings();
@@ -416,12 +416,12 @@ final class ClientSession implements ClientOperations {
         }
     }
 
-    /** Whether the client reads a further INFO now. Any thread. */
+    /** Whether the client currently accepts an asynchronous INFO. Any thread. */
     boolean takesInfo() {
         return pinged && options.protocol() >= 1;
     }
 
-    /** Tells a client that understands it to look for another server, as if this one were in lame duck mode. */
+    /** Signals a client that supports it to reconnect elsewhere, as if this server were in lame duck mode. */
     void announceDeparture() {
         if (takesInfo() && !connection.isClosing()) {
             sendInfo(settings.info().inLameDuckMode(), null);
@@ -429,7 +429,7 @@ final class ClientSession implements ClientOperations {
         }
     }
 
-    /** What the client may do; null without restrictions. */
+    /** The client's permissions; null if it is unrestricted. */
     @Nullable
     Permissions permissions() {
         return login.permissions();

@@ -4,11 +4,11 @@ import dev.natsbroker.broker.link.LinkLimits;
 import dev.natsbroker.broker.protocol.ServerInfo;
 
 /**
- * What applies to the clients of a listener; replaced as a whole by a configuration reload.
+ * The settings for the clients of a listener; replaced as a whole by a configuration reload.
  *
  * @param maxSubscriptions of one connection, 0 for no limit
  * @param maxSubjectTokens of one subscription, 0 for no limit
- * @param link how long and for how much a client is waited for
+ * @param link the write deadline and the limit for pending bytes
  */
 public record ClientSettings(
         int maxConnections,

@@ -9,14 +9,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What monitoring shows of one connection, at one moment.
+ * A snapshot of one connection for monitoring.
  *
  * @param lastActivity when the client last sent an operation
- * @param rttNanos the time that the last PING took, 0 if not known yet
- * @param tls what was agreed in the TLS handshake, or null without TLS
+ * @param rttNanos the round-trip time of the last PING, 0 if not known yet
+ * @param tls the negotiated TLS parameters, or null without TLS
  * @param proxy the public key of the proxy that vouched for the client, or null
- * @param signed what the user's token says; null outside of operator mode
- * @param expiresSeconds when the client has to leave, in seconds since 1970; 0 for never
+ * @param signed the claims of the user's JWT; null outside of operator mode
+ * @param expiresSeconds the expiry time, in seconds since 1970; 0 for never
  */
 public record ClientSnapshot(
         Traffic traffic,
@@ -33,7 +33,7 @@ public record ClientSnapshot(
         @Nullable SignedUser signed,
         long expiresSeconds,
         List<SubscriptionSnapshot> subscriptionList) {
-    /** The client as advisories show it. */
+    /** The description of the client in advisories. */
     public SenderInfo origin() {
         return new SenderInfo(
                 traffic.start(),
@@ -50,13 +50,13 @@ public record ClientSnapshot(
     }
 
     /**
-     * The connection as its socket sees it.
+     * The socket-level statistics of the connection.
      *
      * @param type how the client is connected
-     * @param pendingBytes bytes on their way to the client
+     * @param pendingBytes bytes queued for the client
      * @param inMessages received from the client
      * @param outMessages delivered to the client
-     * @param stalls how often this publisher was slowed down
+     * @param stalls how often this publisher was stalled
      */
     public record Traffic(
             long id,
@@ -70,7 +70,7 @@ public record ClientSnapshot(
             long outMessages,
             long outBytes,
             long stalls) {
-        /** The type in the words of NATS. */
+        /** The NATS name of the connection type. */
         public String typeName() {
             return type == ConnectionType.WEBSOCKET ? "websocket" : "nats";
         }
@@ -80,7 +80,7 @@ public record ClientSnapshot(
      * One subscription of the connection.
      *
      * @param delivered messages since SUB
-     * @param max the number of messages after which it ends, 0 for no limit
+     * @param max the auto-unsubscribe limit, 0 for none
      */
     public record SubscriptionSnapshot(
             String account, String subject, @Nullable String queue, String sid, long delivered, long max, long cid) {}

@@ -18,11 +18,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SUB and UNSUB, and the subscriptions of one client by its own names for them. Changed on the connection's event loop only; a
- * concurrent map lets monitoring look at it from other threads.
+ * Handles SUB and UNSUB, and stores the subscriptions of one client by subscription ID. Changed on the connection's event loop only; a
+ * concurrent map lets monitoring read it from other threads.
  */
 final class ClientSubscriptions {
-    /** The client's name for a subscription: any token. */
+    /** The client's ID for a subscription: any token. */
     private record Sid(byte[] bytes) {
         @Override
         public boolean equals(@Nullable Object other) {
@@ -36,10 +36,10 @@ final class ClientSubscriptions {
     }
 
     private static final int FIRST_CAPACITY = 2;
-    /** So many are taken out at once. */
+    /** The number of subscriptions that are removed in one step. */
     private static final int STEP = 1_000;
 
-    /** Sizes and counts of the protocol have no more digits. */
+    /** The maximum number of digits of sizes and counts in the protocol. */
     private static final int MAX_DIGITS = 9;
 
     private final ClientConnection connection;
@@ -56,7 +56,7 @@ final class ClientSubscriptions {
         this.clients = clients;
     }
 
-    /** {@code SUB subject [queue] sid}. The checks come in the order in which nats-server makes them. */
+    /** {@code SUB subject [queue] sid}. The checks run in the same order as in nats-server. */
     void subscribe(Arguments arguments) {
         byte[] subject = arguments.copy(0);
         byte[] queue = arguments.count() == 3 ? arguments.copy(1) : null;
@@ -122,7 +122,7 @@ final class ClientSubscriptions {
         }
     }
 
-    /** The number of messages, or 0 (end at once) for what is no positive number of at most nine digits. */
+    /** Parses the message limit; returns 0 (unsubscribe immediately) unless it is a positive number of at most nine digits. */
     private static long max(byte[] digits) {
         if (digits.length > MAX_DIGITS) {
             return 0;
@@ -156,7 +156,7 @@ final class ClientSubscriptions {
         }
     }
 
-    /** None of them gets anything more. When there are many they are taken out in steps: the loop has others to serve. */
+    /** Stops delivery to all subscriptions immediately. Many subscriptions are removed in steps, so as not to block the event loop. */
     void removeAll() {
         Map<Sid, Subscription> map = bySid;
         if (map != null) {
@@ -183,7 +183,7 @@ final class ClientSubscriptions {
         trace.subscriptionEnded(subscription);
     }
 
-    /** Takes away what changed permissions do not allow any more. */
+    /** Removes the subscriptions that the changed permissions no longer allow. */
     void permissionsChanged() {
         Map<Sid, Subscription> map = bySid;
         if (map == null) {
@@ -213,7 +213,7 @@ final class ClientSubscriptions {
         return count;
     }
 
-    /** What monitoring shows; may be asked from any thread. */
+    /** A snapshot for monitoring. Any thread. */
     List<ClientSnapshot.SubscriptionSnapshot> snapshot() {
         Map<Sid, Subscription> map = bySid;
         if (map == null) {

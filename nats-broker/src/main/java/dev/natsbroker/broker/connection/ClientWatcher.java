@@ -2,17 +2,17 @@ package dev.natsbroker.broker.connection;
 
 import dev.natsbroker.broker.account.Account;
 
-/** Is notified of clients that come and go. Called on their event loops: must not wait. Thread-safe. */
+/** Is notified when clients connect and disconnect. Called on their event loops, so it must not block. Thread-safe. */
 public interface ClientWatcher {
-    /** Nobody. */
+    /** A watcher that does nothing. */
     ClientWatcher NONE = new ClientWatcher() {};
 
-    /** A client has logged in. */
+    /** A client has authenticated. */
     default void loggedIn(ClientConnection client) {}
 
-    /** A client is turned away about which the service of an account was asked. */
+    /** A client was rejected after the auth callout of an account was consulted. */
     default void refusedByService(ClosedClient client, Account account, String reason) {}
 
-    /** A connection has ended, whether its client had logged in or not. */
+    /** A connection has closed, whether or not its client had authenticated. */
     default void closed(ClosedClient client) {}
 }

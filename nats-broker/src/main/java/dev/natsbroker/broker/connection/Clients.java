@@ -24,9 +24,9 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** All clients of a broker, those that left recently, and what they share. Thread-safe. */
+/** The open and recently closed client connections of a broker, and the state that they share. Thread-safe. */
 public final class Clients {
-    /** Internal clients of nats-server take the first numbers; tools expect the first connection at 5 or later. */
+    /** Internal clients of nats-server take the first IDs; tools expect the first connection at 5 or later. */
     private static final long FIRST_ID = 5;
 
     private static final int CLOSED_SUBSCRIPTIONS_MAX = 1_000;
@@ -45,7 +45,7 @@ public final class Clients {
     private final AtomicLong slowConsumers = new AtomicLong();
     private final AtomicLong staleConnections = new AtomicLong();
     private final AtomicLong stalledClients = new AtomicLong();
-    /** Guards the ring of closed clients: it is touched once in a connection's life, and by monitoring. */
+    /** Guards the ring of closed clients, which is accessed only once per connection, and by monitoring. */
     private final ReentrantLock closedLock = new ReentrantLock();
 
     private final ArrayDeque<ClosedClient> closed = new ArrayDeque<>();
@@ -56,9 +56,9 @@ public final class Clients {
     /**
      * The clients of one broker.
      *
-     * @param admission decides who may connect; another one after each change
-     * @param random a source that may be used from several threads
-     * @param memory is notified when memory has ended
+     * @param admission supplies the current admission, which is replaced on each change
+     * @param random a thread-safe random generator
+     * @param memory is notified of out-of-memory errors
      */
     public Clients(
             ClientSettings settings,
@@ -83,20 +83,20 @@ public final class Clients {
         return decoders.computeIfAbsent(loop, each -> new ClientDecoder());
     }
 
-    /** What applies now. */
+    /** The current settings. */
     public ClientSettings settings() {
         return settings;
     }
 
-    /** What applies now to WebSocket clients. */
+    /** The current settings for WebSocket clients. */
     public ClientSettings webSocketSettings() {
         return webSocketSettings;
     }
 
     /**
-     * Replaces the settings; open connections take over what concerns them on their own loops.
+     * Replaces the settings; open connections apply them on their own loops.
      *
-     * @param forWebSocket what applies to WebSocket clients
+     * @param forWebSocket the settings for WebSocket clients
      */
     public void reconfigure(ClientSettings newSettings, ClientSettings forWebSocket) {
         this.settings = newSettings;
@@ -105,12 +105,12 @@ public final class Clients {
         ExcessClients.turnAway(this);
     }
 
-    /** Open connections look again at what applies to them: their account has changed. */
+    /** Makes open connections reapply their settings after an account has changed. */
     public void refresh() {
         open.values().forEach(client -> client.loop().run(client::settingsChanged));
     }
 
-    /** Notifies {@code newWatcher}, and nobody else, of clients that come and go from now on. */
+    /** Replaces the watcher that is notified when clients connect and disconnect. */
     public void watch(ClientWatcher newWatcher) {
         this.watcher = newWatcher;
     }
@@ -119,12 +119,12 @@ public final class Clients {
         return watcher;
     }
 
-    /** Tells all clients that the server's INFO changed. */
+    /** Sends the server's changed INFO to all clients. */
     public void announceInfo() {
         open.values().forEach(client -> client.loop().run(client::announceInfo));
     }
 
-    /** Ends all connections because the server stops, and waits until no loop has one any more. */
+    /** Closes all connections at shutdown, and waits until every loop has finished closing them. */
     public void closeAll() {
         open.values().forEach(client -> client.requestClose(CloseReason.SERVER_SHUTDOWN));
     }
@@ -171,7 +171,7 @@ public final class Clients {
         }
     }
 
-    /** The subscriptions of a closed client are kept for monitoring, unless they are so many that memory would tell. */
+    /** The subscriptions of a closed client are retained for monitoring, unless they would use too much memory. */
     private static boolean keepsSubscriptions(ClientConnection client) {
         return client.session().subscriptionCount() <= CLOSED_SUBSCRIPTIONS_MAX;
     }
@@ -180,7 +180,7 @@ public final class Clients {
         switch (reason) {
             case SLOW_CONSUMER_PENDING_BYTES, SLOW_CONSUMER_WRITE_DEADLINE -> slowConsumers.incrementAndGet();
             case STALE_CONNECTION -> staleConnections.incrementAndGet();
-            default -> {} // not counted on their own
+            default -> {} // not counted separately
         }
     }
 
@@ -188,7 +188,7 @@ public final class Clients {
         stalledClients.incrementAndGet();
     }
 
-    /** The number of one more connection, whatever it is for. */
+    /** The next connection ID, for a connection of any type. */
     public long nextId() {
         return ids.getAndIncrement();
     }
@@ -225,14 +225,14 @@ public final class Clients {
         return random;
     }
 
-    /** The open connections, in no order. */
+    /** The open connections, in no particular order. */
     public Collection<ClientConnection> open() {
         return open.values();
     }
 
     /**
-     * The open connections at a moment at which {@code ofClosed} reads what accounts have counted of the closed ones. So each connection is in
-     * exactly one of the two, and the sums never fall.
+     * Returns the open connections, and atomically runs {@code ofClosed} to read the accounts' totals of closed connections. Each connection
+     * is thus counted exactly once, and the sums never decrease.
      */
     public List<ClientConnection> openWhile(Runnable ofClosed) {
         closedLock.lock();
@@ -244,12 +244,12 @@ public final class Clients {
         }
     }
 
-    /** The open connection with this number, or null. */
+    /** The open connection with this ID, or null. */
     public @Nullable ClientConnection find(long id) {
         return open.get(id);
     }
 
-    /** The connections that closed last, oldest first. */
+    /** The most recently closed connections, oldest first. */
     public List<ClosedClient> closed() {
         closedLock.lock();
         try {
@@ -264,12 +264,12 @@ public final class Clients {
         return openCount.get();
     }
 
-    /** The number of connections accepted since the start. */
+    /** The number of connections accepted since startup. */
     public long accepted() {
         return accepted.get();
     }
 
-    /** The number of clients cut off because they did not take their messages. */
+    /** The number of clients closed as slow consumers. */
     public long slowConsumers() {
         return slowConsumers.get();
     }
@@ -279,7 +279,7 @@ public final class Clients {
         return staleConnections.get();
     }
 
-    /** How often a publisher was slowed down for a receiver. */
+    /** The number of times that a publisher was stalled for a receiver. */
     public long stalledClients() {
         return stalledClients.get();
     }

@@ -4,8 +4,8 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import java.time.Instant;
 
 /**
- * A connection that ended, kept for monitoring.
+ * A closed connection, retained for monitoring.
  *
- * @param client what was known of it when it ended
+ * @param client its snapshot at the time it closed
  */
 public record ClosedClient(ClientSnapshot client, CloseReason reason, Instant stop) {}

@@ -5,7 +5,7 @@ import dev.natsbroker.broker.protocol.ProtocolError;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Closes the newest clients where a limit of connections was lowered: that of the server, or by an operator that of an account. Any thread. */
+/** Closes the newest clients after a connection limit was lowered: the server's limit, or an account's limit in operator mode. Any thread. */
 final class ExcessClients {
     private ExcessClients() {}
 

@@ -27,8 +27,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's side of its {@link Authentication}: the account that it is bound to, and what it may do there. Until it is admitted it is counted
- * nowhere. Owned by the connection's event loop.
+ * A client's side of its {@link Authentication}: the account that it is bound to, and its permissions there. The client is not counted until
+ * it is admitted. Owned by the connection's event loop.
  */
 final class Login implements Authentication.Peer {
     private static final int NONCE_BYTES = 11;
@@ -42,12 +42,12 @@ final class Login implements Authentication.Peer {
     private Timers.@Nullable Timer timeout;
     private Account account;
     private MatchCache matchCache;
-    /** The name that a client gave which was rejected: monitoring shows who tried. */
+    /** The user name that a rejected client sent, so that monitoring can show it. */
     private volatile @Nullable String refusedName;
-    /** The user whose JWT a client has shown that an auth callout has then rejected. */
+    /** The user whose JWT a client presented before an auth callout rejected it. */
     private volatile @Nullable UserIdentity refusedEntry;
 
-    /** Read by publishers' threads as well, which have to see what a reload forbids. */
+    /** Also read by publishers' threads, which must see the permissions of a reload. */
     private volatile @Nullable Permissions permissions;
 
     private volatile @Nullable ResponsePermits responsePermits;
@@ -64,12 +64,12 @@ final class Login implements Authentication.Peer {
         this.matchCache = loop.router().cacheOf(account);
     }
 
-    /** What the client's port asks of it now. */
+    /** The current authentication requirements of the client's port. */
     LoginRequirements requirements() {
         return clients.admission().get().requirementsOf(connection.type());
     }
 
-    /** Makes the nonce for INFO, if one is needed. */
+    /** Generates the nonce for INFO, if one is needed. */
     void prepareNonce() {
         if (requirements().nonceRequired()) {
             byte[] random = new byte[NONCE_BYTES];
@@ -83,7 +83,7 @@ final class Login implements Authentication.Peer {
         return nonce;
     }
 
-    /** Starts the time that the client has to log in; at an open port it is admitted at once. */
+    /** Starts the authentication timeout; on a port without authentication, admits the client immediately. */
     void begin() {
         if (requirements().authRequired()) {
             timeout = loop.timers().after(connection.settings().authTimeoutNanos(), () -> {
@@ -95,17 +95,17 @@ final class Login implements Authentication.Peer {
         }
     }
 
-    /** Whether the client may do more than CONNECT. */
+    /** Whether the client is authenticated, and so may send operations other than CONNECT. */
     boolean isBound() {
         return bound;
     }
 
-    /** Whether a login is being decided; nothing is decoded meanwhile. */
+    /** Whether authentication is in progress; nothing is decoded meanwhile. */
     boolean isDeciding() {
         return authentication.isLoggingIn();
     }
 
-    /** Logs in with what the session has of CONNECT; that goes on when the answer is there. */
+    /** Authenticates with the session's CONNECT options; the session resumes when the result is available. */
     void logIn() {
         if (session.options().accountGiven()) {
             rejected(new AuthResult.Rejected("authentication error - " + logUser()));
@@ -161,7 +161,7 @@ final class Login implements Authentication.Peer {
         applyRights(user);
     }
 
-    /** Requests that the client may answer are only forgotten if its permissions have changed. */
+    /** The client's response permits are only discarded if its permissions have changed. */
     private void applyRights(UserIdentity user) {
         Permissions granted = account.restrict(user.permissions());
         if (!Permissions.areSame(granted, permissions)) {
@@ -229,7 +229,7 @@ final class Login implements Authentication.Peer {
         release();
     }
 
-    /** The configuration or an account has changed: a user that is gone is rejected, other rights are taken over. */
+    /** Applies a change of the configuration or of an account: a removed user is rejected, and changed permissions take effect. */
     void settingsChanged() {
         authentication.refresh();
         UserIdentity user = authentication.identity();
@@ -243,25 +243,25 @@ final class Login implements Authentication.Peer {
         return account;
     }
 
-    /** This loop's way to the receivers of the account. */
+    /** This loop's match cache for the account. */
     MatchCache matchCache() {
         return matchCache;
     }
 
-    /** What the client may do, or null if there are no restrictions. */
+    /** The client's permissions, or null if it is unrestricted. */
     @Nullable
     Permissions permissions() {
         return permissions;
     }
 
-    /** The limit for one message under the server's and the account's limits. */
+    /** The effective payload limit under the server's and the account's limits. */
     int maxPayload(int serverMax) {
         int accountMax =
                 UserLimits.smaller(account.limits().maxPayload(), userLimits().maxPayload());
         return accountMax < 0 ? serverMax : Math.min(serverMax, accountMax);
     }
 
-    /** The limit for the subscriptions of this connection under those of the account and the user; -1 for none. */
+    /** The effective subscription limit of this connection under the account's and the user's limits; -1 for none. */
     int maxSubscriptions() {
         return UserLimits.smaller(
                 account.limits().maxSubscriptions(), userLimits().maxSubscriptions());
@@ -289,7 +289,7 @@ final class Login implements Authentication.Peer {
                         message.shownBuffer(), message.shownOffset(), message.shownLength(), subscription.queue());
     }
 
-    /** Remembers a reply subject that the client may now publish to, and whose use may be timed. Called on publishers' threads. */
+    /** Remembers a reply subject that the client may now publish to, and whose response may be timed. Called on publishers' threads. */
     void replyReceived(Message message) {
         ResponsePermits permits = responsePermits;
         if (permits != null) {
@@ -316,7 +316,7 @@ final class Login implements Authentication.Peer {
         return known == null ? null : known.proxy();
     }
 
-    /** What the user's token says; null outside of operator mode. */
+    /** The claims of the user's JWT; null outside of operator mode. */
     @Nullable
     SignedUser signed() {
         UserIdentity known = shown();
@@ -333,7 +333,7 @@ final class Login implements Authentication.Peer {
         return entry == null ? account.name() : entry.accountName();
     }
 
-    /** The user as log lines name it. */
+    /** The user's label in log lines. */
     String logUser() {
         UserIdentity known = authentication.identity();
         return known == null ? "User \"N/A\"" : known.logName();

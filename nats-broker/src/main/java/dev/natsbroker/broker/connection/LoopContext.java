@@ -3,7 +3,7 @@ package dev.natsbroker.broker.connection;
 import io.netty.channel.EventLoop;
 
 /**
- * What a program for version 0.1.0 can read of an element of {@code BrokerView.loops()}, under the name that it had then.
+ * The view of an element of {@code BrokerView.loops()} under its name in version 0.1.0, retained for code written against that version.
  *
  * @deprecated use the meters {@code nats.broker.loop.*} or the page {@code /varz}
  */
@@ -11,12 +11,12 @@ import io.netty.channel.EventLoop;
 public abstract class LoopContext {
     protected LoopContext() {}
 
-    /** The loop itself. */
+    /** The Netty event loop. */
     public abstract EventLoop eventLoop();
 
-    /** Its position among the loops of the broker. */
+    /** The index of the loop among the loops of the broker. */
     public abstract int index();
 
-    /** Its traffic. */
+    /** The traffic counters of the loop. */
     public abstract LoopCounters counters();
 }

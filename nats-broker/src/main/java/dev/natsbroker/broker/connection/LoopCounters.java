@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.connection;
 
 /**
- * Traffic counted by one event loop, under its name of version 0.1.0.
+ * Traffic counted by one event loop, under its name in version 0.1.0.
  *
  * @deprecated use the meters or the page {@code /varz}
  */

@@ -7,15 +7,14 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The log of the protocol itself, with {@code -V}: {@code <<- [SUB foo 1]} for what comes in, {@code ->> [MSG foo 1 2]} for what
- * goes out, {@code <-> [DELSUB 1]} for a subscription that ended. Secrets are not shown. Costs one test per operation while it is
- * off.
+ * The protocol trace, enabled with {@code -V}: {@code <<- [SUB foo 1]} for inbound operations, {@code ->> [MSG foo 1 2]} for outbound ones,
+ * {@code <-> [DELSUB 1]} for a removed subscription. Secrets are redacted. Costs one check per operation while it is disabled.
  */
 final class ProtocolTrace {
     private static final String IN = "<<- ";
     private static final String OUT = "->> ";
     private static final int LINE_END = 2;
-    /** What ends a header block: the end of its last line and an empty line. */
+    /** The length of a header block's terminator: the last line's CRLF and an empty line. */
     private static final int HEADERS_END = 4;
 
     private final ClientConnection connection;
@@ -48,7 +47,7 @@ final class ProtocolTrace {
         }
     }
 
-    /** An operation with its arguments as the client wrote them. */
+    /** Traces an inbound operation with its arguments as the client sent them. */
     void in(String operation, Arguments arguments) {
         if (on) {
             int start = arguments.start(0);
@@ -64,7 +63,7 @@ final class ProtocolTrace {
         }
     }
 
-    /** An {@code -ERR} line as it is sent, in quotes and with its line end; both are left out. */
+    /** Traces an outbound {@code -ERR} line, without its quotes and line terminator. */
     void outError(byte[] line) {
         if (on) {
             int start = "-ERR '".length();
@@ -78,7 +77,7 @@ final class ProtocolTrace {
         }
     }
 
-    /** The line of PUB or HPUB as the client wrote it; its message stands right after. */
+    /** Traces the PUB or HPUB line as the client sent it; the message immediately follows the line in the buffer. */
     void published(Message message) {
         if (on) {
             int start = message.subjectOffset();
@@ -88,7 +87,7 @@ final class ProtocolTrace {
         }
     }
 
-    /** A message with an empty header block looks like one without, so the letters before its subject have to tell. */
+    /** A message with an empty header block looks like one without headers, so the verb before its subject is inspected. */
     private static boolean isHeaderVerb(byte[] bytes, int subjectOffset) {
         int i = subjectOffset - 1;
         while (i > 0 && (bytes[i] == ' ' || bytes[i] == '\t')) {
@@ -102,7 +101,7 @@ final class ProtocolTrace {
         return line.substring(0, end);
     }
 
-    /** A subject mapping took a message from the subject at {@code offset} to another one, which is empty if the message is lost. */
+    /** Traces a subject mapping from the subject at {@code offset} to the new subject, which is empty if the message is dropped. */
     void mapped(Message message, int offset, int length) {
         if (on) {
             String from = text(message.buffer(), offset, length);
@@ -111,14 +110,14 @@ final class ProtocolTrace {
         }
     }
 
-    /** Headers and payload of a message that was published. */
+    /** Traces the headers and payload of a published message. */
     void publishedBody(Message message) {
         if (on) {
             body(IN, message, true);
         }
     }
 
-    /** A message that is on its way to this client. Called on publishers' threads. */
+    /** Traces a message that is delivered to this client. Called on publishers' threads. */
     void delivered(Message message, Subscription subscription, boolean withHeaders) {
         if (!on) {
             return;
@@ -130,7 +129,7 @@ final class ProtocolTrace {
         body(OUT, message, withHeaders);
     }
 
-    /** Reply and sizes, as they stand before the body in what every receiver gets. */
+    /** The reply subject and sizes that precede the body in the message's tail. */
     private static String restOfLine(Message message) {
         int length = message.tailLength() - LINE_END - message.bodyLength() - LINE_END;
         return text(message.tailBuffer(), message.tailOffset(), length);

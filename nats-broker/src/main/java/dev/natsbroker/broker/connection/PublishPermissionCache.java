@@ -6,8 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers to "may this client publish to this subject", for the subjects that it used last: publishers use few subjects,
- * rules are many. A table without chains, owned by the connection's event loop.
+ * Caches the publish permission checks for a client's most recent subjects, since publishers use few subjects but may have many rules. A
+ * direct-mapped table, owned by the connection's event loop.
  */
 final class PublishPermissionCache {
     private static final int CAPACITY = 32;

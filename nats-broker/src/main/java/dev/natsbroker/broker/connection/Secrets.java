@@ -4,8 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Takes the secrets out of the options of a CONNECT before they are logged. It knows the names in any case, as the server does
- * when it reads them, and tolerates JSON that breaks off. A JWT is a secret, too: a bearer token needs nothing else.
+ * Redacts the secrets in CONNECT options before they are logged. Matches field names case-insensitively, as the parser does, and tolerates
+ * truncated JSON. A JWT counts as a secret, because a bearer token alone authenticates.
  */
 final class Secrets {
     private static final Pattern VALUE_OF_SECRET = Pattern.compile(

@@ -5,14 +5,14 @@ import dev.natsbroker.broker.protocol.ConnectOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP request with which a WebSocket client came.
+ * The HTTP upgrade request of a WebSocket client.
  *
  * @param user the user name in its cookies, for a CONNECT without one
  * @param password the password in its cookies
  * @param token the token in its cookies
  * @param jwt the user JWT in its cookies
- * @param forwardedFor the address that a proxy says the client has, for the log only: anybody can say that
- * @param tls what was agreed in the TLS handshake, or null without TLS
+ * @param forwardedFor the client address that a proxy reports; for the log only, since it can be spoofed
+ * @param tls the negotiated TLS parameters, or null without TLS
  */
 public record WebRequest(
         @Nullable String user,
@@ -22,7 +22,7 @@ public record WebRequest(
         @Nullable String forwardedFor,
         @Nullable TlsInfo tls) {
 
-    /** What the client said in CONNECT, and its cookies where it said nothing. */
+    /** Returns the CONNECT options, with missing credentials taken from the cookies. */
     ConnectOptions complete(ConnectOptions options) {
         return options.withLogin(
                 orElse(options.user(), user),
@@ -35,7 +35,7 @@ public record WebRequest(
         return said == null || said.isEmpty() ? cookie : said;
     }
 
-    /** Leaves the secrets out. */
+    /** Omits the secrets. */
     @Override
     public String toString() {
         return "WebRequest[user=" + user + ", forwardedFor=" + forwardedFor + "]";

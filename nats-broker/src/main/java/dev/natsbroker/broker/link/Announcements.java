@@ -1,11 +1,8 @@
 package dev.natsbroker.broker.link;
 
-/**
- * Lines for a peer that has to know them before it gets messages that were published later: for example, who listens to the reply subject of
- * a request.
- */
+/** Protocol lines that a peer must receive before any message published later, for example the interest in the reply subject of a request. */
 @FunctionalInterface
 public interface Announcements {
-    /** What was announced since the last call. Called on the link's event loop before anything else leaves. */
+    /** Takes the lines announced since the last call. Called on the link's event loop before anything else is sent. */
     Staging take();
 }

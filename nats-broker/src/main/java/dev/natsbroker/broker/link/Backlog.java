@@ -5,11 +5,11 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Watches over what waits for one peer: while it grows publishers are slowed down, and beyond {@code max_pending}, or when memory
- * gets scarce, the connection ends. Owned by the link's event loop, but for {@link #hasSpace} and {@link #outOfMemory}.
+ * Monitors the pending bytes of one peer: publishers are stalled as they grow, and the connection is closed beyond {@code max_pending} or when
+ * memory runs low. Owned by the link's event loop, except for {@link #hasSpace} and {@link #outOfMemory}.
  */
 final class Backlog {
-    /** A peer with more than this waiting makes its publishers pause shortly, so that queues stay in the cache. */
+    /** A peer with more pending bytes than this stalls its publishers briefly, so that queues stay in the CPU cache. */
     static final long SOFT_PENDING = 4L << 20;
 
     private static final long AMPLE_MAX_PENDING = 32L * ReadSize.BYTES_MAX;
@@ -51,17 +51,17 @@ final class Backlog {
         return true;
     }
 
-    /** Whether the peer is so far from its limits that the largest reads of many publishers cannot take it there. */
+    /** Whether the peer is so far from its limits that the largest reads of many publishers cannot reach them. */
     boolean isShort(long stagedBytes) {
         return queue.pendingBytes() + stagedBytes < SOFT_PENDING / 2
                 && link.limits().maxPending() >= AMPLE_MAX_PENDING;
     }
 
-    /** The socket took what it could. */
+    /** Checks the backlog after a flush. */
     void flushed() {
         long pending = queue.pendingBytes();
         if (pending > link.limits().maxPending()) {
-            cutOff(); // answers count as well: a client may send PINGs without reading
+            cutOff(); // responses count too: a client may send PINGs without reading
         } else if (pending > 0) {
             writeDeadline.arm();
             if (memory.isScarce()) {
@@ -70,7 +70,7 @@ final class Backlog {
         }
     }
 
-    /** There was no memory for a message to this peer; on any thread. */
+    /** Handles an allocation failure for a message to this peer. Any thread. */
     void outOfMemory() {
         memory.relieve();
         link.loop().tryExecute(this::cutOffForMemory);
@@ -85,6 +85,6 @@ final class Backlog {
     void cutOffForMemory() {
         owner.slowConsumer(
                 CloseReason.SLOW_CONSUMER_PENDING_BYTES,
-                queue.pendingBytes() + " bytes wait for it, and the memory for all clients is used up");
+                queue.pendingBytes() + " bytes are pending, and the outbound memory for all clients is exhausted");
     }
 }

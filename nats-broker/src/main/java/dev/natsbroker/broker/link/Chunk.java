@@ -8,18 +8,18 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A piece of outgoing bytes in native memory, filled here and then written by the socket as it is. Owned by one thread at a
- * time, handed on with what it holds.
+ * A buffer of outbound bytes in native memory, which the socket writes without another copy. Owned by one thread at a time; ownership moves
+ * with its contents.
  */
 public final class Chunk {
-    /** The first chunk of a batch is small, because many receivers get just one message. */
+    /** The first chunk of a batch is small, because many receivers receive just one message. */
     static final int SMALL_CAPACITY = 2 << 10;
 
     static final int MEDIUM_CAPACITY = 16 << 10;
     static final int LARGE_CAPACITY = 64 << 10;
 
     private final ByteBuf buffer;
-    /** The same memory: bulk puts at a position cost less here than through the buffer. */
+    /** A view of the same memory, on which absolute bulk puts are cheaper than on the buffer. */
     private final ByteBuffer view;
 
     private int length;
@@ -33,7 +33,7 @@ public final class Chunk {
         this.view = buffer.nioBuffer(0, buffer.capacity());
     }
 
-    /** Room for {@code needed} bytes, and for more to come unless the chunk is the {@code first} of its batch. */
+    /** The capacity for {@code needed} bytes, with headroom unless the chunk is the {@code first} of its batch. */
     static int capacityFor(int needed, boolean first) {
         return !first || needed > MEDIUM_CAPACITY
                 ? Math.max(needed, LARGE_CAPACITY)
@@ -56,14 +56,14 @@ public final class Chunk {
         return view.limit();
     }
 
-    /** Takes over the bytes of another chunk, which is freed. */
+    /** Appends the bytes of another chunk, and frees that chunk. */
     void append(Chunk other) {
         view.put(length, other.view, 0, other.length);
         length += other.length;
         other.buffer.release();
     }
 
-    /** Appends {@code count} bytes; there must be room. */
+    /** Appends {@code count} bytes; the capacity must suffice. */
     public void put(byte[] source, int offset, int count) {
         view.put(length, source, offset, count);
         length += count;
@@ -82,21 +82,21 @@ public final class Chunk {
         return gaps != null && gaps.count() > 0;
     }
 
-    /** Copies the bytes that were left out. */
+    /** Copies the bytes of the gaps into the chunk. */
     void fillGaps() {
         if (gaps != null) {
             gaps.fill(buffer);
         }
     }
 
-    /** The bytes that were left out are not needed any more. */
+    /** Discards the gaps, whose bytes are no longer needed. */
     void forgetGaps() {
         if (gaps != null) {
             gaps.clear();
         }
     }
 
-    /** How many parts {@link #gather} adds at most. */
+    /** The maximum number of parts that {@link #gather} adds. */
     int partsMax() {
         return gaps == null ? 1 : 2 * gaps.count() + 1;
     }
@@ -139,17 +139,17 @@ public final class Chunk {
         length += Integer.BYTES;
     }
 
-    /** Gives away the bytes; whoever takes them releases them. */
+    /** Transfers ownership of the bytes; the caller must release them. */
     ByteBuf take() {
         return buffer.writerIndex(length);
     }
 
-    /** The same, but the chunk keeps a share of the memory: it has to be reclaimed or released. */
+    /** Like {@link #take}, but the chunk retains a reference to the memory, and must be reclaimed or released. */
     ByteBuf lend() {
         return take().retain();
     }
 
-    /** Makes a lent chunk empty, unless somebody still holds its bytes. */
+    /** Resets a lent chunk, unless its bytes are still referenced. */
     boolean reclaim() {
         if (buffer.refCnt() > 1) {
             return false;

@@ -7,15 +7,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Staged deliveries on their way between loops. Those from this loop to receivers of others are collected during a read and
- * handed over with one task for each loop; those for receivers of this loop wait here until the task runs or, if that comes
- * first, something is read.
+ * Transfers staged deliveries between event loops. Deliveries from this loop to receivers on other loops are collected during a read and
+ * handed over with one task per loop. Deliveries to receivers on this loop are queued here until that task runs or the loop reads from a
+ * socket, whichever comes first.
  *
- * <p>Owned by its loop, but for what others put into {@link #incoming}. So a client that answers or PINGs on this loop does so
- * after every message that a publisher elsewhere knows to be delivered.
+ * <p>Owned by its loop, except that other threads add to {@link #incoming}. A response or PING of a client on this loop is thus ordered after
+ * every message that a publisher on another loop knows to be delivered.
  */
 public final class CrossLoopDelivery {
-    /** Bytes for one receiver; after the hand-over they belong to the receiver's loop. */
+    /** The bytes for one receiver; owned by the receiver's loop after the handover. */
     private record Parcel(OutboundLink receiver, Chunk chunks, long bytes, long messages, long messageBytes) {}
 
     private final int number;
@@ -23,19 +23,19 @@ public final class CrossLoopDelivery {
     private final @Nullable ArrayList<Parcel>[] byLoop;
     private final Queue<List<Parcel>> incoming = new ConcurrentLinkedQueue<>();
 
-    @SuppressWarnings({"unchecked", "rawtypes"}) // an array of generic lists can be made no other way
+    @SuppressWarnings({"unchecked", "rawtypes"}) // the only way to create an array of generic lists
     CrossLoopDelivery(int number, LoopContext[] loops) {
         this.number = number;
         this.loops = loops;
         byLoop = new ArrayList[loops.length];
     }
 
-    /** The number of the thread that hands over. */
+    /** The index of the sending thread. */
     int number() {
         return number;
     }
 
-    /** Collects what {@code staging} holds for {@code receiver}. */
+    /** Collects the contents of {@code staging} for {@code receiver}. */
     void add(OutboundLink receiver, Staging staging) {
         long bytes = staging.bytes();
         long messages = staging.messages();
@@ -53,7 +53,7 @@ public final class CrossLoopDelivery {
         parcels.add(new Parcel(receiver, chunks, bytes, messages, messageBytes));
     }
 
-    /** Hands over what was added. */
+    /** Hands the collected deliveries to their loops. */
     void send() {
         for (int i = 0; i < byLoop.length; i++) {
             List<Parcel> parcels = byLoop[i];
@@ -62,13 +62,13 @@ public final class CrossLoopDelivery {
                 CrossLoopDelivery target = loops[i].crossLoop();
                 target.incoming.add(parcels);
                 if (!loops[i].tryExecute(target::receive)) {
-                    target.discard(); // the broker is stopping: nobody else will look there again
+                    target.discard(); // the broker is stopping, so the target loop will not drain its queue
                 }
             }
         }
     }
 
-    /** Gives what other loops handed over to its receivers. */
+    /** Passes the deliveries from other loops to their receivers. */
     public void receive() {
         for (List<Parcel> parcels = incoming.poll(); parcels != null; parcels = incoming.poll()) {
             for (Parcel parcel : parcels) {
@@ -77,7 +77,7 @@ public final class CrossLoopDelivery {
         }
     }
 
-    /** Drops what other loops handed over; for a loop that has ended. */
+    /** Discards the deliveries from other loops, after this loop has terminated. */
     void discard() {
         for (List<Parcel> parcels = incoming.poll(); parcels != null; parcels = incoming.poll()) {
             parcels.forEach(parcel -> Chunk.release(parcel.chunks()));

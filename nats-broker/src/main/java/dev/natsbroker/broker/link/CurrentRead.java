@@ -6,14 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes that an event loop has read and is serving. They are decoded from a copy, piece by piece. A chunk may leave a {@linkplain Gaps
- * gap} for a large payload among them, so that the socket takes it from the memory that was read. No gap outlives the read. Owned by the loop.
+ * The socket read that an event loop is processing. Its bytes are decoded from a copy, one slice at a time. A chunk may leave a
+ * {@linkplain Gaps gap} for a large payload, so that the socket writes it directly from the read buffer. No gap outlives the read. Owned by
+ * the loop.
  */
 final class CurrentRead {
     private final byte[] piece = new byte[LoopContext.READ_SIZE];
     private final List<Chunk> borrowers = new ArrayList<>();
     private @Nullable ByteBuf lendable;
-    /** Where the piece begins in the buffer. */
+    /** The offset of the current slice in the buffer. */
     private int pieceStart;
 
     /** Payloads of {@code buffer} may be borrowed until {@link #end}, if a socket can write from it. */
@@ -46,7 +47,7 @@ final class CurrentRead {
         return true;
     }
 
-    /** The buffer may be overwritten from now on: fills the gaps that are left, as after an exception. */
+    /** Ends the read, after which the buffer may be overwritten: fills any remaining gaps, for example after an exception. */
     void end() {
         lendable = null;
         for (int i = 0; i < borrowers.size(); i++) {

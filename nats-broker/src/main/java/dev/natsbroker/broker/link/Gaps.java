@@ -5,11 +5,11 @@ import io.netty.channel.unix.IovArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a chunk whose bytes were not copied, and are still in the buffer of the {@linkplain CurrentRead current read}. Owned with the
- * chunk.
+ * The parts of a chunk whose bytes were not copied, and are still in the buffer of the {@linkplain CurrentRead current read}. Owned by the
+ * chunk's thread.
  */
 final class Gaps {
-    /** From this size on, a copy costs more than two more parts of a gathering write. */
+    /** From this size, a copy costs more than two additional parts in a gathering write. */
     static final int BYTES_MIN = 2 << 10;
 
     private final int[] starts;
@@ -18,7 +18,7 @@ final class Gaps {
     private int count;
     private @Nullable ByteBuf source;
 
-    /** For a chunk of {@code capacity} bytes. */
+    /** Creates the gaps of a chunk of {@code capacity} bytes. */
     Gaps(int capacity) {
         int countMax = capacity / BYTES_MIN;
         starts = new int[countMax];
@@ -30,7 +30,7 @@ final class Gaps {
         return count;
     }
 
-    /** The chunk's {@code length} bytes from {@code start} on are those of {@code read} from {@code sourceStart} on. */
+    /** Adds a gap of {@code length} bytes at {@code start}, backed by {@code read} at {@code sourceStart}. */
     void add(int start, ByteBuf read, int sourceStart, int length) {
         source = read;
         starts[count] = start;
@@ -39,7 +39,7 @@ final class Gaps {
         count++;
     }
 
-    /** Adds the first {@code length} bytes of {@code chunk} to {@code parts}, with the read bytes in the place of each gap. */
+    /** Adds the first {@code length} bytes of {@code chunk} to {@code parts}, with the read bytes in place of each gap. */
     void gather(ByteBuf chunk, int length, IovArray parts) {
         int at = 0;
         for (int i = 0; i < count; i++) {
@@ -50,7 +50,7 @@ final class Gaps {
         parts.add(chunk, at, length - at);
     }
 
-    /** Copies the bytes into {@code chunk}; there are no gaps then. */
+    /** Copies the bytes into {@code chunk}, and removes all gaps. */
     void fill(ByteBuf chunk) {
         for (int i = 0; i < count; i++) {
             chunk.setBytes(starts[i], source, sourceStarts[i], lengths[i]);

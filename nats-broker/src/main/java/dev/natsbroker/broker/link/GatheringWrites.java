@@ -7,19 +7,19 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes chunks that have {@linkplain Gaps gaps} straight to a socket. Netty's own queue would need a buffer and an entry for each part, and
- * would keep them beyond the read. Owned by an event loop.
+ * Writes chunks that have {@linkplain Gaps gaps} directly to a socket. Netty's own queue would need a buffer and an entry for each part, and
+ * would retain them beyond the read. Owned by an event loop.
  */
 final class GatheringWrites {
-    /** What Linux and macOS take in one call. */
+    /** The most parts that Linux and macOS accept in one call. */
     private static final int PARTS_MAX = 1024;
 
-    /** Made at its first use, because it needs a native transport. */
+    /** Created lazily, because it requires a native transport. */
     private @Nullable IovArray madeParts;
 
     /**
-     * Writes as much as the socket takes at once, and returns the number of bytes. That is none if a handler has to see the bytes first, as
-     * for TLS. Nothing else may wait for the socket.
+     * Writes as much as the socket accepts without blocking, and returns the number of bytes. Writes nothing if a handler, such as TLS, must
+     * see the bytes first. No other writes may be pending on the socket.
      */
     long write(@Nullable Chunk chunks, ChannelHandlerContext context) {
         if (!(context.channel() instanceof UnixChannel socket)
@@ -62,7 +62,7 @@ final class GatheringWrites {
         return madeParts;
     }
 
-    /** Frees the memory; the loop has ended. */
+    /** Frees the memory; the loop has terminated. */
     void discard() {
         if (madeParts != null) {
             madeParts.release();

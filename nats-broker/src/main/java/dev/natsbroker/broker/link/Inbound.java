@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes that come from one peer, on their way to its decoder. Stops reading while the peer has to wait for a decision, or while a
- * receiver of its messages fills up. Owned by the peer's event loop.
+ * Passes the inbound bytes of one peer to its decoder. Suspends reading while the peer awaits an asynchronous decision, or while a receiver of
+ * its messages is filling up. Owned by the peer's event loop.
  */
 public final class Inbound {
     /** The connection that the bytes belong to. */
@@ -17,48 +17,52 @@ public final class Inbound {
         /**
          * Decodes {@code bytes[0, length)}, the next bytes of the connection.
          *
-         * @param hasMore whether more was read, so that an operation that is cut off can be given again, whole
-         * @return how many were used; fewer only for that, or if a decision is awaited or the connection ends
+         * @param hasMore whether more bytes were read, so that a truncated operation can be passed again in full
+         * @return the number of bytes consumed; fewer than given only in that case, or if a decision is pending or the connection is closing
          */
         int decode(byte[] bytes, int length, boolean hasMore);
 
-        /** Whether a decision is awaited, so that nothing more can be decoded. */
+        /** Whether a decision is pending, so that decoding is suspended. */
         boolean isWaiting();
 
-        /** Whether the connection ends, so that what comes no longer counts. */
+        /** Whether the connection is closing, so that further input is ignored. */
         boolean isClosing();
 
-        /** Whether reads may be {@linkplain ReadCoalescing coalesced}. Not those of servers: each hop would add its pause. */
+        /** Whether reads may be {@linkplain ReadCoalescing coalesced}. False for servers, since each hop would add its delay. */
         default boolean allowsCoalescing() {
             return false;
         }
 
-        /** The peer pauses for the sake of its receivers. */
+        /** The peer was stalled for its receivers. */
         void stalled(long nanos);
 
-        /** The peer has sent everything, and all of it was decoded. */
+        /** The peer has closed its output, and all input was decoded. */
         void ended();
     }
 
     private final OutboundLink link;
     private final Reader reader;
     private final LoopContext loop;
-    /** On real time, as packets are: a test's clock may stand still. */
+    /** Uses real time, like the network: a test's clock may not advance. */
     private final ReadCoalescing coalescing = new ReadCoalescing(System.nanoTime());
-    /** Bytes after an operation that waits for a decision; decoded when it is there. */
+    /** The bytes after an operation that awaits a decision; decoded once the decision is made. */
     private byte @Nullable [] heldBytes;
 
     private boolean stalled;
     private boolean ended;
 
-    /** @param link the way back to the same peer */
+    /**
+     * Creates the inbound side of a connection.
+     *
+     * @param link the outbound link to the same peer
+     */
     public Inbound(OutboundLink link, Reader reader) {
         this.link = link;
         this.reader = reader;
         this.loop = link.loop();
     }
 
-    /** Decodes what was read, then serves the receivers of it. */
+    /** Decodes a read, and then flushes the deliveries to its receivers. */
     public void read(ByteBuf buffer) {
         int size = buffer.readableBytes();
         loop.currentRead().begin(buffer);
@@ -104,12 +108,12 @@ public final class Inbound {
         }
     }
 
-    /** Only the native transports wait for less than a millisecond. */
+    /** Only the native transports support delays below a millisecond. */
     private boolean mayPauseBriefly() {
         return link.limits().stallFastProducers() && link.context().channel() instanceof UnixChannel;
     }
 
-    /** Returns how many of the last bytes have to be given again, with those that follow. */
+    /** Returns the number of trailing bytes that must be passed again with the following bytes. */
     private int decode(byte[] bytes, int length, boolean hasMore) {
         int used = heldBytes == null ? decodeWithOneTime(bytes, length, hasMore) : 0;
         if (used == length || reader.isClosing()) {
@@ -141,7 +145,7 @@ public final class Inbound {
         }
     }
 
-    /** Keeps bytes that cannot be decoded before a decision is there, and reads no more. */
+    /** Buffers the bytes that cannot be decoded until a decision is made, and suspends reading. */
     private void hold(byte[] bytes, int from, int to) {
         byte[] before = heldBytes == null ? new byte[0] : heldBytes;
         byte[] all = Arrays.copyOf(before, before.length + to - from);
@@ -150,7 +154,7 @@ public final class Inbound {
         setAutoRead(false);
     }
 
-    /** Goes on decoding after a decision. */
+    /** Resumes decoding after a decision. */
     public void resume() {
         byte[] bytes = heldBytes;
         heldBytes = null;
@@ -165,7 +169,7 @@ public final class Inbound {
         }
     }
 
-    /** The peer has sent everything. */
+    /** Handles the end of the peer's input. */
     public void end() {
         if (reader.isWaiting()) {
             ended = true;
@@ -198,7 +202,7 @@ public final class Inbound {
         link.context().channel().config().setAutoRead(on);
     }
 
-    /** Forgets what waits; the connection ends. */
+    /** Discards the buffered bytes when the connection closes. */
     public void discard() {
         heldBytes = null;
     }

@@ -8,22 +8,19 @@ import dev.natsbroker.broker.routing.RoutedPublisher;
 import dev.natsbroker.broker.routing.Router;
 import java.util.random.RandomGenerator;
 
-/**
- * The way from a thread that is no event loop to the clients. Owned by that thread; what it publishes leaves with
- * {@link #flush()}.
- */
+/** Publishes to clients from a thread that is not an event loop. Owned by that thread; messages are sent on {@link #flush()}. */
 public final class LanePublisher implements AccountPublishers {
     private final DeliveryBatch batch;
     private final Router router;
 
-    /** A publisher for one more thread, which becomes one of {@code threads}. */
+    /** Creates a publisher for a new thread, and registers it with {@code threads}. */
     public LanePublisher(PublishingThreads threads, RandomGenerator random) {
         CrossLoopDelivery crossLoop = threads.add();
         this.batch = new DeliveryBatch(crossLoop.number(), crossLoop::send);
         this.router = new Router(batch, random);
     }
 
-    /** The thread's way to the receivers. */
+    /** The router of this thread. */
     public Router router() {
         return router;
     }

@@ -8,11 +8,11 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The end of a connection that may still have bytes to send: the socket is closed after the last one, or when it has taken
- * nothing for a while. Owned by the connection's event loop.
+ * Closes a connection that may still have pending bytes: the socket is closed after the last byte, or when writing makes no progress for a
+ * while. Owned by the connection's event loop.
  */
 final class LastFlush {
-    /** How long the socket may take nothing. */
+    /** How long writing may make no progress. */
     private static final long TIMEOUT_SECONDS = 2;
 
     private final ChannelHandlerContext context;

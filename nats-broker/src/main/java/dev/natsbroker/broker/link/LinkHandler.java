@@ -9,14 +9,14 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the connections of clients and of servers have in common at the socket: the {@link OutboundLink}, the handling of a slow consumer,
- * and closing exactly once, for one reason. A base class, so that a connection needs no further object. Owned by its event loop.
+ * The socket handling that client and server connections share: the {@link OutboundLink}, the handling of a slow consumer, and closing exactly
+ * once, for one reason. A base class, so that a connection needs no additional object. Owned by its event loop.
  */
 public abstract class LinkHandler extends ChannelInboundHandlerAdapter implements LinkOwner, TlsCandidate {
     /** The event loop that owns the connection. */
     protected final LoopContext loop;
 
-    /** What is sent to the peer. */
+    /** The outbound link to the peer. */
     protected final OutboundLink link;
 
     private volatile @Nullable CloseReason closeReason;
@@ -34,7 +34,7 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
     /** The server's log. */
     protected abstract ServerLog log();
 
-    /** What is received from the peer. */
+    /** The inbound side of the connection. */
     protected abstract Inbound inbound();
 
     /** Releases the connection's state. Called once, before the socket closes. */
@@ -129,7 +129,7 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
         }
     }
 
-    /** The same from any thread. */
+    /** Closes the connection from any thread. */
     public final void requestClose(CloseReason reason) {
         loop.run(() -> close(reason));
     }
@@ -149,7 +149,7 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
         }
         if (beginClose(CloseReason.TLS_HANDSHAKE_ERROR)) {
             link.discard();
-            // later, because TLS may be about to send the alert with the reason
+            // deferred, because TLS may be about to send the alert with the reason
             loop.execute(() -> link.context().close());
         }
     }
@@ -161,7 +161,7 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
         channel.fireChannelInactive();
     }
 
-    /** Returns false if the connection was closing already. */
+    /** Returns false if the connection was already closing. */
     private boolean beginClose(CloseReason reason) {
         if (isClosing()) {
             return false;

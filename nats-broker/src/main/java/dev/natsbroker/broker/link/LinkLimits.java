@@ -1,13 +1,13 @@
 package dev.natsbroker.broker.link;
 
 /**
- * How long and for how much a link waits for its peer.
+ * The limits of a link for a slow peer.
  *
- * @param maxPending the bytes that may wait for the peer
- * @param writeDeadlineNanos how long the peer may take nothing although bytes wait for it
- * @param closeAtWriteDeadline whether the connection ends then
- * @param stallFastProducers whether publishers are slowed down before the connection ends; if not, messages for a peer that is nearly full
- *     are dropped
+ * @param maxPending the maximum number of pending bytes
+ * @param writeDeadlineNanos how long a write may make no progress while bytes are pending
+ * @param closeAtWriteDeadline whether the connection is closed when the deadline is exceeded
+ * @param stallFastProducers whether publishers are stalled before the connection is closed; if not, messages for a nearly full peer are
+ *     dropped
  */
 public record LinkLimits(
         long maxPending, long writeDeadlineNanos, boolean closeAtWriteDeadline, boolean stallFastProducers) {}

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.link;
 
 import dev.natsbroker.broker.protocol.CloseReason;
 
-/** The connection that a link belongs to: that of a client, or of another server. Called on the link's event loop. */
+/** The client or server connection that owns a link. Called on the link's event loop. */
 @FunctionalInterface
 interface LinkOwner {
     /**

@@ -2,9 +2,9 @@ package dev.natsbroker.broker.link;
 
 import dev.natsbroker.broker.message.LinkSink;
 
-/** A way to another server that shows its link, for senders that pace themselves. */
+/** A sink for another server that exposes its outbound link, for senders that pace themselves. */
 public interface LinkedSink extends LinkSink {
 
-    /** Where its messages leave. */
+    /** The outbound link that carries its messages. */
     OutboundLink link();
 }

@@ -54,7 +54,7 @@ public final class Liveness {
         this.startNanos = lastActivityNanos;
     }
 
-    /** Schedules the first PING after a whole interval. */
+    /** Schedules the first PING after a full interval. */
     public void start() {
         startNanos = clock.nanoTime();
         schedule(target.pingIntervalNanos());
@@ -145,7 +145,7 @@ public final class Liveness {
         return lastActivityNanos;
     }
 
-    /** Stops the timer for good. */
+    /** Stops the timer permanently. */
     public void stop() {
         isStopped = true;
         timers.cancel(timer);

@@ -17,18 +17,18 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
- * What the connections of one event loop share: router, read buffer, pools, timers, counters. Everything here is
- * owned by that loop's thread.
+ * The state that the connections of one event loop share: router, read buffer, pools, timers, counters. Everything here is owned by that
+ * loop's thread.
  */
 @SuppressWarnings("deprecation") // the superclass is its name in version 0.1.0
 public final class LoopContext extends dev.natsbroker.broker.connection.LoopContext implements LaneHost {
     /** Bytes that are decoded at a time, and the usual {@linkplain ReadSize size of a read}. */
     public static final int READ_SIZE = 128 << 10;
 
-    /** The part of the memory outside of the heap in which bytes may wait for clients; the rest is for what is on its way. */
+    /** The fraction (1/n) of direct memory that may hold pending bytes for clients; the rest is for data in transit. */
     private static final int OUTBOUND_SHARE = 2;
 
-    /** The part of it that all loops together may keep as spare chunks. */
+    /** The fraction (1/n) of direct memory that all loops together may retain as spare chunks. */
     private static final int SPARE_SHARE = 64;
 
     private final EventLoop eventLoop;
@@ -48,8 +48,8 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
     /**
      * The context of {@code eventLoop}.
      *
-     * @param siblings the contexts of all loops of the broker by number, this one included once it is made
-     * @param publishingThreads the loop becomes one of them, with its own number
+     * @param siblings the contexts of all loops of the broker by index, including this one once it is created
+     * @param publishingThreads the registry to which the loop is added under its index
      */
     private LoopContext(
             EventLoop eventLoop,
@@ -83,7 +83,7 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
     /**
      * The contexts of the loops of one broker.
      *
-     * @param random a source that is asked for one seed for each loop
+     * @param random the source of one seed for each loop
      */
     public static List<LoopContext> ofLoops(
             List<EventLoop> loops, BrokerClock clock, Supplier<RandomGenerator> random) {
@@ -112,7 +112,7 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
         eventLoop.execute(task);
     }
 
-    /** Runs {@code task} on the loop's thread, at once if this is it. Dropped if the broker stops, where one loop may end before another. */
+    /** Runs {@code task} on the loop's thread, immediately if called there. Dropped during shutdown, when one loop may terminate before another. */
     public void run(Runnable task) {
         if (isCurrent()) {
             task.run();
@@ -121,16 +121,16 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
         }
     }
 
-    /** Runs {@code task} once the loop has handled its sockets: for long work that is done in steps. Dropped if the broker stops. */
+    /** Runs {@code task} once the loop has handled its sockets: for long work that is split into steps. Dropped during shutdown. */
     public void executeNext(Runnable task) {
         try {
             eventLoop.schedule(task, 0, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException stopping) {
-            // nobody is served any more
+            // the broker is stopping
         }
     }
 
-    /** The same as {@link #execute}, unless the loop takes no tasks any more because the broker stops; returns whether it took it. */
+    /** Like {@link #execute}, but returns false if the loop rejects the task because the broker is stopping. */
     public boolean tryExecute(Runnable task) {
         try {
             eventLoop.execute(task);
@@ -141,8 +141,8 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
     }
 
     /**
-     * Runs {@code task} on this loop once every other loop has finished the read that it is in, if any: what they had staged by
-     * then has reached its receivers on this loop.
+     * Runs {@code task} on this loop once every other loop has finished its current read, if any, so that everything they had staged has
+     * reached its receivers on this loop.
      */
     public void afterReadsOfOthers(Runnable task) {
         AtomicInteger missing = new AtomicInteger(siblings.length - 1);
@@ -160,37 +160,37 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
         }
     }
 
-    /** Frees what the loop still holds after its thread has ended. */
+    /** Frees the loop's remaining memory after its thread has terminated. */
     public void discard() {
         crossLoop.discard();
         spareChunks.discard();
         gatheringWrites.discard();
     }
 
-    /** The loop itself. */
+    /** The Netty event loop. */
     @Override
     public EventLoop eventLoop() {
         return eventLoop;
     }
 
-    /** The loop's number, from 0. */
+    /** The loop's index, from 0. */
     @Override
     public int index() {
         return router.batch().index();
     }
 
-    /** The loop's traffic. */
+    /** The loop's traffic counters. */
     @Override
     public LoopCounters counters() {
         return counters;
     }
 
-    /** Who is notified of revoked certificates of the loop's connections. */
+    /** The watcher that is notified of revoked certificates on the loop's connections. */
     public RevocationWatcher revocations() {
         return revocations;
     }
 
-    /** Sets who that is. Any thread. */
+    /** Sets the revocation watcher. Any thread. */
     public void watchRevocations(RevocationWatcher watcher) {
         revocations = watcher;
     }
@@ -200,7 +200,7 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
         return timers;
     }
 
-    /** The loop's way to the receivers. */
+    /** The loop's router. */
     public Router router() {
         return router;
     }
@@ -231,12 +231,12 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
         return gatheringWrites;
     }
 
-    /** For what one thread has for one peer of this loop. */
+    /** Creates a staging buffer for one thread's output to one peer of this loop. */
     Staging newStaging() {
         return new Staging(allocator);
     }
 
-    /** The way from this loop to the others. */
+    /** The transfer of deliveries from this loop to other loops. */
     public CrossLoopDelivery crossLoop() {
         return crossLoop;
     }
@@ -246,12 +246,12 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
         return publishingThreads;
     }
 
-    /** What this loop has staged for receivers. */
+    /** The loop's delivery batch. */
     public DeliveryBatch batch() {
         return router.batch();
     }
 
-    /** Sends off what was staged for receivers, on this loop at once and on others with one task each. */
+    /** Sends the staged deliveries: directly to receivers on this loop, and with one task to each other loop. */
     public void flush() {
         batch().flush();
     }

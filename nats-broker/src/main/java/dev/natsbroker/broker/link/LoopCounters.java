@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.link;
 
 /**
- * Traffic counted by one event loop. Written by that loop only, without synchronisation; whoever sums the loops up sees
- * values that are at most a moment old (a 64-bit JVM reads and writes a {@code long} in one piece).
+ * Traffic counted by one event loop. Written by that loop only, without synchronization; readers may see slightly stale values (a 64-bit JVM
+ * reads and writes a {@code long} atomically).
  */
 @SuppressWarnings("deprecation") // the superclass is its name in version 0.1.0
 public final class LoopCounters extends dev.natsbroker.broker.connection.LoopCounters {
@@ -11,7 +11,7 @@ public final class LoopCounters extends dev.natsbroker.broker.connection.LoopCou
     long outMessages;
     long outBytes;
 
-    /** Counts messages of a peer, with {@code bytes} of headers and payload in all. */
+    /** Counts messages of a peer, with {@code bytes} of headers and payload in total. */
     public void received(int messages, long bytes) {
         inMessages += messages;
         inBytes += bytes;

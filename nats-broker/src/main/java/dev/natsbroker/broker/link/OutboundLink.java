@@ -8,17 +8,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way out to one peer, a client or another server: what publishing threads have staged for it, what waits for its socket, and what
- * happens when it does not read. What the bytes mean is its owner's business.
+ * The outbound side of a connection to a client or another server: the bytes that publishing threads have staged, the bytes pending for the
+ * socket, and slow consumer handling. The owner defines what the bytes mean.
  *
- * <p>A message goes out like this: {@link #staging} → {@link #hasSpace} → {@link #begin} → the owner writes it → {@link #flush} at the end of
+ * <p>A message is sent as follows: {@link #staging} → {@link #hasSpace} → {@link #begin} → the owner writes it → {@link #flush} at the end of
  * the batch.
  *
- * <p>Owned by its event loop. Other threads that publish call the methods that take a {@link DeliveryBatch}; these touch only what belongs
- * to the calling thread.
+ * <p>Owned by its event loop. Other threads that publish call the methods that take a {@link DeliveryBatch}; these touch only what belongs to
+ * the calling thread.
  */
 public final class OutboundLink implements BatchedOutput {
-    /** Pauses of a publisher from this on are news for operators. */
+    /** Publisher stalls of at least this length are reported to operators. */
     public static final long LONG_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final LoopContext loop;
@@ -32,7 +32,7 @@ public final class OutboundLink implements BatchedOutput {
     private long messages;
     private long messageBytes;
 
-    /** A link on {@code loop}; of no use before {@link #attach}. */
+    /** Creates a link on {@code loop}; it is unusable until {@link #attach} is called. */
     OutboundLink(LoopContext loop, LinkOwner owner, LinkLimits limits) {
         this.loop = loop;
         this.limits = limits;
@@ -42,12 +42,12 @@ public final class OutboundLink implements BatchedOutput {
         this.backlog = new Backlog(this, owner, queue);
     }
 
-    /** The owner stands in the socket's pipeline now. */
+    /** Attaches the link once its owner has been added to the channel's pipeline. */
     void attach(ChannelHandlerContext added) {
         this.context = added;
     }
 
-    /** Where the owner stands in the socket's pipeline. */
+    /** The owner's context in the channel's pipeline. */
     public ChannelHandlerContext context() {
         ChannelHandlerContext added = context;
         if (added == null) {
@@ -70,24 +70,24 @@ public final class OutboundLink implements BatchedOutput {
         return loop;
     }
 
-    /** Has {@code added} sent before the messages that follow them. */
+    /** Registers {@code added}, whose lines are sent ahead of later messages. */
     public void announce(Announcements added) {
         this.announcements = added;
     }
 
-    // ---- what publishing threads do ----
+    // ---- called by publishing threads ----
 
-    /** Where the thread of {@code batch} puts what it has for the peer. */
+    /** The staging buffer of the thread of {@code batch} for this peer. */
     public Staging staging(DeliveryBatch batch) {
         return batch == loop.batch() ? staged : remote.at(batch.index());
     }
 
-    /** Whether the peer may get more; asks the publisher to pause if the peer is slow, and ends the connection if it is too slow. */
+    /** Whether the peer can accept more; stalls the publisher if the peer is slow, and closes the connection if it is too slow. */
     public boolean hasSpace(Staging target, DeliveryBatch batch) {
         return backlog.hasSpace(target.bytes(), batch);
     }
 
-    /** Something is about to be written to {@code target}. */
+    /** Must be called before writing to {@code target}. */
     public void begin(Staging target, DeliveryBatch batch) {
         if (target.isEmpty()) {
             if (target == staged) {
@@ -98,7 +98,10 @@ public final class OutboundLink implements BatchedOutput {
         }
     }
 
-    /** There was no memory for a message to this peer. It would miss it without a word, so the connection ends. */
+    /**
+     * Handles an allocation failure for a message to this peer. The connection is closed, since the peer would otherwise miss the message
+     * silently.
+     */
     public void outOfMemory() {
         backlog.outOfMemory();
     }
@@ -125,15 +128,15 @@ public final class OutboundLink implements BatchedOutput {
         flushQueue();
     }
 
-    // ---- what the loop does ----
+    // ---- called by the loop ----
 
-    /** Where the loop itself puts what it has for the peer. */
+    /** The loop's own staging buffer for this peer. */
     public Staging staged() {
         begin(staged, loop.batch());
         return staged;
     }
 
-    /** Takes what another thread has staged. */
+    /** Accepts the chunks that another thread has staged. */
     void take(@Nullable Chunk chunks, long bytes, long takenMessages, long takenMessageBytes) {
         enqueueAnnouncements();
         count(takenMessages, takenMessageBytes);
@@ -141,13 +144,13 @@ public final class OutboundLink implements BatchedOutput {
         flushQueue();
     }
 
-    /** Sends what was announced, although there may be no message. */
+    /** Sends the pending announcements, even if there is no message. */
     public void flushAnnouncements() {
         enqueueAnnouncements();
         flushQueue();
     }
 
-    /** For what one thread has for the peer. */
+    /** Creates a staging buffer for one thread's output to this peer. */
     public Staging newStaging() {
         return loop.newStaging();
     }
@@ -170,7 +173,7 @@ public final class OutboundLink implements BatchedOutput {
         loop.counters().outBytes += sentBytes;
     }
 
-    /** Writes what the socket takes. */
+    /** Writes as much as the socket accepts. */
     public void flushQueue() {
         if (isClosed()) {
             queue.discard();
@@ -180,7 +183,7 @@ public final class OutboundLink implements BatchedOutput {
         backlog.flushed();
     }
 
-    /** Writes what the socket takes; returns how many bytes still wait, 0 for a closed connection. */
+    /** Writes as much as the socket accepts; returns the number of bytes still pending, 0 for a closed connection. */
     long flushAndCountPending() {
         if (isClosed()) {
             return 0;
@@ -193,43 +196,43 @@ public final class OutboundLink implements BatchedOutput {
         return !context().channel().isActive();
     }
 
-    /** Bytes that the socket has sent over the connection's life. */
+    /** Bytes that the socket has sent over the connection's lifetime. */
     long sentBytes() {
         return queue.sentBytes(context().channel());
     }
 
-    // ---- the end ----
+    // ---- closing ----
 
-    /** Sends what is staged and what waits, then closes the socket. */
+    /** Sends the staged and pending bytes, then closes the socket. */
     public void closeAfterLast() {
         flush(loop.batch());
         context().channel().config().setAutoRead(false);
         new LastFlush(context(), queue).start();
     }
 
-    /** Drops what is staged and what waits. */
+    /** Discards the staged and pending bytes. */
     public void discard() {
         staged.discard();
         queue.discard();
     }
 
-    // ---- figures; any thread may ask ----
+    // ---- statistics; any thread ----
 
     Backlog backlog() {
         return backlog;
     }
 
-    /** The memory in which bytes wait for the peer. */
+    /** The memory that the pending bytes occupy. */
     long heldBytes() {
         return queue.heldBytes();
     }
 
-    /** Bytes that wait for the peer. */
+    /** The number of pending bytes. */
     public long pendingBytes() {
         return queue.pendingBytes();
     }
 
-    /** How much a sender that can wait may add now; the other half of {@code max_pending} is left to those that cannot. */
+    /** How many bytes a sender that can wait may add now; half of {@code max_pending} is reserved for senders that cannot. */
     public long spaceBytes() {
         return limits.maxPending() / 2 - queue.pendingBytes();
     }

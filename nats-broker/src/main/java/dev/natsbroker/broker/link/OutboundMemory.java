@@ -9,29 +9,30 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The memory in which bytes wait for all clients of a broker. Each client may have {@code max_pending} waiting; when many do, memory
- * would end, and with it those who read well. Before that the slow ones go, the largest first.
+ * Limits the total memory of pending bytes for all clients of a broker. Each client may have up to {@code max_pending} pending, so many slow
+ * clients could exhaust the memory and take healthy clients down with them. Before that happens, the slow clients are closed, largest backlog
+ * first.
  *
- * <p>Thread-safe; each loop counts at a place of its own, without a lock or a shared cache line.
+ * <p>Thread-safe; each loop has its own counter, without a lock or a shared cache line.
  */
 final class OutboundMemory {
-    /** Places of one cache line and the next. */
+    /** The distance between counters, in array elements: two cache lines. */
     private static final int SPACING = 16;
 
     private final AtomicLongArray byLoop;
     private final long max;
-    /** The links for which something waits. */
+    /** The links with pending bytes. */
     private final Set<OutboundLink> waiting = ConcurrentHashMap.newKeySet();
 
     private final AtomicInteger leaving = new AtomicInteger();
 
-    /** @param max more must not wait for long */
+    /** @param max the limit, which may be exceeded only briefly */
     OutboundMemory(int loops, long max) {
         this.byLoop = new AtomicLongArray(loops * SPACING);
         this.max = max;
     }
 
-    /** For {@code link}, on whose loop it is called, {@code bytes} wait now. */
+    /** Records that {@code link} now has {@code bytes} pending. Called on the link's loop. */
     void changed(OutboundLink link, long before, long bytes) {
         int place = link.loop().index() * SPACING;
         byLoop.lazySet(place, byLoop.getPlain(place) + bytes - before);
@@ -50,15 +51,15 @@ final class OutboundMemory {
         return held;
     }
 
-    /** Whether too much waits. */
+    /** Whether the limit is exceeded. */
     boolean isScarce() {
         return held() > max;
     }
 
-    /** Cuts off the peers for whom the most waits, until three quarters of what may wait are left. Any thread. */
+    /** Closes the peers with the largest backlogs, until usage is down to three quarters of the limit. Any thread. */
     void relieve() {
         if (!leaving.compareAndSet(0, 1)) {
-            return; // somebody handles it, or those who have to leave are on their way
+            return; // another thread is handling it, or the selected connections are still closing
         }
         long excess = held() - max / 4 * 3;
         List<OutboundLink> slowest = new ArrayList<>(waiting);

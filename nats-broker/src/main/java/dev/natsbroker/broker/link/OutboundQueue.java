@@ -6,18 +6,18 @@ import io.netty.channel.ChannelOutboundBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes on their way to one client: chunks that wait here, and a bounded part of them that the socket's buffer has already
- * taken. Owned by the connection's event loop; {@link #pendingBytes()} and {@link #heldBytes()} may be read by any thread.
+ * The pending bytes of one client: the chunks queued here, and a bounded amount that was already passed to the socket's buffer. Owned by the
+ * connection's event loop; {@link #pendingBytes()} and {@link #heldBytes()} may be read by any thread.
  */
 final class OutboundQueue {
     private @Nullable Chunk first;
     private @Nullable Chunk last;
     private long queuedBytes;
-    /** Bytes that the socket has taken over the connection's life, for the write deadline. */
+    /** The bytes passed to the socket over the connection's lifetime, for the write deadline. */
     private long handedBytes;
 
     private volatile long pendingBytes;
-    /** The memory of all that waits; chunks need not be full. */
+    /** The memory that all pending bytes occupy; chunks need not be full. */
     private volatile long heldBytes;
 
     private long queuedCapacity;
@@ -38,7 +38,7 @@ final class OutboundQueue {
         queuedBytes += bytes;
         Chunk tail = last;
         if (tail != null && chunks.next == null && tail.space() >= chunks.length()) {
-            tail.append(chunks); // what waits in small pieces would take many times its size
+            tail.append(chunks); // many small chunks would occupy many times their content
             return;
         }
         if (tail == null) {
@@ -55,7 +55,7 @@ final class OutboundQueue {
         last = end;
     }
 
-    /** The same for chunks with {@linkplain Gaps gaps}: only what the socket does not take at once is copied and appended. */
+    /** Writes or appends chunks with {@linkplain Gaps gaps}: only the bytes that the socket does not accept immediately are copied and queued. */
     void writeOrEnqueue(@Nullable Chunk chunks, long bytes, ChannelHandlerContext context) {
         boolean isIdle = first == null && socketPendingBytes(context.channel()) == 0;
         long sent = isIdle ? loop.gatheringWrites().write(chunks, context) : 0;
@@ -67,7 +67,7 @@ final class OutboundQueue {
         enqueue(rest, bytes - sent);
     }
 
-    /** Returns what follows the first {@code sent} bytes. */
+    /** Returns the chunks after the first {@code sent} bytes. */
     private @Nullable Chunk dropSent(@Nullable Chunk chunks, long sent) {
         Chunk chunk = chunks;
         long left = sent;
@@ -85,7 +85,7 @@ final class OutboundQueue {
         return chunk;
     }
 
-    /** Writes as much as the socket takes. */
+    /** Writes as much as the socket accepts. */
     void flush(ChannelHandlerContext context) {
         Channel channel = context.channel();
         for (Chunk chunk = first; chunk != null && channel.isWritable(); chunk = first) {
@@ -110,10 +110,10 @@ final class OutboundQueue {
     }
 
     /**
-     * Writes everything, whether or not the socket's buffer has room: for a connection that ends after it.
+     * Writes everything, whether or not the socket's buffer has space, for a connection that is closed afterward.
      *
-     * <p>This must go on without a pause. Once a client has closed its side, a pause between two writes leaves the socket
-     * nothing to wait for; Netty 4.2.17 then takes it out of epoll for good, and the next write that has to wait fails.
+     * <p>The writes must not be interrupted. Once a client has closed its side, a pause between two writes leaves the socket nothing to wait
+     * for; Netty 4.2.17 then removes it from epoll permanently, and the next write that has to wait fails.
      */
     void flushAll(ChannelHandlerContext context) {
         context.channel().config().setWriteSpinCount(Integer.MAX_VALUE);
@@ -148,7 +148,7 @@ final class OutboundQueue {
         loop.outboundMemory().changed(link, before, bytes);
     }
 
-    /** The memory in which bytes wait. Any thread may ask; others than the owner see a recent value. */
+    /** The memory that the pending bytes occupy. Any thread; other threads may see a slightly stale value. */
     long heldBytes() {
         return heldBytes;
     }
@@ -158,17 +158,17 @@ final class OutboundQueue {
         return buffer == null ? 0 : buffer.totalPendingWriteBytes();
     }
 
-    /** How many bytes the socket has really sent, over the connection's life. */
+    /** The bytes that the socket has actually sent over the connection's lifetime. */
     long sentBytes(Channel channel) {
         return handedBytes - socketPendingBytes(channel);
     }
 
-    /** Bytes that wait, here and in the socket's buffer. Any thread may ask; others than the owner see a recent value. */
+    /** The bytes pending here and in the socket's buffer. Any thread; other threads may see a slightly stale value. */
     long pendingBytes() {
         return pendingBytes;
     }
 
-    /** Drops everything that waits here. */
+    /** Discards all queued chunks. */
     void discard() {
         Chunk.release(first);
         first = null;

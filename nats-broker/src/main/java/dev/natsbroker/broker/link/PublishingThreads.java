@@ -5,20 +5,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The threads of a broker that publish: its event loops, and others that were added. Each has a number, under which receivers keep what it
- * has for them, and its own way to the loops. Thread-safe.
+ * The publishing threads of a broker: its event loops, and other registered threads. Each has an index, under which receivers store its staged
+ * output, and its own {@link CrossLoopDelivery}. Thread-safe.
  */
 public final class PublishingThreads {
     private final LoopContext[] loops;
     private final List<CrossLoopDelivery> crossLoopDeliveries = new CopyOnWriteArrayList<>();
     private final ReentrantLock adding = new ReentrantLock();
 
-    /** @param loops the contexts of the event loops by number, each once it is made */
+    /** @param loops the contexts of the event loops by index, each set once it is created */
     PublishingThreads(LoopContext[] loops) {
         this.loops = loops;
     }
 
-    /** Adds a thread; returns its way to the loops, which knows its number. */
+    /** Registers a thread; returns its cross-loop delivery, which holds its index. */
     CrossLoopDelivery add() {
         adding.lock();
         try {
@@ -30,7 +30,7 @@ public final class PublishingThreads {
         }
     }
 
-    /** The way from the thread with this number to the loops. */
+    /** The cross-loop delivery of the thread with this index. */
     CrossLoopDelivery crossLoop(int number) {
         return crossLoopDeliveries.get(number);
     }

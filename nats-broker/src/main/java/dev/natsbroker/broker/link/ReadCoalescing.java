@@ -3,35 +3,35 @@ package dev.natsbroker.broker.link;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when a connection that sends many small packets is not read for a moment, so that one read takes many of them. A read costs several
- * microseconds in the kernel whatever its size, and so does the write to each receiver after it.
+ * Decides when to delay reading a connection that sends many small packets, so that one read collects many of them. A read costs several
+ * microseconds in the kernel regardless of its size, and so does the subsequent write to each receiver.
  *
- * <p>A peer that waits for answers would lose speed by that. So its rate is measured without pauses first, and pauses go on only while it
- * keeps that rate. Owned by the connection's event loop.
+ * <p>The delay would slow down a peer that waits for responses. So its rate is measured without pauses first, and pauses continue only while
+ * it sustains that rate. Owned by the connection's event loop.
  */
 final class ReadCoalescing {
     static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
     /** Rates are compared at this interval. */
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-    /** Larger reads cost by their bytes, so that fewer of them save little. */
+    /** The cost of larger reads is dominated by their size, so coalescing them saves little. */
     private static final int SMALL_READ_BYTES = 4 << 10;
 
     private static final double RATE_KEPT = 0.9;
-    /** Pauses that end within so many periods have failed their trial. */
+    /** Pauses that end within this many periods have failed their trial. */
     private static final int TRIAL_PERIODS = 2;
-    /** Then the rate without pauses is measured again. */
+    /** After this many periods, the rate without pauses is measured again. */
     private static final int PAUSING_PERIODS_MAX = 32;
 
     private static final int BACKOFF_PERIODS_MAX = 1024;
 
     private boolean isPausing;
-    // What has happened since the pauses or the present period without them began.
+    // The measurements since the pauses, or the current period without pauses, began.
     private long sinceNanos;
     private int periods;
     private int reads;
     private long bytes;
-    /** Bytes in a nanosecond, without pauses. */
+    /** Bytes per nanosecond, without pauses. */
     private double freeRate;
 
     private int backoffPeriods = 1;

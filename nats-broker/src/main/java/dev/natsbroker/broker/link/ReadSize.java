@@ -4,15 +4,15 @@ import io.netty.util.AttributeKey;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many bytes the next read of a connection may take. The kernel needs less time for a few large reads and writes than for many small
- * ones. But the other connections of the loop wait while a read is served, and a publisher can only be paused between two reads. So reads
- * grow only while they are served quickly and their receivers keep up. Owned by the connection's event loop.
+ * The adaptive read size of a connection. The kernel needs less time for a few large reads and writes than for many small ones. But the other
+ * connections of the loop wait while a read is processed, and a publisher can only be paused between two reads. So reads grow only while they
+ * are processed quickly and their receivers keep up. Owned by the connection's event loop.
  */
 public final class ReadSize {
-    /** Where a channel has its read size, if that can vary. */
+    /** The channel attribute that holds the read size, if it is adaptive. */
     public static final AttributeKey<ReadSize> KEY = AttributeKey.valueOf(ReadSize.class, "size");
 
-    /** More would not stay in a processor's cache until it is written. */
+    /** A larger read would not stay in the CPU cache until it is written. */
     static final int BYTES_MAX = 512 << 10;
 
     private static final long SERVING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
@@ -24,7 +24,7 @@ public final class ReadSize {
         return bytes;
     }
 
-    /** A read of {@code length} bytes was served in {@code nanos}. */
+    /** Records that a read of {@code length} bytes was processed in {@code nanos}. */
     void served(int length, long nanos, boolean receiversKeepUp) {
         if (!receiversKeepUp) {
             bytes = LoopContext.READ_SIZE;

@@ -7,11 +7,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chunks of an event loop that were written, for its next batch. Their memory is still in the processor's cache, and most
- * batches need neither the allocator nor new objects. Owned by the loop.
+ * A pool of an event loop's written chunks, for reuse in its next batch. Their memory is still in the CPU cache, and most batches need neither
+ * the allocator nor new objects. Owned by the loop.
  */
 final class SpareChunks {
-    /** Of each size but the largest. */
+    /** The maximum number of pooled chunks of each size except the largest. */
     private static final int KEPT_MAX = 8;
 
     private final ByteBufAllocator allocator;
@@ -64,7 +64,7 @@ final class SpareChunks {
         };
     }
 
-    /** Frees the memory; the loop has ended. */
+    /** Frees the memory; the loop has terminated. */
     void discard() {
         for (Deque<Chunk> kept : List.of(small, medium, large)) {
             kept.forEach(Chunk::release);

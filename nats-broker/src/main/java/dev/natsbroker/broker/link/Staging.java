@@ -6,8 +6,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one thread has ready for one peer since the last flush: encoded bytes, and the counts for the statistics. Owned by the thread that
- * fills it.
+ * The output that one thread has staged for one peer since the last flush: encoded bytes, and the counts for the statistics. Owned by the
+ * thread that fills it.
  */
 public final class Staging {
     private final IntFunction<Chunk> chunkOfCapacity;
@@ -19,12 +19,12 @@ public final class Staging {
     private long messages;
     private long messageBytes;
 
-    /** An empty one. */
+    /** Creates an empty staging buffer. */
     public Staging(ByteBufAllocator allocator) {
         this(capacity -> Chunk.allocate(allocator, capacity), null);
     }
 
-    /** @param read of the thread that fills and flushes it; null if another thread writes the chunks, later */
+    /** @param read the current read of the thread that fills and flushes this buffer; null if another thread writes the chunks later */
     Staging(IntFunction<Chunk> chunkOfCapacity, @Nullable CurrentRead read) {
         this.read = read;
         this.chunkOfCapacity = chunkOfCapacity;
@@ -79,7 +79,7 @@ public final class Staging {
         }
     }
 
-    /** The decoder may have rearranged the control line, so only the body is sure to be what was read. */
+    /** The decoder may have rearranged the control line, so only the body is guaranteed to match the read buffer. */
     private void putLargeTail(Chunk chunk, Message message) {
         int bodyLength = message.bodyLength() + 2; // with its CRLF
         int lineLength = message.tailLength() - bodyLength;
@@ -87,7 +87,7 @@ public final class Staging {
         putBody(chunk, message.tailBuffer(), message.tailOffset() + lineLength, bodyLength);
     }
 
-    /** Puts headers or payload into a message's {@code chunk}, or leaves a {@linkplain Gaps gap} for many bytes that were just read. */
+    /** Puts headers or payload into a message's {@code chunk}, or leaves a {@linkplain Gaps gap} for a large range of the current read. */
     public void putBody(Chunk chunk, byte[] source, int offset, int count) {
         if (count >= Gaps.BYTES_MIN && read != null && read.lend(chunk, source, offset, count)) {
             hasGaps = true;
@@ -117,7 +117,7 @@ public final class Staging {
         return added;
     }
 
-    /** Gives away the chunks, and is empty again. */
+    /** Transfers ownership of the chunks, and resets this buffer. */
     @Nullable
     Chunk takeChunks() {
         Chunk chunks = first;

@@ -1,45 +1,45 @@
 package dev.natsbroker.broker.link;
 
 /**
- * A connection for which it is not settled yet whether it is encrypted. What stands before it in the pipeline settles that, and calls these
- * methods on the connection's event loop.
+ * A connection for which it is not yet decided whether it uses TLS. A preceding pipeline handler decides, and calls these methods on the
+ * connection's event loop.
  */
 public interface TlsCandidate {
     /**
-     * Registers the connection, and makes INFO ready unless a TLS handshake is expected first. No time-out runs yet; the caller flushes.
+     * Registers the connection, and stages INFO unless a TLS handshake is expected first. No timeout is running yet; the caller flushes.
      *
-     * @return whether the connection goes on; if not, the server is full
+     * @return whether the connection continues; false if the server is full
      */
     boolean openBeforeTls(boolean withInfo);
 
-    /** Makes the INFO ready that was held back: the peer did not begin with a TLS handshake. The caller flushes. */
+    /** Stages the INFO that was held back: the peer did not begin with a TLS handshake. The caller flushes. */
     void releaseInfo();
 
     /** The connection is not encrypted. */
     void stayPlain();
 
-    /** The TLS handshake is over. */
+    /** The TLS handshake is complete. */
     void tlsEstablished(TlsInfo info);
 
-    /** Too many TLS handshakes at this time: turns the peer away, in plain text. */
+    /** Rejects the peer in plain text, because the TLS handshake rate limit is exceeded. */
     void throttled();
 
     /**
-     * There will be no TLS: ends the connection without a word in the protocol.
+     * TLS has failed: closes the connection without sending a protocol error.
      *
      * @param problem for the log
-     * @param probe whether this looks like a port scan or a health check, which is no news for an operator
+     * @param probe whether this looks like a port scan or a health check, which is of no interest to operators
      */
     void tlsFailed(String problem, boolean probe);
 
-    /** Sends what was made ready. */
+    /** Sends the staged output. */
     void flush();
 
-    /** What events call a connection of this kind. */
+    /** The name of this connection kind in events. */
     default String kindName() {
         return "Client";
     }
 
-    /** Who is notified of what speaks against its certificates. */
+    /** The watcher that is notified if the OCSP check of its certificates fails. */
     RevocationWatcher revocations();
 }

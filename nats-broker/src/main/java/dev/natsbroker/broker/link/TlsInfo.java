@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * What a TLS handshake agreed on.
+ * The negotiated parameters of a TLS handshake.
  *
  * @param version e.g. {@code TLSv1.3}
  * @param cipherSuite the IANA name
- * @param peerCertificates what the peer has sent, its own certificate first; empty if it sent none
- * @param verifiedChain finds the issuers of that certificate up to the trusted authority, which takes a millisecond
+ * @param peerCertificates the certificates that the peer sent, its own certificate first; empty if it sent none
+ * @param verifiedChain finds the issuers of that certificate up to the trusted CA, which takes a millisecond
  * @param first whether the handshake came before INFO
  */
 public record TlsInfo(
@@ -20,7 +20,7 @@ public record TlsInfo(
         List<X509Certificate> peerCertificates,
         Supplier<List<X509Certificate>> verifiedChain,
         boolean first) {
-    /** For a handshake after which nobody asks for the issuers. */
+    /** Creates the parameters for a handshake whose verified chain is not needed. */
     public TlsInfo(String version, String cipherSuite, List<X509Certificate> peerCertificates, boolean first) {
         this(
                 version,
@@ -30,7 +30,7 @@ public record TlsInfo(
                 first);
     }
 
-    /** What an auth callout is told. */
+    /** The details for an auth callout. */
     public TlsDetails details() {
         return new TlsDetails(version, cipherSuite, verifiedChain);
     }

@@ -3,9 +3,7 @@ package dev.natsbroker.broker.link;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.runtime.Durations;
 
-/**
- * Ends a connection whose peer has taken nothing for {@code write_deadline} although bytes wait for it. Owned by the link's event loop.
- */
+/** Closes a connection whose pending bytes have made no progress for {@code write_deadline}. Owned by the link's event loop. */
 final class WriteDeadline {
     private final OutboundLink link;
     private final LinkOwner owner;
@@ -17,7 +15,7 @@ final class WriteDeadline {
         this.owner = owner;
     }
 
-    /** Bytes wait for the peer: looks again when the deadline has passed. */
+    /** Schedules a check at the deadline; called when bytes are pending. */
     void arm() {
         if (!armed) {
             armed = true;

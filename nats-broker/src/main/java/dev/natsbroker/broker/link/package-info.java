@@ -1,4 +1,4 @@
-/** The way out to a peer, be it a client or another server: what is staged for it, what waits for its socket, and what happens when it does not read. */
+/** The socket I/O of client and server connections: staged output, pending bytes and slow consumer handling. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.link;

@@ -5,7 +5,7 @@ import java.util.Arrays;
 
 /** The arguments of one control line as ranges of the read buffer. Owned by the decoder; valid during one call. */
 public final class Arguments {
-    /** One more than any operation of a client takes, so that too many are seen as too many. */
+    /** One more than any client operation takes, so that excess arguments are detected. */
     static final int CLIENT_MAX = 5;
 
     private static final int DIGITS_MAX = 9;
@@ -16,7 +16,7 @@ public final class Arguments {
     private int[] ends = new int[CLIENT_MAX];
     private int count;
 
-    /** @param countMax how many are kept */
+    /** @param countMax the maximum number of arguments that are retained */
     Arguments(int countMax) {
         this.countMax = countMax;
     }
@@ -65,7 +65,7 @@ public final class Arguments {
         return ends[i] - starts[i];
     }
 
-    /** The number that argument {@code i} spells with one to nine digits, or -1. */
+    /** Parses argument {@code i} as a number of one to nine digits; returns -1 if it is invalid. */
     int number(int i) {
         int length = length(i);
         return length > DIGITS_MAX ? -1 : (int) Digits.parse(buffer, starts[i], length);

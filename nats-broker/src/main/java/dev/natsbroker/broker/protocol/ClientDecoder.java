@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.protocol;
 
 /**
- * Recognises the operations of the client protocol.
+ * Decodes the operations of the client protocol.
  *
  * <p>Grammar: <a href="https://docs.nats.io/reference/reference-protocols/nats-protocol">NATS client protocol</a>.
  */

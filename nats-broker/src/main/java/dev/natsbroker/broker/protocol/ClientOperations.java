@@ -2,7 +2,7 @@ package dev.natsbroker.broker.protocol;
 
 import dev.natsbroker.broker.message.Message;
 
-/** What a client asks for, as {@link ClientDecoder} recognises it. */
+/** Receives the client operations that {@link ClientDecoder} decodes. */
 public interface ClientOperations extends ConnectionOperations {
     /** The limit for headers and payload of one message, in bytes. */
     int maxPayload();
@@ -10,7 +10,7 @@ public interface ClientOperations extends ConnectionOperations {
     /** Whether the client is not admitted yet, so that only CONNECT is decoded. */
     boolean connectRequired();
 
-    /** Another operation comes first. It is decoded once the client is admitted without credentials; else decoding has to stop. */
+    /** An operation arrived before CONNECT. It is decoded once the client is admitted without credentials; otherwise decoding must stop. */
     void onMissingConnect();
 
     /** Whether the client may send headers. */

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.protocol;
 
-/** Why a connection ended, with the text that monitoring and disconnect events show. */
+/** Why a connection was closed, with the text that monitoring and disconnect events show. */
 public enum CloseReason {
     /** The client closed its side. */
     CLIENT_CLOSED("Client Closed"),
@@ -8,15 +8,15 @@ public enum CloseReason {
     AUTHENTICATION_TIMEOUT("Authentication Timeout"),
     /** Wrong or missing credentials. */
     AUTHENTICATION_FAILURE("Authentication Failure"),
-    /** What let the user in holds no longer. */
+    /** The user's credentials have expired. */
     AUTHENTICATION_EXPIRED("Authentication Expired"),
-    /** Who let the user in has taken that back. */
+    /** The user's credentials were revoked. */
     CREDENTIALS_REVOKED("Credentials Revoked"),
-    /** The TLS handshake failed or did not end in time. */
+    /** The TLS handshake failed or timed out. */
     TLS_HANDSHAKE_ERROR("TLS Handshake Failure"),
-    /** More bytes waited for the client than {@code max_pending}. */
+    /** The client's pending bytes exceeded {@code max_pending}. */
     SLOW_CONSUMER_PENDING_BYTES("Slow Consumer (Pending Bytes)"),
-    /** The client did not take bytes for {@code write_deadline}. */
+    /** A write to the client made no progress for {@code write_deadline}. */
     SLOW_CONSUMER_WRITE_DEADLINE("Slow Consumer (Write Deadline)"),
     /** The socket failed while writing. */
     WRITE_ERROR("Write Error"),
@@ -26,13 +26,13 @@ public enum CloseReason {
     PARSE_ERROR("Parse Error"),
     /** Too many unanswered PINGs. */
     STALE_CONNECTION("Stale Connection"),
-    /** Bytes that are not the protocol. */
+    /** The peer violated the protocol. */
     PROTOCOL_VIOLATION("Protocol Violation"),
     /** A {@code protocol} other than 0 or 1 in CONNECT. */
     BAD_CLIENT_PROTOCOL_VERSION("Bad Client Protocol Version"),
-    /** The server is full. */
+    /** The server's connection limit is reached. */
     MAX_CONNECTIONS_EXCEEDED("Maximum Connections Exceeded"),
-    /** The account is full. */
+    /** The account's connection limit is reached. */
     MAX_ACCOUNT_CONNECTIONS_EXCEEDED("Maximum Account Connections Exceeded"),
     /** A payload beyond {@code max_payload}. */
     MAX_PAYLOAD_EXCEEDED("Maximum Message Payload Exceeded"),
@@ -40,9 +40,9 @@ public enum CloseReason {
     MAX_CONTROL_LINE_EXCEEDED("Maximum Control Line Exceeded"),
     /** More subscriptions than a lowered limit allows. */
     MAX_SUBSCRIPTIONS_EXCEEDED("Maximum Subscriptions Exceeded"),
-    /** The server stops. */
+    /** The server is shutting down. */
     SERVER_SHUTDOWN("Server Shutdown"),
-    /** The account of the user is gone. */
+    /** The account of the user no longer exists. */
     MISSING_ACCOUNT("Missing Account"),
     /** {@code no_responders} without headers. */
     NO_RESPONDERS_REQUIRES_HEADERS("No Responders Requires Headers"),
@@ -50,17 +50,17 @@ public enum CloseReason {
     KICKED("Kicked"),
     /** A client on a port for servers, or a server on the port of another kind of connection. */
     WRONG_PORT("Incorrect Port"),
-    /** The two servers are connected already. */
+    /** The two servers are already connected. */
     DUPLICATE_ROUTE("Duplicate Route"),
-    /** The configuration does not name the other server any more. */
+    /** The remote server was removed from the configuration. */
     ROUTE_REMOVED("Route Removed"),
-    /** The other server has the name of this one. */
+    /** The remote server has the same name as this one. */
     DUPLICATE_SERVER_NAME("Duplicate Server Name"),
     /** The other server belongs to another cluster. */
     CLUSTER_NAME_CONFLICT("Cluster Name Conflict"),
-    /** A proxy has signed that is not trusted. */
+    /** The connection was signed by an untrusted proxy. */
     PROXY_NOT_TRUSTED("Proxy Not Trusted"),
-    /** The user may only come by a proxy. */
+    /** The user must connect through a proxy. */
     PROXY_REQUIRED("Proxy Required");
 
     private final String text;

@@ -4,12 +4,12 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.subject.Subjects;
 
 /**
- * Recognises PUB in the form in which clients send it, whole in the read buffer: {@code PUB subject [reply] size CRLF payload
- * CRLF} with single blanks. Everything else is left to the general way, which also finds the errors. This is the hottest code
- * of the broker: one pass over the line, no objects.
+ * The fast path for a PUB in its usual form that is complete in the read buffer: {@code PUB subject [reply] size CRLF payload CRLF} with
+ * single spaces. Everything else falls back to the general decoder, which also detects errors. This is the hottest code of the broker: one
+ * pass over the line, no allocation.
  */
 final class CommonPublish {
-    /** It is not of this form, or not whole. */
+    /** The operation is not in this form, or is incomplete. */
     static final int NOT_COMMON = -3;
 
     private static final int DIGITS_MAX = 9;
@@ -18,7 +18,7 @@ final class CommonPublish {
     private final Message message = new Message();
     private int size;
     private int lineStart;
-    /** With its CRLF. */
+    /** The length of the line, including its CRLF. */
     private int lineLength;
 
     private int subjectLength;
@@ -29,7 +29,7 @@ final class CommonPublish {
         return message;
     }
 
-    /** Looks at the bytes from {@code at}, a {@code P}; returns the position after the message or {@link #NOT_COMMON}. */
+    /** Decodes the bytes from {@code at}, a {@code P}; returns the position after the message or {@link #NOT_COMMON}. */
     int decode(byte[] bytes, int at, int to, int controlLineMax, int payloadMax) {
         int subjectStart = at + VERB_LENGTH;
         if (subjectStart >= to
@@ -67,8 +67,8 @@ final class CommonPublish {
     }
 
     /**
-     * The same for a message that follows the decoded one in these bytes, if it has the same control line: a burst often has one subject and
-     * one size, and comparing a line costs less than reading it.
+     * Decodes the next message if it has the same control line as the previous one: a burst often has one subject and one size, and comparing
+     * a line is cheaper than parsing it.
      */
     int decodeRepeated(byte[] bytes, int at, int to) {
         return to - at > lineLength && Subjects.equal(bytes, lineStart, bytes, at, lineLength)

@@ -3,16 +3,16 @@ package dev.natsbroker.broker.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client said in CONNECT. A second CONNECT is merged over the first: absent fields keep their values.
+ * The options of a client's CONNECT. A second CONNECT is merged over the first: absent fields keep their values.
  *
  * @param verbose whether the client wants {@code +OK}
  * @param pedantic whether publish subjects are checked
  * @param echo whether the connection receives its own messages
- * @param headers whether the client understands headers
- * @param noResponders whether the client wants a 503 status when nobody listens
- * @param protocol 1 if the client understands INFO at any time
+ * @param headers whether the client supports headers
+ * @param noResponders whether the client wants a 503 status for a request without subscribers
+ * @param protocol 1 if the client supports asynchronous INFO
  * @param proxySig signature of the nonce by a proxy
- * @param accountGiven whether {@code account} or {@code new_account} was used, which is refused
+ * @param accountGiven whether {@code account} or {@code new_account} was used, which is rejected
  */
 public record ConnectOptions(
         boolean verbose,
@@ -32,11 +32,11 @@ public record ConnectOptions(
         @Nullable String sig,
         @Nullable String proxySig,
         boolean accountGiven) {
-    /** What holds for a client that sends no CONNECT, or leaves everything out. */
+    /** The defaults, for a client that sends no CONNECT or omits all fields. */
     public static final ConnectOptions DEFAULTS = new ConnectOptions(
             true, true, true, false, false, 0, null, null, null, null, null, null, null, null, null, null, false);
 
-    /** The same with another user, password, token and JWT. */
+    /** Returns a copy with the given user, password, token and JWT. */
     public ConnectOptions withLogin(
             @Nullable String newUser, @Nullable String newPass, @Nullable String newToken, @Nullable String newJwt) {
         return new ConnectOptions(

@@ -12,8 +12,8 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Reads the JSON of CONNECT as nats-server does: names in any case, unknown fields ignored, {@code null} for nothing given,
- * and a wrong type refused.
+ * Parses the JSON of CONNECT as nats-server does: names are case-insensitive, unknown fields are ignored, {@code null} means unset, and a
+ * wrong type is rejected.
  */
 public final class ConnectReader {
     private static final JsonFactory JSON = new JsonFactory();
@@ -26,7 +26,7 @@ public final class ConnectReader {
      * @return the merged options, or null if the bytes are not one JSON object of the right types
      */
     public static @Nullable ConnectOptions read(ConnectOptions previous, byte[] bytes, int offset, int length) {
-        // Decoded first: bytes that are no UTF-8 become replacement characters then, as in nats-server.
+        // Decoded first, so that invalid UTF-8 becomes replacement characters, as in nats-server.
         String text = new String(bytes, offset, length, StandardCharsets.UTF_8);
         try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), text)) {
             Map<String, Object> fields = readFields(parser);
@@ -52,7 +52,7 @@ public final class ConnectReader {
                 case VALUE_TRUE -> fields.put(name, Boolean.TRUE);
                 case VALUE_FALSE -> fields.put(name, Boolean.FALSE);
                 case VALUE_NUMBER_INT -> fields.put(name, parser.getLongValue());
-                case VALUE_NULL -> {} // keeps what was there
+                case VALUE_NULL -> {} // keeps the previous value
                 default -> {
                     parser.skipChildren();
                     fields.put(name, OTHER);
@@ -62,7 +62,7 @@ public final class ConnectReader {
         return fields;
     }
 
-    /** Stands for a value that no known field may have. */
+    /** The placeholder for a value of a type that no known field has. */
     private static final Object OTHER = new Object();
 
     private static ConnectOptions merge(ConnectOptions previous, Map<String, Object> fields) {

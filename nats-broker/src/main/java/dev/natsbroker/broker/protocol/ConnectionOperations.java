@@ -8,7 +8,7 @@ public interface ConnectionOperations {
     /** The limit for the arguments of one operation, in bytes. */
     int maxControlLine();
 
-    /** Whether decoding goes on with the next operation; false once the connection is closing or waits for a decision. */
+    /** Whether decoding continues with the next operation; false once the connection is closing or waits for a decision. */
     boolean isDecoding();
 
     /** CONNECT with its JSON. */
@@ -26,9 +26,9 @@ public interface ConnectionOperations {
     /** -ERR. */
     void onError(byte[] bytes, int offset, int length);
 
-    /** A violation that is answered with a text and ends the connection. */
+    /** A violation that is reported to the peer with an error and closes the connection. */
     void onViolation(ProtocolError error);
 
-    /** A malformed operation that ends the connection without an answer; {@code problem} is for the log. */
+    /** A malformed operation that closes the connection without an error; {@code problem} is for the log. */
     void onMalformed(String problem);
 }

@@ -3,9 +3,8 @@ package dev.natsbroker.broker.protocol;
 /**
  * One control line split into its arguments. Owned by the decoder, reused for every line.
  *
- * <p>A line ends at LF, with or without a CR before it. Arguments are separated by one or more blanks (SP, TAB). A line is
- * <em>canonical</em> if exactly one SP stands before each argument and CRLF right after the last: then its bytes can be
- * copied into a delivery as they are.
+ * <p>A line ends at LF, with or without a CR before it. Arguments are separated by one or more blanks (SP, TAB). A line is <em>canonical</em>
+ * if exactly one SP precedes each argument and CRLF directly follows the last; its bytes can then be copied into a delivery unchanged.
  */
 final class ControlLine {
     private final Arguments arguments;
@@ -19,15 +18,15 @@ final class ControlLine {
     }
 
     /**
-     * Splits the line that goes on at {@code start}, a blank after the verb.
+     * Splits the line that continues at {@code start}, a blank after the verb.
      *
-     * @return whether the line is whole; if not, only {@link #argumentsLength()} means something
+     * @return whether the line is complete; if not, only {@link #argumentsLength()} is valid
      */
     boolean scan(byte[] bytes, int start, int to) {
         return scanCanonical(bytes, start, to) || scanAny(bytes, start, to);
     }
 
-    /** The short way for a whole, canonical line; false for any other. */
+    /** The fast path for a complete, canonical line; returns false for any other. */
     private boolean scanCanonical(byte[] bytes, int start, int to) {
         arguments.reset(bytes);
         int at = start;
@@ -108,7 +107,7 @@ final class ControlLine {
         return -1;
     }
 
-    /** The number of bytes up to and with the next LF, or all. */
+    /** The number of bytes up to and including the next LF, or of the whole range if there is none. */
     static int lengthThroughLineEnd(byte[] bytes, int from, int to) {
         int end = indexOfLineEnd(bytes, from, to);
         return (end < 0 ? to : end + 1) - from;
@@ -119,7 +118,7 @@ final class ControlLine {
         return end > start && bytes[end - 1] == '\r' ? end - 1 : end;
     }
 
-    /** Shows the same line {@code distance} bytes further on. */
+    /** Shifts the line's offsets by {@code distance} bytes. */
     void move(int distance) {
         arguments.move(distance);
         end += distance;

@@ -33,7 +33,7 @@ public final class ControlLines {
         return error("Permissions Violation for Subscription to " + quoted + usingQueue(quotedQueue));
     }
 
-    /** The error for a subscription that was taken away because permissions changed. */
+    /** The error for a subscription that was removed because permissions changed. */
     public static byte[] subscriptionRemoved(String quoted, String quotedQueue, String quotedSid) {
         return error("Permissions Violation for Subscription to " + quoted + usingQueue(quotedQueue) + " (sid "
                 + quotedSid + ")");

@@ -4,8 +4,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a connection keeps between two reads: the start of an operation whose rest has not arrived. Empty while the client is
- * idle. Owned by the connection's event loop.
+ * The state of a connection between two reads: the beginning of an incomplete operation. Empty while the client is idle. Owned by the
+ * connection's event loop.
  */
 public final class DecoderState {
     private static final int FIRST_CAPACITY = 512;
@@ -50,7 +50,7 @@ public final class DecoderState {
         length = needed;
     }
 
-    /** Doubles, but never beyond the operation's length: a client that only announces bytes gets no memory for them. */
+    /** Doubles the capacity, but never beyond the operation's length; a client that only announces a size causes no allocation for it. */
     private int grownCapacity(int capacity, int needed) {
         int doubled = capacity + Math.min(Math.max(capacity, needed - capacity), GROWTH_MAX);
         int wanted = Math.max(needed, doubled);
@@ -62,7 +62,7 @@ public final class DecoderState {
         length = Math.min(length, count);
     }
 
-    /** Forgets the kept bytes. */
+    /** Discards the buffered bytes. */
     public void clear() {
         bytes = null;
         length = 0;

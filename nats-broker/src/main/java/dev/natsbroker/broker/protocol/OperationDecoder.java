@@ -1,22 +1,22 @@
 package dev.natsbroker.broker.protocol;
 
 /**
- * Finds operations in the bytes of a read, in place and in one pass; what they mean is up to the decoder of each kind of connection.
+ * Frames operations in the bytes of a read, in place and in one pass; a subclass for each connection kind interprets them.
  *
- * <p>One decoder serves all connections of an event loop and belongs to its thread; what a connection has to keep between two
- * reads is in its {@link DecoderState}. Nothing is allocated for an operation that lies whole in the read buffer.
+ * <p>One decoder serves all connections of an event loop and is owned by its thread; a connection's state between reads is in its
+ * {@link DecoderState}. An operation that is complete in the read buffer causes no allocation.
  *
- * @param <O> takes the operations
+ * @param <O> receives the operations
  */
 public abstract class OperationDecoder<O extends ConnectionOperations> {
-    /** The operation goes on after the last byte read. */
+    /** The operation continues after the last byte read. */
     static final int INCOMPLETE = -1;
-    /** The connection ends; nothing after this operation is looked at. */
+    /** The connection is closing; nothing after this operation is decoded. */
     static final int STOP = -2;
 
-    /** The whole length of the operation that {@link #decodeOperation} found incomplete, or 0 if unknown. */
+    /** The total length of the operation that {@link #decodeOperation} found incomplete, or 0 if unknown. */
     private int incompleteLength;
-    /** How many bytes of an incomplete operation have to be kept: padding after PING is not. */
+    /** How many bytes of an incomplete operation must be buffered; padding after PING is not. */
     private int incompleteKept;
 
     OperationDecoder() {}
@@ -24,16 +24,16 @@ public abstract class OperationDecoder<O extends ConnectionOperations> {
     /**
      * Decodes {@code bytes[from, to)}, the next bytes of a connection.
      *
-     * @return how many bytes were used; fewer than given only if the connection stopped decoding
+     * @return how many bytes were consumed; fewer than given only if the connection stopped decoding
      */
     public final int decode(O connection, DecoderState state, byte[] bytes, int from, int to) {
         return decode(connection, state, bytes, from, to, false);
     }
 
     /**
-     * The same for a caller that may have more bytes at hand.
+     * Decodes the next bytes of a connection for a caller that may have more bytes available.
      *
-     * @param hasMore whether it has: then a last operation that is cut off is left unused, and need not be kept
+     * @param hasMore whether more are available; a truncated last operation is then left unconsumed instead of being buffered
      */
     public final int decode(O connection, DecoderState state, byte[] bytes, int from, int to, boolean hasMore) {
         int position = state.isEmpty() ? from : completeKept(connection, state, bytes, from, to);
@@ -55,7 +55,7 @@ public abstract class OperationDecoder<O extends ConnectionOperations> {
         return position - from;
     }
 
-    /** Adds bytes to a kept operation until it is whole. Returns the position after it, or {@code to}. */
+    /** Appends bytes to a buffered operation until it is complete. Returns the position after it, or {@code to}. */
     private int completeKept(O connection, DecoderState state, byte[] bytes, int from, int to) {
         int position = from;
         while (position < to && connection.isDecoding()) {
@@ -65,7 +65,7 @@ public abstract class OperationDecoder<O extends ConnectionOperations> {
             state.append(bytes, position, take);
             position += take;
             if (state.length() < state.frameLength() - 1) {
-                break; // one byte before the end it is looked at already: that byte must be a CR
+                break; // the operation is already checked one byte before its end, because that byte must be a CR
             }
             int next = nextOperation(connection, state.bytes(), 0, state.length());
             if (next != INCOMPLETE) {
@@ -100,7 +100,7 @@ public abstract class OperationDecoder<O extends ConnectionOperations> {
         switch (verb) {
             case PING -> connection.onPing();
             case PONG -> connection.onPong();
-            default -> {} // +OK needs no answer
+            default -> {} // +OK needs no response
         }
         return end + 1;
     }
@@ -143,7 +143,7 @@ public abstract class OperationDecoder<O extends ConnectionOperations> {
     /**
      * Splits the arguments of {@code verb}, which a blank must follow, into {@code line}.
      *
-     * @return 0 if the line is whole, otherwise {@link #INCOMPLETE} or {@link #STOP}
+     * @return 0 if the line is complete, otherwise {@link #INCOMPLETE} or {@link #STOP}
      */
     final int scanArguments(O connection, Verb verb, ControlLine line, byte[] bytes, int at, int to) {
         if (!verb.matches(bytes, at, to)) {
@@ -167,7 +167,7 @@ public abstract class OperationDecoder<O extends ConnectionOperations> {
         return 0;
     }
 
-    /** Blanks before the first argument do not count for the limit of a line, so they must not be kept either. */
+    /** Blanks before the first argument do not count toward the line limit, so they must not be buffered either. */
     private void keepNoBlanks(Verb verb, boolean onlyBlanks) {
         if (onlyBlanks) {
             incompleteKept = verb.length() + 1;

@@ -3,15 +3,15 @@ package dev.natsbroker.broker.protocol;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.subject.Subjects;
 
-/** Recognises the operations that servers send to each other: over routes, gateways and leaf node connections. */
+/** Decodes the operations that servers send to each other over routes, gateways and leaf node connections. */
 public final class PeerDecoder extends OperationDecoder<PeerOperations> {
-    /** A message may name many queue groups; the length of its line is what limits them. */
+    /** A message may name many queue groups; only the line length limits their number. */
     private static final int ARGUMENTS_MAX = 1 << 16;
 
     private final ControlLine line = new ControlLine(ARGUMENTS_MAX);
     private final PeerMessage message = new PeerMessage();
 
-    /** Where the queue groups that a message is for are shown. */
+    /** The queue names of the current message. */
     public QueueNames queues() {
         return message.queues();
     }
@@ -110,8 +110,8 @@ public final class PeerDecoder extends OperationDecoder<PeerOperations> {
     }
 
     /**
-     * Passes on the message of {@code length} bytes at {@code first}, and those that repeat its control line: comparing a line costs less than
-     * reading it. Returns the position after them.
+     * Dispatches the message of {@code length} bytes at {@code first}, and those that repeat its control line: comparing a line is cheaper
+     * than parsing it. Returns the position after them.
      */
     private int passBurst(PeerOperations peer, byte[] bytes, int first, int length, int to) {
         int lineLength = line.end() - first;
@@ -119,7 +119,7 @@ public final class PeerDecoder extends OperationDecoder<PeerOperations> {
         while (true) {
             message.show(line, bytes);
             peer.onMessage(message);
-            boolean isRepeated = !message.hasReply() // showing one changes the line
+            boolean isRepeated = !message.hasReply() // dispatching a message rearranges its line
                     && to - end >= length
                     && Subjects.equal(bytes, first, bytes, end, lineLength)
                     && bytes[end + length - 2] == '\r'

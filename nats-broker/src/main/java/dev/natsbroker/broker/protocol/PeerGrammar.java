@@ -1,12 +1,12 @@
 package dev.natsbroker.broker.protocol;
 
-/** How operations between servers are written: each kind of link leaves out what is the same for all of its lines. */
+/** The syntax variants of operations between servers: each kind of link omits the fields that are constant for it. */
 public enum PeerGrammar {
     /** A route that carries several accounts. */
     ROUTE(true, true),
-    /** A route for one account, which no line names. */
+    /** A dedicated route for one account, whose lines omit the account. */
     ACCOUNT_ROUTE(false, true),
-    /** A connection between clusters. */
+    /** A gateway connection. */
     GATEWAY(true, false),
     /** A leaf node connection, which belongs to one account. */
     LEAF(false, false);

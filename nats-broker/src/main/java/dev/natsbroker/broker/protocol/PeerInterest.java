@@ -3,22 +3,22 @@ package dev.natsbroker.broker.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What another server says about those who listen there.
+ * A subscription that another server announces or withdraws.
  *
- * @param origin the cluster of the leaf node that listens; null if it is no leaf node
+ * @param origin the cluster of the subscribing leaf node; null if the subscriber is not a leaf node
  * @param account the account; null on a connection that belongs to one account
  * @param subject the subject, with its wildcards
  * @param queue the queue group; null for plain subscriptions
  * @param members how many members the queue group has there, 1 for plain subscriptions
  */
-@SuppressWarnings("ArrayRecordComponent") // bytes as they came; nobody compares these
+@SuppressWarnings("ArrayRecordComponent") // raw bytes; these records are never compared
 public record PeerInterest(
         byte @Nullable [] origin, byte @Nullable [] account, byte[] subject, byte @Nullable [] queue, int members) {
     /**
-     * Reads {@code [origin] [account] subject [queue [members]]}; null if these are no such arguments.
+     * Reads {@code [origin] [account] subject [queue [members]]}; returns null if the arguments are invalid.
      *
      * @param isOfLeaf whether the line is about a leaf node
-     * @param begins whether they listen from now on; then a queue group comes with its members
+     * @param begins whether the interest is added; a queue group then comes with its member count
      */
     static @Nullable PeerInterest read(Arguments arguments, PeerGrammar grammar, boolean isOfLeaf, boolean begins) {
         int at = 0;

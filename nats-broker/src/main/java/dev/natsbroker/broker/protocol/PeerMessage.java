@@ -16,20 +16,20 @@ import org.jspecify.annotations.Nullable;
  *   [origin] [account] subject | queue ... [headers-size] size                   the same without a reply subject
  * </pre>
  *
- * <p>Owned by the decoder, reused for one message after the other.
+ * <p>Owned by the decoder, reused for successive messages.
  */
 public final class PeerMessage {
     private static final int KNOWN_QUEUES = 256;
     private static final byte[] ACK = "$JS.ACK.".getBytes(StandardCharsets.US_ASCII);
-    /** An acknowledgement's subject has at least nine tokens; an {@code @} before that belongs to a name. */
+    /** An ack subject has at least nine tokens; an earlier {@code @} is part of a name. */
     private static final int ACK_DOTS = 8;
 
     private final Message message = new Message();
     private final QueueNames queues = new QueueNames();
-    /** The names of queue groups that came lately, so that each is copied once. */
+    /** A cache of recent queue names, so that each is copied once. */
     private final byte[] @Nullable [] known = new byte[KNOWN_QUEUES] @Nullable [];
 
-    /** The subject that the reply of the message has carried. */
+    /** The original subject that was carried in the message's reply subject. */
     private byte[] subject = new byte[128];
 
     private @Nullable Arguments arguments;
@@ -47,7 +47,7 @@ public final class PeerMessage {
     /**
      * Reads the arguments.
      *
-     * @return what is wrong with them, for the log; null if nothing is
+     * @return the error for the log; null if the arguments are valid
      */
     @Nullable
     String read(Arguments line, PeerGrammar grammar, Verb verb) {
@@ -97,7 +97,7 @@ public final class PeerMessage {
         return replyIndex >= 0;
     }
 
-    /** Shows the message whose body follows {@code line}. What has to stand together is moved in place. */
+    /** Points the view at the message whose body follows {@code line}. Parts that must be contiguous are moved in place. */
     void show(ControlLine line, byte[] bytes) {
         Arguments fields = line.arguments();
         queues.clear();
@@ -112,7 +112,8 @@ public final class PeerMessage {
         if (line.isCanonical()) {
             int tail = fields.start(fields.count() - (headersLength > 0 ? 2 : 1));
             if (replyLength > 0) {
-                // The reply moves to the sizes, over what was copied: queue groups and the subject that it carried.
+                // The reply subject moves next to the sizes, overwriting the queue names and the carried subject,
+                // which were already copied.
                 tail -= replyLength + 1;
                 if (tail != reply) {
                     System.arraycopy(bytes, reply, bytes, tail, replyLength);
@@ -131,8 +132,8 @@ public final class PeerMessage {
     }
 
     /**
-     * JetStream delivers messages under another subject than their own; then the reply subject, an acknowledgement's, carries their own one
-     * after an {@code @}. Returns the position of that, or -1.
+     * If JetStream delivers a message under a subject other than its own, the ack reply subject carries the original subject after an
+     * {@code @}. Returns the position of the {@code @}, or -1.
      */
     private static int carriedSubject(byte[] bytes, int reply, int length) {
         if (length <= ACK.length || !Subjects.equal(ACK, 0, bytes, reply, ACK.length)) {
@@ -168,7 +169,7 @@ public final class PeerMessage {
         return name;
     }
 
-    /** Other blanks than single ones, or no CR: the tail is written again. */
+    /** Rewrites the tail of a line that has irregular blanks or no CR. */
     private void writeTail(byte[] bytes, int replyStart, int replyLength, int bodyStart) {
         byte[] numbers = ControlLines.sizes(headersLength, size);
         int reply = replyLength == 0 ? 0 : replyLength + 1;
@@ -187,7 +188,7 @@ public final class PeerMessage {
         return message;
     }
 
-    /** The queue groups that this server has to serve. */
+    /** The queue groups that this server must deliver to. */
     public QueueNames queues() {
         return queues;
     }

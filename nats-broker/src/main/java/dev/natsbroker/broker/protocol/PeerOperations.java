@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.protocol;
 
-/** What another server says, as {@link PeerDecoder} recognises it. */
+/** Receives the server operations that {@link PeerDecoder} decodes. */
 public interface PeerOperations extends ConnectionOperations {
-    /** How the other server writes its lines. */
+    /** The syntax variant of the remote server's lines. */
     PeerGrammar grammar();
 
     /** The limit for headers and payload of one message, in bytes. */
@@ -11,13 +11,13 @@ public interface PeerOperations extends ConnectionOperations {
     /** Whether only CONNECT is allowed now. */
     boolean connectRequired();
 
-    /** RS+ or LS+: so many listen there. */
+    /** RS+ or LS+: remote interest was added or updated. */
     void onInterest(PeerInterest interest);
 
-    /** RS- or LS-: nobody listens there any more. */
+    /** RS- or LS-: remote interest was removed. */
     void onInterestEnded(PeerInterest interest);
 
-    /** A+ or A-: whether messages of {@code account} are wanted at all. */
+    /** A+ or A-: whether the remote server has any interest in {@code account}. */
     void onAccountInterest(byte[] account, boolean isWanted);
 
     /** RMSG, HMSG or LMSG; valid during the call. */

@@ -3,11 +3,11 @@ package dev.natsbroker.broker.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The errors with a fixed text that a client is sent as {@code -ERR '...'}, and how the connection ends, if it does.
+ * The errors with a fixed text that are sent to a client as {@code -ERR '...'}, with the close reason of those that close the connection.
  * Errors that quote what the client sent are in {@link ControlLines}.
  */
 public enum ProtocolError {
-    /** Bytes that are no operation, or a payload not followed by CRLF. */
+    /** An unknown operation, or a payload not followed by CRLF. */
     UNKNOWN_OPERATION("Unknown Protocol Operation", CloseReason.PROTOCOL_VIOLATION),
     /** The arguments of an operation are longer than {@code max_control_line}. */
     MAX_CONTROL_LINE("maximum control line exceeded", CloseReason.MAX_CONTROL_LINE_EXCEEDED),
@@ -17,11 +17,11 @@ public enum ProtocolError {
     AUTHORIZATION_VIOLATION("Authorization Violation", CloseReason.AUTHENTICATION_FAILURE),
     /** No CONNECT in time. */
     AUTHENTICATION_TIMEOUT("Authentication Timeout", CloseReason.AUTHENTICATION_TIMEOUT),
-    /** What let the user in holds no longer. */
+    /** The user's credentials have expired. */
     AUTHENTICATION_EXPIRED("User Authentication Expired", CloseReason.AUTHENTICATION_EXPIRED),
     /** The user's account has expired, or was deleted. */
     ACCOUNT_EXPIRED("Account Authentication Expired", CloseReason.AUTHENTICATION_EXPIRED),
-    /** Who let the user in has taken that back. */
+    /** The user's credentials were revoked. */
     AUTHENTICATION_REVOKED("User Authentication Revoked", CloseReason.CREDENTIALS_REVOKED),
     /** {@code protocol} is neither 0 nor 1. */
     INVALID_CLIENT_PROTOCOL("invalid client protocol", CloseReason.BAD_CLIENT_PROTOCOL_VERSION),
@@ -33,18 +33,18 @@ public enum ProtocolError {
     /** The account has its maximum of clients. */
     MAX_ACCOUNT_CONNECTIONS(
             "maximum account active connections exceeded", CloseReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED),
-    /** Too many TLS handshakes a second. */
+    /** The TLS handshake rate limit is exceeded. */
     CONNECTION_THROTTLED(
             "Connection throttling is active. Please try again later.", CloseReason.MAX_CONNECTIONS_EXCEEDED),
     /** Too many unanswered PINGs. */
     STALE_CONNECTION("Stale Connection", CloseReason.STALE_CONNECTION),
     /** The user's account could not be bound. */
     FAILED_ACCOUNT_REGISTRATION("Failed Account Registration", CloseReason.MISSING_ACCOUNT),
-    /** One subscription too many; the connection stays. */
+    /** The subscription limit is exceeded; the connection stays open. */
     MAX_SUBSCRIPTIONS("maximum subscriptions exceeded", null),
-    /** SUB with an invalid subject; the connection stays. */
+    /** SUB with an invalid subject; the connection stays open. */
     INVALID_SUBJECT("Invalid Subject", null),
-    /** PUB of a pedantic client with an invalid subject; the connection stays and the message is routed. */
+    /** PUB of a pedantic client with an invalid subject; the connection stays open and the message is routed. */
     INVALID_PUBLISH_SUBJECT("Invalid Publish Subject", null);
 
     private final byte[] line;
@@ -67,7 +67,7 @@ public enum ProtocolError {
         return line;
     }
 
-    /** The reason with which the connection is closed, or null if it stays. */
+    /** The reason with which the connection is closed, or null if it stays open. */
     public @Nullable CloseReason closeReason() {
         return closeReason;
     }

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.protocol;
 import dev.natsbroker.broker.message.Message;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the arguments of PUB and HPUB and shows the message after them. Owned by the decoder; reuses one message. */
+/** Reads the arguments of PUB and HPUB and provides a view of the message that follows. Owned by the decoder; reuses one message. */
 final class PublishDecoder {
     private static final int INVALID = -1;
 
@@ -73,11 +73,11 @@ final class PublishDecoder {
         return message;
     }
 
-    /** Writes the tail again: single blanks, CRLF, and for an empty header block no header size. */
+    /** Rewrites the tail: single blanks, CRLF, and for an empty header block no header size. */
     private void buildTail(Arguments arguments, int bodyStart) {
         int count = arguments.count();
         int omittedIndex = hasEmptyHeaders ? count - 2 : -1;
-        int length = size + 3; // the last blank makes room for CR; LF and the payload's CRLF come on top
+        int length = size + 3; // the last blank is replaced by CR; LF and the payload's CRLF are added
         for (int i = 1; i < count; i++) {
             length += i == omittedIndex ? 0 : arguments.length(i) + 1;
         }

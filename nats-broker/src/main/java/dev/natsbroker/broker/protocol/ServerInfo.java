@@ -11,14 +11,14 @@ import tools.jackson.core.json.JsonFactory;
 /**
  * The fields of INFO that are the same for all clients of a listener, and the encoder that adds a connection's own.
  *
- * @param serverId the server's public key, new for every start
+ * @param serverId the server's public key, regenerated at every start
  * @param serverName the configured name, or the id
- * @param version the nats-server version that this broker is compatible with; clients switch features on it
+ * @param version the nats-server version that this broker is compatible with; clients enable features based on it
  * @param runtime the Java version, in the field where clients expect Go's
  * @param jetStream whether the server has JetStream
  * @param domain name of the JetStream domain; null for none
- * @param connectUrls addresses of the cluster's servers; empty on a lone server
- * @param xkey the server's public curve key; null if nobody needs it
+ * @param connectUrls addresses of the cluster's servers; empty on a standalone server
+ * @param xkey the server's public curve key; null if it is not needed
  */
 public record ServerInfo(
         String serverId,
@@ -47,11 +47,11 @@ public record ServerInfo(
     private static final byte[] SUFFIX = " \r\n".getBytes(StandardCharsets.US_ASCII);
 
     /**
-     * What differs from connection to connection.
+     * The connection-specific fields.
      *
      * @param nonce what an NKey client signs, if NKeys are in use
-     * @param hideAuthRequired whether the connection gets in without credentials, as the first INFO of {@code no_auth_user} says
-     * @param connectInfo the answer to the first PING, or null in the first INFO
+     * @param hideAuthRequired whether to omit {@code auth_required}, as in the first INFO of a server with {@code no_auth_user}
+     * @param connectInfo the response to the first PING, or null in the first INFO
      */
     public record Personal(
             long clientId,
@@ -68,17 +68,17 @@ public record ServerInfo(
      */
     public record ConnectInfo(String account, boolean systemAccount) {}
 
-    /** The same for a connection that is encrypted already, whatever other connections may choose. */
+    /** Returns a copy that requires TLS, for a connection that is already encrypted, even if TLS is optional for others. */
     public ServerInfo requiringTls() {
         return with(true, cluster, connectUrls, lameDuck);
     }
 
-    /** The same for a client that shall look for another server. */
+    /** Returns a copy in lame duck mode, for a client that should reconnect elsewhere. */
     public ServerInfo inLameDuckMode() {
         return with(tlsRequired, cluster, connectUrls, true);
     }
 
-    /** The same for a server of the cluster {@code name}, whose servers have the addresses {@code urls}. */
+    /** Returns a copy for a server of the cluster {@code name}, whose servers have the addresses {@code urls}. */
     public ServerInfo inCluster(String name, List<String> urls) {
         return with(tlsRequired, name, urls, lameDuck);
     }

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.protocol;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** The verbs that a client or another server may send; letters of either case count as equal. */
+/** The verbs that a client or another server may send; they are case-insensitive. */
 enum Verb {
     CONNECT("connect"),
     PUB("pub"),
@@ -15,13 +15,13 @@ enum Verb {
     OK("+ok"),
     ERR("-err"),
     INFO("info"),
-    /** A subscription of another server's clients, and its end. */
+    /** Adds or removes the interest of another server's clients. */
     INTEREST("rs+"),
     NO_INTEREST("rs-"),
-    /** The same for those of a leaf node; among leaf nodes, for all. */
+    /** Adds or removes the interest of a leaf node; on a leaf node connection, any interest. */
     LEAF_INTEREST("ls+"),
     NO_LEAF_INTEREST("ls-"),
-    /** Messages of a whole account are wanted, or not. */
+    /** Adds or removes the interest in a whole account. */
     ACCOUNT_INTEREST("a+"),
     NO_ACCOUNT_INTEREST("a-"),
     ROUTED_MESSAGE("rmsg"),
@@ -45,7 +45,7 @@ enum Verb {
         return letters.length;
     }
 
-    /** Whether the bytes at {@code at} are this verb, as far as there are bytes. */
+    /** Whether the available bytes at {@code at} match this verb. */
     boolean matches(byte[] bytes, int at, int to) {
         int available = Math.min(letters.length, to - at);
         for (int i = 0; i < available; i++) {

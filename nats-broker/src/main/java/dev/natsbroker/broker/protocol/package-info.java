@@ -1,4 +1,4 @@
-/** The client grammar: decoder, encoder, limits and the catalogue of protocol errors. */
+/** The client grammar: decoder, encoder, limits and the list of protocol errors. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.protocol;

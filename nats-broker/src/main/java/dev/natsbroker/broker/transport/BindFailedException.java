@@ -4,7 +4,7 @@ import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import org.jspecify.annotations.Nullable;
 
-/** A port could not be opened. The message names the address and the system's reason. */
+/** Thrown if a port cannot be bound. The message names the address and the operating system's error. */
 public final class BindFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

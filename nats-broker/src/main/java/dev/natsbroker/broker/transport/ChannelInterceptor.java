@@ -3,17 +3,17 @@ package dev.natsbroker.broker.transport;
 import dev.natsbroker.broker.connection.ClientConnection;
 import io.netty.channel.Channel;
 
-/** Is shown the connections of clients, to put handlers of its own between socket and broker: for tests that break something. */
+/** Intercepts client connections to insert handlers between the socket and the broker, for fault injection in tests. */
 @FunctionalInterface
 public interface ChannelInterceptor {
-    /** Leaves every connection as it is. */
+    /** Leaves every connection unchanged. */
     ChannelInterceptor NONE = (channel, client) -> {};
 
     /**
      * A client has connected, and nothing was sent to it yet. Called on the channel's event loop.
      *
-     * @param channel its pipeline begins with the socket's end
-     * @param client the connection behind it
+     * @param channel the channel, whose pipeline starts at the socket
+     * @param client the client connection at the end of the pipeline
      */
     void accepted(Channel channel, ClientConnection client);
 }

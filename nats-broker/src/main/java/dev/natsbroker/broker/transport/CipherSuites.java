@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The cipher suites by the names of nats-server's configuration, which are Go's. As there, the suites of TLS 1.3 are always
- * on: {@code cipher_suites} is about TLS 1.2.
+ * Selects cipher suites by their names in nats-server's configuration, which are Go's. As in nats-server, the TLS 1.3 suites are always
+ * enabled; {@code cipher_suites} applies to TLS 1.2.
  */
 final class CipherSuites {
     private static final List<String> TLS_1_3 =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
-    /** What TLS 1.2 may use by default, the best first. */
+    /** The default suites for TLS 1.2, in order of preference. */
     private static final List<String> SECURE = List.of(
             "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
             "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
@@ -29,11 +29,11 @@ final class CipherSuites {
     private CipherSuites() {}
 
     /**
-     * The suites to switch on, by their names in the JDK.
+     * The suites to enable, by their names in the JDK.
      *
      * @param configured the names that were configured; empty for the default
-     * @param supported what the JDK can do and its security policy allows
-     * @throws TlsSetupException if a name is unknown, is of a weak suite that was not allowed, or all are switched off in this JDK
+     * @param supported the suites that the JDK supports and its security policy allows
+     * @throws TlsSetupException if a name is unknown or names a weak suite that was not allowed, or if all are disabled in this JDK
      */
     static List<String> select(List<String> configured, boolean allowInsecure, Set<String> supported) {
         configured.forEach(CipherSuites::requireKnown);
@@ -60,7 +60,7 @@ final class CipherSuites {
         }
     }
 
-    /** The JDK keeps the names of the time of SSL for the suites of that time. */
+    /** The JDK still uses SSL-era names for the suites of that era. */
     private static String jdkName(String name, Set<String> supported) {
         String old = "SSL_" + name.substring("TLS_".length());
         return supported.contains(old) ? old : name;
@@ -72,7 +72,7 @@ final class CipherSuites {
                         .anyMatch(name -> selected.contains(name) || selected.contains(jdkName(name, selected)));
         if (!usable) {
             throw new TlsSetupException("none of the configured cipher suites can be used, the Java runtime "
-                    + Runtime.version().feature() + " has switched them off (jdk.tls.disabledAlgorithms): "
+                    + Runtime.version().feature() + " has disabled them (jdk.tls.disabledAlgorithms): "
                     + String.join(", ", configured));
         }
     }

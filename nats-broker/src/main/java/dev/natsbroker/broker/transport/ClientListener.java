@@ -7,7 +7,7 @@ import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** The port that clients connect to. */
+/** The listener for client connections. */
 public final class ClientListener implements AutoCloseable {
     private final SocketListener sockets;
     private final Acceptor acceptor;
@@ -18,11 +18,11 @@ public final class ClientListener implements AutoCloseable {
     }
 
     /**
-     * Opens {@code port} of {@code host}, 0 for a free one; clients are served from {@link #accept()} on.
+     * Binds {@code port} on {@code host}, or a random free port for 0; clients are served once {@link #accept()} is called.
      *
      * @param tls the TLS of the port, or null for plain text
-     * @param proxied whether proxies may say first for whom they connect
-     * @param interceptor is shown each connection
+     * @param proxied whether connections may start with a PROXY protocol header
+     * @param interceptor is called for each connection
      * @throws BindFailedException if the address cannot be listened on
      */
     public static ClientListener bind(
@@ -41,7 +41,7 @@ public final class ClientListener implements AutoCloseable {
         }
     }
 
-    /** Makes a client of each socket. */
+    /** Creates a client connection for each socket. */
     private static final class Acceptor implements SocketListener.Acceptor {
         private final Network network;
         private final Clients clients;
@@ -88,22 +88,22 @@ public final class ClientListener implements AutoCloseable {
         }
     }
 
-    /** The address that is listened on. */
+    /** The listen address. */
     public InetSocketAddress address() {
         return sockets.address();
     }
 
-    /** Begins to accept clients. Those that came since {@link #bind} wait in the system's queue until now. */
+    /** Starts accepting clients. Connections made since {@link #bind} wait in the accept backlog until then. */
     public void accept() {
         sockets.accept();
     }
 
-    /** The TLS of the connections that come from now on, or null for plain text. */
+    /** Sets the TLS of new connections; null for plain text. */
     public void useTls(@Nullable TlsSetup tls) {
         acceptor.tls = tls;
     }
 
-    /** Stops listening; open connections stay. */
+    /** Stops listening; existing connections stay open. */
     @Override
     public void close() {
         sockets.close();

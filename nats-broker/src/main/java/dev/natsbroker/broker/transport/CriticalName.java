@@ -5,19 +5,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mark "critical" of the subject's alternative names, set and taken away in the bytes of a certificate. RFC 5280 wants it where the
- * subject is empty, and the JDK does not read a certificate without it; many authorities leave it out all the same.
+ * Adds and removes the "critical" flag of the subject alternative name extension in an encoded certificate. RFC 5280 requires the flag if the
+ * subject is empty, and the JDK rejects such a certificate without it, but many CAs omit it.
  */
 final class CriticalName {
     /** id-ce-subjectAltName (2.5.29.17). */
     private static final byte[] ALTERNATIVE_NAMES = {0x55, 0x1D, 0x11};
 
-    /** True as BER has it. DER, and so every issuer, writes 0xFF: this tells our mark from theirs. */
+    /** A BER encoding of true. DER, and so every issuer, uses 0xFF, which distinguishes our flag from theirs. */
     private static final byte[] OURS = {1};
 
     private CriticalName() {}
 
-    /** The certificate with the mark; null if it has that already, has no such names, or is none. */
+    /** Returns the certificate with the flag; null if it already has the flag, lacks the extension, or is not a certificate. */
     static byte @Nullable [] addTo(byte[] certificate) {
         try {
             List<Der> parts = Der.parse(certificate).parts();
@@ -32,14 +32,14 @@ final class CriticalName {
         }
     }
 
-    /** The certificate as its issuer wrote it. */
+    /** Returns the certificate as originally issued. */
     static byte[] removeFrom(byte[] certificate) {
         List<Der> parts = Der.parse(certificate).parts();
         parts.set(0, Der.parse(removeFromSigned(parts.get(0).encode())));
         return Der.of(Der.SEQUENCE, parts).encode();
     }
 
-    /** The signed part of a certificate as its issuer wrote it; other bytes as they are. */
+    /** Returns the signed part of a certificate as originally issued; other input is returned unchanged. */
     static byte[] removeFromSigned(byte[] signedPart) {
         try {
             Der changed = change(Der.parse(signedPart), false);

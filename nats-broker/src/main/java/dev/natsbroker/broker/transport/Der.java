@@ -8,7 +8,7 @@ import java.util.List;
 /**
  * An element of DER (X.690), as far as certificates need it: tags of one byte, lengths of up to four.
  *
- * @param tag what it is
+ * @param tag the type tag
  * @param content its bytes, for a constructed element those of its parts
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -25,7 +25,7 @@ record Der(int tag, byte[] content) {
     static Der parse(byte[] bytes) {
         List<Der> elements = parseAll(bytes);
         if (elements.size() != 1) {
-            throw new IllegalArgumentException(elements.size() + " elements where there must be one");
+            throw new IllegalArgumentException(elements.size() + " elements, expected one");
         }
         return elements.get(0);
     }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.netty.resources.LoopResources;
 
 /**
- * The event loops of a broker, each with what its connections share. Threads are daemons named {@code nats-...} and end with
+ * The event loops of a broker, each with the state that its connections share. Threads are daemons named {@code nats-...} and terminate on
  * {@link #close()}.
  */
 public final class EventLoops implements Network {
@@ -40,8 +40,8 @@ public final class EventLoops implements Network {
     /**
      * Starts {@code count} loops.
      *
-     * @param preferNative whether to use the system's own transport (epoll) where it loads
-     * @param random a source that may be used from several threads; each loop gets one of its own from it
+     * @param preferNative whether to use the native transport (epoll) if it is available
+     * @param random a thread-safe random generator, from which each loop's own generator is seeded
      */
     public EventLoops(String name, int count, boolean preferNative, BrokerClock clock, RandomGenerator random) {
         this.preferNative = preferNative;
@@ -64,7 +64,7 @@ public final class EventLoops implements Network {
     }
 
     /**
-     * Fails unless the transport can be had; {@code AUTO} takes what there is.
+     * Fails unless the transport is available; {@code AUTO} always is.
      *
      * @throws IllegalArgumentException with the reason
      */
@@ -74,7 +74,7 @@ public final class EventLoops implements Network {
         }
     }
 
-    /** @param problem why it does not load; null if it does */
+    /** @param problem why epoll is unavailable; null if it is available */
     static void requireEpoll(@Nullable Throwable problem) {
         if (problem != null) {
             Throwable cause = problem.getCause() == null ? problem : problem.getCause();
@@ -93,15 +93,15 @@ public final class EventLoops implements Network {
     }
 
     /**
-     * Whether a read of this transport ends before the next one begins, so that all connections of a loop can read into one buffer. With io_uring,
-     * which Reactor Netty takes where an application has its library on the class path, the system fills the buffers of many connections at the
-     * same time.
+     * Whether this transport completes one read before it starts the next, so that all connections of a loop can share one read buffer. With
+     * io_uring, which Reactor Netty selects if its library is on the class path, the kernel fills the buffers of many connections
+     * concurrently.
      */
     static boolean readsOneByOne(String transport) {
         return !transport.equals("iouring");
     }
 
-    /** The number of loops for a machine with {@code processors}: few loops mean few hand-overs between threads. */
+    /** The number of loops for a machine with {@code processors}: fewer loops mean fewer handoffs between threads. */
     public static int automaticCount(int processors) {
         return Math.max(1, processors / 2);
     }
@@ -163,7 +163,7 @@ public final class EventLoops implements Network {
         return contexts;
     }
 
-    /** Lets the loops finish the tasks that they have, stops them, and waits for their threads. */
+    /** Lets the loops finish their queued tasks, stops them, and waits for their threads. */
     @Override
     public void close() {
         sockets.closeAll();

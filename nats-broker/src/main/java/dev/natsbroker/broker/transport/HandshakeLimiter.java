@@ -6,21 +6,21 @@ import dev.natsbroker.broker.runtime.Timers;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Lets so many TLS handshakes begin in a second, and reports once a second how many it refused. Thread-safe. */
+/** Limits the number of TLS handshakes per second, and logs once a second how many it rejected. Thread-safe. */
 final class HandshakeLimiter {
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final long limit;
     private final BrokerClock clock;
     private final ServerLog log;
-    /** Taken once for each connection that wants TLS. */
+    /** Acquired once for each TLS connection. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private long begun;
     private long refused;
     private long secondStart;
 
-    /** @param limit handshakes per second; 0 for any number */
+    /** @param limit handshakes per second; 0 for no limit */
     HandshakeLimiter(long limit, BrokerClock clock, ServerLog log) {
         this.limit = limit;
         this.clock = clock;
@@ -31,7 +31,7 @@ final class HandshakeLimiter {
     /**
      * Whether one more handshake may begin now.
      *
-     * @param timers the caller's, for the report
+     * @param timers the caller's timers, which schedule the log line
      */
     boolean admit(Timers timers) {
         if (limit <= 0) {

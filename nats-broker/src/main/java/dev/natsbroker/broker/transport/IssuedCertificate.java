@@ -11,10 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A certificate whose issuer can be asked whether it was revoked.
+ * A certificate with its issuer, for an OCSP request.
  *
- * @param certificate may name a responder (OCSP)
- * @param issuer has signed it
+ * @param certificate the certificate, which may name an OCSP responder
+ * @param issuer the certificate that signed it
  * @see <a href="https://www.rfc-editor.org/rfc/rfc6960">RFC 6960</a>
  */
 record IssuedCertificate(X509Certificate certificate, X509Certificate issuer) {
@@ -26,7 +26,7 @@ record IssuedCertificate(X509Certificate certificate, X509Certificate issuer) {
     private static final int NULL = 0x05;
     private static final int URI_NAME = 0x86;
 
-    /** Where its issuer answers by HTTP; null if the certificate names no such place. */
+    /** The HTTP URL of the OCSP responder; null if the certificate names none. */
     @Nullable
     URI responder() {
         byte[] extension = certificate.getExtensionValue(AUTHORITY_INFO_ACCESS);
@@ -55,7 +55,7 @@ record IssuedCertificate(X509Certificate certificate, X509Certificate issuer) {
         }
     }
 
-    /** The question for the responder. It names the issuer by hashes, of which all responders understand those of SHA-1. */
+    /** The encoded OCSP request. It identifies the issuer by SHA-1 hashes, which all responders support. */
     byte[] request() {
         byte[] keyBits =
                 Der.parse(issuer.getPublicKey().getEncoded()).parts().get(1).content();

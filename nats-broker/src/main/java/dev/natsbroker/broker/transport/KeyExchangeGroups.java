@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the key exchange of TLS to the groups of {@code curve_preferences}. Immutable.
  *
- * <p>The JDK has a setter for that since Java 20. Before, constraints do it; but an old JDK asks the same question for the curve of
- * a certificate's key, so there the curves of our certificates and authorities stay on, too.
+ * <p>The JDK has a setter for this since Java 20. Older JDKs need algorithm constraints, which they also apply to the curve of a certificate's
+ * key, so the curves of our certificates and CAs stay enabled there.
  */
 final class KeyExchangeGroups {
     /** JDK names by the names of nats-server's configuration. */
@@ -31,7 +31,7 @@ final class KeyExchangeGroups {
             "CurveP384", "secp384r1",
             "CurveP521", "secp521r1");
 
-    /** With post-quantum parts; taken along for the Java runtimes to come. */
+    /** The hybrid post-quantum groups, included for future Java runtimes. */
     private static final Set<String> HYBRID = Set.of("X25519MLKEM768", "SecP256r1MLKEM768", "SecP384r1MLKEM1024");
 
     private static final @Nullable Method SET_NAMED_GROUPS = setter();
@@ -62,7 +62,7 @@ final class KeyExchangeGroups {
     /**
      * The limits for {@code configured} names, or null if none are configured.
      *
-     * @param certificates which have to be usable all the same
+     * @param certificates the certificates that must remain usable
      * @throws TlsSetupException if a name is unknown, or the JDK has none of the groups
      */
     static @Nullable KeyExchangeGroups of(List<String> configured, Collection<X509Certificate> certificates) {
@@ -80,12 +80,12 @@ final class KeyExchangeGroups {
         if (names.stream().noneMatch(CLASSIC::containsValue)) {
             throw new TlsSetupException(
                     "curve_preferences " + configured
-                            + " has no key exchange that every Java runtime can do: add X25519, CurveP256, CurveP384 or CurveP521");
+                            + " has no key exchange that every Java runtime supports: add X25519, CurveP256, CurveP384 or CurveP521");
         }
         return new KeyExchangeGroups(names, certificates);
     }
 
-    /** Puts the limits into the parameters of a connection. */
+    /** Applies the restriction to the parameters of a connection. */
     void applyTo(SSLParameters parameters) {
         if (SET_NAMED_GROUPS == null) {
             parameters.setAlgorithmConstraints(constraints);
@@ -94,11 +94,11 @@ final class KeyExchangeGroups {
         try {
             SET_NAMED_GROUPS.invoke(parameters, (Object) names.toArray(String[]::new));
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("The JDK does not take the key exchange groups " + names, e);
+            throw new IllegalStateException("The JDK rejects the key exchange groups " + names, e);
         }
     }
 
-    /** Says no to the key exchange with other groups, and nothing to all else. */
+    /** Rejects key exchange with other groups, and permits everything else. */
     private record GroupConstraints(Set<String> permitted) implements AlgorithmConstraints {
         private static final List<String> GROUP_PREFIXES = List.of("x25519", "x448", "secp", "sect", "ffdhe");
 

@@ -9,8 +9,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
 /**
- * One read buffer for all connections of an event loop: a connection needs it only while its bytes are decoded, so an idle
- * connection holds none. One read is served before the next is made. Owned by the loop.
+ * One read buffer for all connections of an event loop: a connection needs it only while its bytes are decoded, so an idle connection holds
+ * none. Each read is processed before the next one starts. Owned by the loop.
  */
 final class LoopReadBuffer {
     private ByteBuf shared = allocate(LoopContext.READ_SIZE);
@@ -19,14 +19,14 @@ final class LoopReadBuffer {
         return Unpooled.unreleasableBuffer(Unpooled.directBuffer(capacity, capacity));
     }
 
-    /** Has {@code channel} read into this buffer; to be called before its first read. */
+    /** Makes {@code channel} read into this buffer; must be called before its first read. */
     void shareWith(Channel channel) {
         ReadSize size = new ReadSize();
         channel.attr(ReadSize.KEY).set(size);
         channel.config().setRecvByteBufAllocator(new Reads(size));
     }
 
-    /** Netty reads up to the end of a buffer, so a smaller read begins further in. */
+    /** Netty reads up to the end of a buffer, so a smaller read starts at a later offset. */
     private ByteBuf withSpace(int bytes) {
         if (shared.capacity() < bytes) {
             ByteBuf larger = allocate(bytes);
@@ -50,7 +50,7 @@ final class LoopReadBuffer {
         }
 
         @Override
-        @SuppressWarnings("deprecation") // Handle is what the super class asks for
+        @SuppressWarnings("deprecation") // the superclass requires Handle
         public Handle newHandle() {
             return new MaxMessageHandle() {
                 @Override

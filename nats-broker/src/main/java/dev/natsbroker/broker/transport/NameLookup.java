@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds the addresses of a host, in the hosts file or by DNS. Nothing is cached, as the JDK and Reactor Netty would: a server that is
- * started again in a container has another address at once. Thread-safe.
+ * Resolves host names, from the hosts file or by DNS. Unlike in the JDK and Reactor Netty, results are not cached, because a server that
+ * restarts in a container immediately has a new address. Thread-safe.
  */
 final class NameLookup {
     private final EventLoops loops;

@@ -30,11 +30,11 @@ import javax.net.ssl.TrustManagerFactory;
 import org.apiguardian.api.API;
 
 /**
- * Lets this JVM read certificates with an empty subject whose alternative names are not marked critical, as service meshes and
- * cert-manager issue them to clients. The JDK refuses them in the middle of the handshake, where only a security provider has a say.
+ * Lets this JVM parse certificates with an empty subject whose alternative names are not marked critical, which service meshes and
+ * cert-manager issue to clients. The JDK rejects them during the handshake, where only a security provider can intervene.
  *
- * <p>The certificate is read as if it had the mark. Its signature is over the bytes without it, so trust in client certificates goes
- * with {@link UnmarkedSignature}.
+ * <p>Such a certificate is parsed as if it had the critical flag. Its signature covers the bytes without the flag, so client certificates are
+ * verified with {@link UnmarkedSignature}.
  */
 @API(status = API.Status.STABLE)
 public final class NamelessCertificates {
@@ -42,7 +42,7 @@ public final class NamelessCertificates {
 
     private NamelessCertificates() {}
 
-    /** Does so from now on, for everything in this JVM; calling it again is fine. */
+    /** Enables such certificates for the whole JVM. Idempotent. */
     public static void allow() {
         if (Security.getProvider(READER) == null) {
             Security.addProvider(new UnmarkedSignature.Source());
@@ -51,7 +51,7 @@ public final class NamelessCertificates {
     }
 
     /**
-     * The bytes of a certificate as its issuer wrote them.
+     * The bytes of a certificate as originally issued.
      *
      * @hidden
      */
@@ -67,7 +67,7 @@ public final class NamelessCertificates {
         Security.removeProvider(UnmarkedSignature.PROVIDER);
     }
 
-    /** Trust in these authorities, as the JDK's own factory makes it, which accepts such certificates where they can be read. */
+    /** A trust manager factory for these CAs that behaves like the JDK's, but also accepts such certificates if they can be parsed. */
     static TrustManagerFactory trust(List<X509Certificate> authorities) {
         try {
             KeyStore store = KeyStore.getInstance("PKCS12");
@@ -80,17 +80,17 @@ public final class NamelessCertificates {
                 factory.init(store);
             } else {
                 PKIXBuilderParameters parameters = new PKIXBuilderParameters(store, new X509CertSelector());
-                parameters.setRevocationEnabled(false); // as without parameters
+                parameters.setRevocationEnabled(false); // the same as the default without parameters
                 accept(parameters);
                 factory.init(new CertPathTrustManagerParameters(parameters));
             }
             return factory;
         } catch (GeneralSecurityException | IOException e) {
-            throw new TlsSetupException("The certificates of the authorities cannot be used: " + e.getMessage(), e);
+            throw new TlsSetupException("The CA certificates cannot be used: " + e.getMessage(), e);
         }
     }
 
-    /** Lets a check of a chain accept such certificates where they can be read. */
+    /** Configures chain validation to accept such certificates if they can be parsed. */
     static void accept(PKIXParameters parameters) {
         if (Security.getProvider(UnmarkedSignature.PROVIDER) != null) {
             parameters.setSigProvider(UnmarkedSignature.PROVIDER);
@@ -115,7 +115,7 @@ public final class NamelessCertificates {
         }
     }
 
-    /** The JDK's factory, which gets a certificate that it refuses a second time, with the mark. */
+    /** Delegates to the JDK's factory, and retries a rejected certificate with the critical flag added. */
     private static final class Factory extends CertificateFactorySpi {
         private final CertificateFactory jdk;
 

@@ -10,19 +10,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** Asks the responders that certificates name. Thread-safe; nothing here waits. */
+/** Queries the OCSP responders that certificates name. Thread-safe and non-blocking. */
 final class OcspClient {
     private static final int OK = 200;
 
-    /** Responders are simple servers: an offer to go on with HTTP/2 would be too much for some. */
+    /** Responders are simple servers, and some cannot handle an HTTP/2 upgrade request. */
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     /**
-     * The bytes of an answer; an {@link IOException} if there is none.
+     * Fetches an OCSP response; fails with an {@link IOException} if there is none.
      *
-     * @param responder where to ask
-     * @param timeout for the whole answer
+     * @param responder the URL of the responder
+     * @param timeout the timeout for the complete response
      */
     CompletableFuture<byte[]> ask(URI responder, IssuedCertificate about, Duration timeout) {
         HttpRequest request = HttpRequest.newBuilder(responder)

@@ -22,11 +22,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a responder says about one certificate.
+ * An OCSP response for one certificate.
  *
- * @param status whether it was revoked
- * @param from when that is known to be so
- * @param until when the responder will know more; null if it does not say
+ * @param status the revocation status
+ * @param from the time at which the status is known to be correct (thisUpdate)
+ * @param until the time of the next update (nextUpdate); null if the response has none
  */
 record OcspResponse(Status status, Instant from, @Nullable Instant until) {
     enum Status {
@@ -35,7 +35,7 @@ record OcspResponse(Status status, Instant from, @Nullable Instant until) {
         UNKNOWN
     }
 
-    /** What the JDK says when everything about a response is right but that it knows nothing. */
+    /** The JDK's message for a response that is valid but has the status unknown. */
     private static final String AUTHENTIC_BUT_UNKNOWN = "Certificate's revocation status is unknown";
 
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMddHHmmssX");
@@ -48,10 +48,10 @@ record OcspResponse(Status status, Instant from, @Nullable Instant until) {
     private static final int SERIAL_NUMBER = 3;
 
     /**
-     * Reads a response, which is believed only if the issuer, or whom it has told to, has signed it.
+     * Parses a response, which is trusted only if the issuer or its delegated responder has signed it.
      *
-     * @param now is neither before the response nor long after it
-     * @throws GeneralSecurityException if it is not a response about {@code link} that can be believed
+     * @param now the current time, which must be neither before the response nor long after it
+     * @throws GeneralSecurityException if it is not a trustworthy response for {@code link}
      */
     static OcspResponse read(byte[] bytes, IssuedCertificate link, Instant now) throws GeneralSecurityException {
         Status status = authenticStatus(bytes, link, now);
@@ -63,11 +63,11 @@ record OcspResponse(Status status, Instant from, @Nullable Instant until) {
                     time(single.get(FROM)),
                     end == null || end.tag() != CONTEXT_0 ? null : time(Der.parse(end.content())));
         } catch (IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
-            throw new GeneralSecurityException("the response is damaged: " + e.getMessage(), e);
+            throw new GeneralSecurityException("the response is malformed: " + e.getMessage(), e);
         }
     }
 
-    /** Leaves it to the JDK to check all that makes a response believable. */
+    /** Delegates the verification of the response to the JDK. */
     private static Status authenticStatus(byte[] bytes, IssuedCertificate link, Instant now)
             throws GeneralSecurityException {
         CertPathValidator validator = CertPathValidator.getInstance("PKIX");
@@ -94,7 +94,7 @@ record OcspResponse(Status status, Instant from, @Nullable Instant until) {
         }
     }
 
-    /** The parts of the answer about the certificate with this number, as RFC 6960 nests them. */
+    /** The fields of the single response for the certificate with this serial number, as nested in RFC 6960. */
     private static List<Der> answerAbout(BigInteger serialNumber, byte[] bytes) {
         Der wrapped = Der.parse(Der.parse(bytes).parts().get(1).content());
         Der basic = Der.parse(wrapped.parts().get(1).content());
@@ -106,7 +106,7 @@ record OcspResponse(Status status, Instant from, @Nullable Instant until) {
                                         answer.get(0).parts().get(SERIAL_NUMBER).content())
                                 .equals(serialNumber))
                         .findFirst()
-                        .orElseThrow(() -> new IllegalArgumentException("it answers for other certificates"));
+                        .orElseThrow(() -> new IllegalArgumentException("the response is for other certificates"));
             }
         }
         throw new IllegalArgumentException("it answers nothing");
@@ -116,7 +116,7 @@ record OcspResponse(Status status, Instant from, @Nullable Instant until) {
         return TIME.parse(new String(time.content(), StandardCharsets.US_ASCII), Instant::from);
     }
 
-    /** Whether it can be used now. */
+    /** Whether the response is currently valid. */
     boolean isCurrent(Instant now, Duration clockSkew, Duration lifeWithoutEnd) {
         Instant end = until == null ? from.plus(lifeWithoutEnd) : until;
         return !from.isAfter(now.plus(clockSkew)) && !end.isBefore(now.minus(clockSkew));

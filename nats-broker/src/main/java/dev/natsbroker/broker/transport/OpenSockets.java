@@ -6,18 +6,18 @@ import io.netty.util.concurrent.ImmediateEventExecutor;
 import reactor.netty.ChannelPipelineConfigurer;
 
 /**
- * The sockets of some event loops, to be closed before these stop. A loop that is stopped in the middle of a turn runs its tasks and ends
- * without closing its sockets, and the other side would wait for an answer. Thread-safe.
+ * Tracks the sockets of some event loops, so that they can be closed before the loops stop. A loop that is stopped in the middle of an
+ * iteration runs its tasks and terminates without closing its sockets, which would leave the peers waiting for a response. Thread-safe.
  */
 public final class OpenSockets {
     private final ChannelGroup sockets = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
 
-    /** Notes each socket of the server or client that it is given to. */
+    /** Tracks each socket of the server or client that it is installed on. */
     public ChannelPipelineConfigurer tracker() {
         return (observer, channel, remote) -> sockets.add(channel);
     }
 
-    /** Has the loops close all sockets, also those that come later. */
+    /** Makes the loops close all sockets, including those opened later. */
     public void closeAll() {
         sockets.close();
     }

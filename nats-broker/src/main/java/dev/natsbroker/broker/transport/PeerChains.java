@@ -23,7 +23,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Finds who has issued the certificates of a client, up to an authority that is trusted. Immutable. */
+/** Builds the certificate chain of a client up to a trusted CA. Immutable. */
 final class PeerChains {
     private final Set<TrustAnchor> anchors = new HashSet<>();
     private final Set<X509Certificate> trusted = new HashSet<>();
@@ -35,12 +35,12 @@ final class PeerChains {
         }
     }
 
-    /** Chains up to one of {@code authorities}; if there are none, to those that {@code trust} accepts, or without it the JDK. */
+    /** Builds chains up to one of {@code authorities}; if there are none, up to the CAs that {@code trust} accepts, or else to the JDK's. */
     static PeerChains to(List<X509Certificate> authorities, @Nullable TrustManagerFactory trust) {
         return new PeerChains(trust == null && !authorities.isEmpty() ? authorities : acceptedBy(trust));
     }
 
-    /** Whether no authority is known: a trust manager need not name any. */
+    /** Whether no CA is known; a trust manager need not list any. */
     boolean isEmpty() {
         return trusted.isEmpty();
     }
@@ -53,7 +53,7 @@ final class PeerChains {
                             Stream.of(own), links(sent, verifiedAt).stream().map(IssuedCertificate::issuer))
                     .toList();
         } catch (GeneralSecurityException trustedOtherwise) {
-            return List.of(own); // what else the client has sent proves nothing
+            return List.of(own); // the other certificates that the client sent are unverified
         }
     }
 
@@ -78,10 +78,10 @@ final class PeerChains {
     }
 
     /**
-     * The client's certificate first, each with its issuer; nothing for a certificate that is trusted by itself.
+     * The client's certificate first, each with its issuer; empty for a directly trusted certificate.
      *
      * @param sent the certificates that the client has sent, its own first
-     * @throws GeneralSecurityException if they lead to no authority
+     * @throws GeneralSecurityException if they do not chain to a trusted CA
      */
     List<IssuedCertificate> links(List<X509Certificate> sent, Instant now) throws GeneralSecurityException {
         X509Certificate own = sent.get(0);
@@ -92,7 +92,7 @@ final class PeerChains {
         target.setCertificate(own);
         PKIXBuilderParameters parameters = new PKIXBuilderParameters(anchors, target);
         parameters.addCertStore(CertStore.getInstance("Collection", new CollectionCertStoreParameters(sent)));
-        parameters.setRevocationEnabled(false); // that is asked afterwards, for each link
+        parameters.setRevocationEnabled(false); // revocation is checked afterward, for each link
         parameters.setDate(Date.from(now));
         NamelessCertificates.accept(parameters);
         PKIXCertPathBuilderResult chain =

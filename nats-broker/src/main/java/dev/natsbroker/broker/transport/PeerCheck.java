@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the certificates of the other side after a TLS handshake, which may have taken up a saved session. Immutable. */
+/** Checks the peer's certificates after a TLS handshake, which may have resumed a session. Immutable. */
 final class PeerCheck {
     private final TlsOptions options;
     private final BrokerClock clock;
@@ -20,9 +20,9 @@ final class PeerCheck {
     }
 
     /**
-     * What speaks against the other side; null if nothing does.
+     * Returns why the peer is rejected; null if it is accepted.
      *
-     * @param peer the certificates that it showed, now or when the session began
+     * @param peer the certificates that it presented, now or in the original session
      */
     @Nullable
     String problemOf(List<X509Certificate> peer) {

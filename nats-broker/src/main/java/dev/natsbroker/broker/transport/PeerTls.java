@@ -7,30 +7,30 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.runtime.Timers;
 import io.netty.channel.Channel;
 
-/** TLS between two servers of which each may connect to the other: the handshake comes first, and both show a certificate. Immutable. */
+/** Mutual TLS between two servers, either of which may initiate the connection. The handshake comes first. Immutable. */
 public final class PeerTls {
     private final TlsSetup accepting;
     private final TlsDialer connecting;
 
     /**
-     * Loads what the options name.
+     * Loads the configured certificates and keys.
      *
-     * @throws TlsSetupException if something is missing, unreadable or of no use
+     * @throws TlsSetupException if something is missing, unreadable or invalid
      */
     public PeerTls(TlsOptions options, BrokerClock clock, ServerLog log) {
         this.accepting = TlsSetup.withoutInfo(options, clock, log);
         this.connecting = new TlsDialer(options, clock);
     }
 
-    /** Lets the other server, which has connected, begin the handshake; {@code peer} is in the pipeline already. */
+    /** Awaits the handshake of an inbound connection; {@code peer} must already be in the pipeline. */
     public void accept(Channel channel, TlsCandidate peer, Timers timers) {
         TlsGate.before(channel, accepting, peer, timers).open();
     }
 
     /**
-     * Begins the handshake with a server that this one has connected to; {@code peer} is in the pipeline already.
+     * Starts the handshake of an outbound connection; {@code peer} must already be in the pipeline.
      *
-     * @param host the name or address that the other server's certificate has to hold
+     * @param host the host name or address that the remote certificate must contain
      */
     public void connect(Channel channel, String host, int port, TlsCandidate peer) {
         connecting.connect(channel, host, port, true, peer);

@@ -14,15 +14,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The blocks of a PEM file (RFC 7468), in their order. What stands between them, and blocks that are damaged, are passed over.
+ * The blocks of a PEM file (RFC 7468), in order. Text between blocks and malformed blocks are skipped.
  *
  * @param path the file
- * @param blocks what it holds
+ * @param blocks its blocks
  */
 record PemFile(Path path, List<Block> blocks) {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----\\s*?\\R(.*?)-----END \\1-----", Pattern.DOTALL);
-    /** What RFC 1421 puts before the content, e.g. of a key that OpenSSL encrypted in the old way. */
+    /** The RFC 1421 headers before the content, e.g. of a key in OpenSSL's legacy encryption. */
     private static final Pattern HEADERS = Pattern.compile("\\A(?:[A-Za-z0-9-]+:[^\\r\\n]*\\R)+\\s*");
 
     private static final Base64.Decoder BASE64 = Base64.getMimeDecoder();
@@ -76,7 +76,7 @@ record PemFile(Path path, List<Block> blocks) {
         try {
             blocks.add(new Block(type, encrypted, BASE64.decode(hasHeaders ? body.substring(headers.end()) : body)));
         } catch (IllegalArgumentException e) {
-            // not base64: no block
+            // not valid Base64, so the block is skipped
         }
     }
 

@@ -55,7 +55,7 @@ final class PrivateKeys {
                 throw new IllegalStateException("The JDK has no " + algorithm, e);
             }
         }
-        throw new TlsSetupException("tls: failed to parse private key: " + path + " holds no RSA, EC or Ed25519 key"
+        throw new TlsSetupException("tls: failed to parse private key: " + path + " contains no RSA, EC or Ed25519 key"
                 + " (curves: P-256, P-384, P-521)");
     }
 

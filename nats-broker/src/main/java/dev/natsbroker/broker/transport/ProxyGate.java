@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands first in a connection that a proxy may have opened for a client, until it is settled where the client is. Then it goes away. INFO
- * does not wait for that: the proxy's header may come at once, or not at all.
+ * The first handler of a connection that may start with a PROXY header. Removes itself once the client's address is known. INFO is not delayed
+ * for that, since the header may arrive immediately or not at all.
  *
  * <p>Owned by the connection's event loop.
  */
@@ -24,7 +24,7 @@ final class ProxyGate extends ChannelInboundHandlerAdapter {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final ClientConnection client;
-    /** What settles the encryption after this; null for a port in plain text. */
+    /** The handler that negotiates TLS afterward; null for a plaintext port. */
     private final @Nullable TlsGate tls;
 
     private final Timers timers;
@@ -38,7 +38,7 @@ final class ProxyGate extends ChannelInboundHandlerAdapter {
         this.timers = timers;
     }
 
-    /** Puts a gate before the handlers of {@code client}, which are in the pipeline already. */
+    /** Inserts a gate before the handlers of {@code client}, which must already be in the pipeline. */
     static ProxyGate before(Channel channel, ClientConnection client, @Nullable TlsGate tls, Timers timers) {
         ProxyGate gate = new ProxyGate(client, tls, timers);
         channel.pipeline().addFirst("proxy-gate", gate);
@@ -53,7 +53,7 @@ final class ProxyGate extends ChannelInboundHandlerAdapter {
             tls.open();
         } else {
             client.openBeforeTls(true);
-            client.flush(); // last: a client that has read INFO finds the time-out running
+            client.flush(); // flushed last, so that the timeout is running when the client reads INFO
         }
     }
 
@@ -80,7 +80,7 @@ final class ProxyGate extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** One buffer, because the encryption may change the way that the next one takes. */
+    /** Joined into one buffer, because TLS may change the path that a second buffer would take. */
     private static ByteBuf joined(byte[] before, ByteBuf in) {
         ByteBuf all = Unpooled.buffer(before.length + in.readableBytes());
         all.writeBytes(before).writeBytes(in);
@@ -105,7 +105,7 @@ final class ProxyGate extends ChannelInboundHandlerAdapter {
     private void timeOut(Channel channel) {
         byte[] taken = header.taken();
         if (taken.length == 0 || header.hasBegun()) {
-            fail(taken.length == 0 ? "nothing came in 5s" : "incomplete after 5s");
+            fail(taken.length == 0 ? "no data received within 5s" : "incomplete after 5s");
         } else {
             settle(channel.pipeline().context(this), null, Unpooled.wrappedBuffer(taken));
         }

@@ -11,15 +11,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the header with which a proxy tells where a connection comes from, in either form:
+ * Parses the PROXY protocol header, which carries the client's address, in either version:
  *
  * <pre>
  * version 1: PROXY TCP4|TCP6 source destination port port CRLF   (at most 107 bytes; or PROXY UNKNOWN ... CRLF)
  * version 2: signature (12) | version, command (1) | family, protocol (1) | size (2) | addresses, further fields (size)
  * </pre>
  *
- * <p>The header is optional, and a client may begin with fewer bytes than the signature has. That is why this is no use of Netty's
- * {@code HAProxyMessageDecoder}, which waits for 12 bytes before it says anything: a PING has 6.
+ * <p>The header is optional, and a client may begin with fewer bytes than the signature has. That rules out Netty's
+ * {@code HAProxyMessageDecoder}, which waits for 12 bytes before it decides: a PING has 6.
  *
  * <p>Owned by the connection's event loop.
  *
@@ -29,18 +29,18 @@ final class ProxyHeader {
     private static final byte[] TEXT = "PROXY ".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] SIGNATURE = "\r\n\r\n\0\r\nQUIT\n".getBytes(StandardCharsets.US_ASCII);
     private static final int TEXT_MAX = 107;
-    /** The bytes of version 2 that every header has. */
+    /** The length of the fixed part of a version 2 header. */
     private static final int FIXED = 16;
 
     private static final int ADDRESSES_V4 = 12;
     private static final int ADDRESSES_V6 = 36;
     private static final int PORT_MAX = 65_535;
 
-    /** How far it is known what came. */
+    /** The state of header detection. */
     enum State {
-        /** More bytes decide. */
+        /** More bytes are needed. */
         OPEN,
-        /** The header is complete, and what follows is the client's. */
+        /** The header is complete, and the following bytes are the client's. */
         COMPLETE,
         /** There is no header: all bytes are the client's. */
         ABSENT
@@ -48,16 +48,16 @@ final class ProxyHeader {
 
     private final byte[] bytes = new byte[TEXT_MAX];
     private int length;
-    /** Bytes of the header that tell nothing of interest. */
+    /** The number of header bytes to skip. */
     private int ignored;
 
     private State state = State.OPEN;
     private @Nullable InetSocketAddress source;
 
     /**
-     * Takes bytes up to the end of the header.
+     * Consumes bytes up to the end of the header.
      *
-     * @throws CorruptedFrameException if it is a header, and wrong
+     * @throws CorruptedFrameException if the header is malformed
      */
     State read(ByteBuf in) {
         while (state == State.OPEN && in.isReadable()) {
@@ -97,17 +97,17 @@ final class ProxyHeader {
         return Arrays.equals(bytes, 0, compared, mark, 0, compared);
     }
 
-    /** What was taken so far; the client's own bytes if there is no header. */
+    /** The bytes consumed so far; they belong to the client if there is no header. */
     byte[] taken() {
         return Arrays.copyOf(bytes, length);
     }
 
-    /** Whether what was taken is the beginning of a header for sure, and not perhaps of an operation. */
+    /** Whether the consumed bytes definitely start a header rather than an operation. */
     boolean hasBegun() {
         return length >= TEXT.length;
     }
 
-    /** The client's address; null if the proxy speaks for itself or does not know it. */
+    /** The client's address; null for the proxy's own connection, or if the proxy does not know the address. */
     @Nullable
     InetSocketAddress source() {
         return source;
@@ -132,7 +132,7 @@ final class ProxyHeader {
             throw invalid("invalid protocol " + fields[1]);
         }
         InetAddress address = address(fields[2], v6);
-        address(fields[3], v6); // the destination tells nothing new, but has to be right
+        address(fields[3], v6); // the destination is unused, but must be valid
         int port = port("source", fields[4]);
         port("dest", fields[5]);
         return new InetSocketAddress(address, port);
@@ -144,7 +144,7 @@ final class ProxyHeader {
                 : NetUtil.isValidIpV4Address(text);
         InetAddress address = valid ? NetUtil.createInetAddressFromIpAddressString(text) : null;
         if (address == null) {
-            throw invalid("\"" + text + "\" is no address of " + (v6 ? "TCP6" : "TCP4"));
+            throw invalid("\"" + text + "\" is not a valid address for " + (v6 ? "TCP6" : "TCP4"));
         }
         return address;
     }
@@ -176,7 +176,7 @@ final class ProxyHeader {
             throw invalid("invalid version " + version);
         }
         if (command == 0) {
-            return null; // LOCAL: the proxy's own connection, to see whether the server lives
+            return null; // LOCAL: the proxy's own connection, for a health check
         }
         if (command != 1) {
             throw invalid("unknown command " + command);

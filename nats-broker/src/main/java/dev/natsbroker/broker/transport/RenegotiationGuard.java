@@ -6,10 +6,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.function.Consumer;
 
 /**
- * Stands in front of TLS and ends a connection that begins a second handshake. TLS 1.2 allows that at any time, and each one costs as
- * much as a new connection, past the limit of handshakes. The types of records can be read although they are encrypted: the client's
- * handshake ends with one record after its change of the cipher (RFC 5246, 7.3), and TLS 1.3, which knows no renegotiation, hides
- * what comes later.
+ * Precedes the TLS handler and closes a connection that starts a renegotiation. TLS 1.2 allows one at any time, and each costs as much as a
+ * new connection while bypassing the handshake rate limit. Record types are visible although the records are encrypted: the client's handshake
+ * ends with one record after its ChangeCipherSpec (RFC 5246, 7.3), and TLS 1.3, which has no renegotiation, hides the types of later records.
  *
  * <p>Owned by the connection's event loop.
  */
@@ -21,14 +20,14 @@ final class RenegotiationGuard extends ChannelInboundHandlerAdapter {
     private final Consumer<ChannelHandlerContext> onRenegotiation;
     private final byte[] header = new byte[HEADER];
     private int headerLength;
-    /** Bytes that belong to the present record. */
+    /** The remaining bytes of the current record. */
     private int remaining;
 
     private boolean isCipherChanged;
     private boolean isFinished;
     private boolean isEnded;
 
-    /** @param onRenegotiation ends the connection */
+    /** @param onRenegotiation closes the connection */
     RenegotiationGuard(Consumer<ChannelHandlerContext> onRenegotiation) {
         this.onRenegotiation = onRenegotiation;
     }

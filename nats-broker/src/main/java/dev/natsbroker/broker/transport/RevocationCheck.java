@@ -17,14 +17,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the authorities of client certificates whether these were revoked, and keeps the answers as long as they hold. A certificate that names
- * no responder is not asked about. Thread-safe; nothing here waits.
+ * Checks the revocation status of client certificates by OCSP, and caches the responses while they are valid. A certificate that names no
+ * responder is not checked. Thread-safe and non-blocking.
  *
  * @see <a href="https://github.com/nats-io/nats-architecture-and-design/blob/main/adr/ADR-38.md">ADR-38</a>
  */
 final class RevocationCheck {
     private static final String NO_PROBLEM = "";
-    /** Answers to keep: a client of each certificate may come back at any time. */
+    /** The maximum number of cached responses; a client with any of these certificates may reconnect at any time. */
     private static final int KEPT_MAX = 10_000;
 
     private final OcspPeerOptions options;
@@ -42,7 +42,7 @@ final class RevocationCheck {
     }
 
     /**
-     * What speaks against a client, or an empty text.
+     * Completes with the reason to reject a client, or with an empty string.
      *
      * @param sent the certificates that the client has sent, its own first
      */
@@ -87,7 +87,7 @@ final class RevocationCheck {
     }
 
     private String unanswered(IssuedCertificate link, @Nullable OcspResponse known, String why) {
-        String problem = "no answer from " + link.responder() + ": " + why;
+        String problem = "no response from " + link.responder() + ": " + why;
         boolean wasRevoked = known != null && known.status() == OcspResponse.Status.REVOKED;
         return options.allowWhenUnreachable() && !wasRevoked ? warn(link, problem) : refuse(link, problem);
     }
@@ -98,12 +98,12 @@ final class RevocationCheck {
         try {
             response = OcspResponse.read(body, link, now);
         } catch (GeneralSecurityException e) {
-            return refuse(link, "the answer from " + link.responder() + " cannot be used: " + e.getMessage());
+            return refuse(link, "the response from " + link.responder() + " cannot be used: " + e.getMessage());
         }
         if (!isCurrent(response)) {
             return refuse(
                     link,
-                    "the answer from " + link.responder() + " is out of date: from " + response.from() + " until "
+                    "the response from " + link.responder() + " is out of date: from " + response.from() + " until "
                             + response.until() + ", now " + now);
         }
         keep(link.certificate(), response);
@@ -133,7 +133,7 @@ final class RevocationCheck {
     }
 
     private String warn(IssuedCertificate link, String problem) {
-        log.warn("Client let in although OCSP does not say that it is valid: " + text(link, problem));
+        log.warn("Client accepted although its OCSP check failed: " + text(link, problem));
         return NO_PROBLEM;
     }
 

@@ -12,7 +12,7 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds back what a client sends after the TLS handshake, until it is known whether its certificates were revoked. Then it goes away.
+ * Buffers a client's input after the TLS handshake until the revocation status of its certificates is known, and then removes itself.
  *
  * <p>Owned by the connection's event loop.
  */
@@ -23,7 +23,7 @@ final class RevocationGate extends ChannelInboundHandlerAdapter {
     private final Queue<Object> held = new ArrayDeque<>();
     private boolean settled;
 
-    /** @param info what was agreed in the handshake, with the certificates to ask about */
+    /** @param info the negotiated TLS parameters, with the certificates to check */
     RevocationGate(RevocationCheck check, TlsCandidate client, TlsInfo info) {
         this.check = check;
         this.client = client;
@@ -32,7 +32,7 @@ final class RevocationGate extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext channel) {
-        channel.channel().config().setAutoRead(false); // what is held back has to stay small
+        channel.channel().config().setAutoRead(false); // keeps the buffered input small
         check.problemOf(info.peerCertificates(), client.revocations())
                 .whenComplete((problem, failure) -> channel.executor()
                         .execute(() -> settle(channel, failure == null ? problem : failure.toString())));
@@ -40,7 +40,7 @@ final class RevocationGate extends ChannelInboundHandlerAdapter {
 
     private void settle(ChannelHandlerContext channel, String problem) {
         if (settled) {
-            return; // the client has gone
+            return; // the client has disconnected
         }
         if (!problem.isEmpty()) {
             info.peerCertificates().stream()
@@ -51,7 +51,7 @@ final class RevocationGate extends ChannelInboundHandlerAdapter {
         }
         settled = true;
         channel.pipeline().addAfter(channel.name(), "tls-end", TlsCloseHandler.INSTANCE);
-        channel.channel().config().setAutoRead(true); // before the client may turn it off
+        channel.channel().config().setAutoRead(true); // first, because the client's handler may turn it off again
         client.tlsEstablished(info);
         for (Object next = held.poll(); next != null; next = held.poll()) {
             channel.fireChannelRead(next);

@@ -24,12 +24,12 @@ final class SocketDialer {
 
     /**
      * Connects to {@code host}, a name or an address; {@code loop} serves the connection. The addresses of a name are tried in random order,
-     * each for {@code timeout}, so that those who connect spread over the servers behind it.
+     * each for {@code timeout}, so that connections are spread over the servers behind it.
      */
     void dial(LoopContext loop, String host, int port, Duration timeout, Network.Caller caller) {
         new NameLookup(loops).addressesOf(host, loop).whenComplete((addresses, failure) -> {
             if (failure == null) {
-                // A connection belongs to the loop on which it was asked for.
+                // A connection is bound to the loop on which it was initiated.
                 loop.tryExecute(() -> connect(loop, new ArrayList<>(addresses), port, timeout, caller));
             } else {
                 Throwable cause = failure.getCause() == null ? failure : failure.getCause();
@@ -41,7 +41,7 @@ final class SocketDialer {
     private void connect(
             LoopContext loop, List<InetAddress> untried, int port, Duration timeout, Network.Caller caller) {
         if (loops.resources().isDisposed()) {
-            return; // the broker stops, and some loops have ended already
+            return; // the broker is stopping, and some loops have already terminated
         }
         InetAddress address = untried.remove(loop.random().nextInt(untried.size()));
         TcpClient.create(ConnectionProvider.newConnection())

@@ -13,19 +13,16 @@ import reactor.netty.Connection;
 import reactor.netty.tcp.TcpServer;
 
 /**
- * An open port. Reactor Netty accepts and owns the sockets; whoever serves them stands first in each pipeline and drives the reads,
- * because Reactor Netty's own receiver would turn reading off and queue what arrives.
+ * A bound port. Reactor Netty accepts and owns the sockets; the handler that serves them is first in each pipeline and drives the reads,
+ * because Reactor Netty's own receiver would disable reading and queue the input.
  */
 public final class SocketListener implements AutoCloseable {
     private static final Duration BIND_TIMEOUT = Duration.ofSeconds(10);
     private static final int BACKLOG = 4096;
-    /** Up to this much is handed to the socket's buffer; what is beyond waits in the connection's own queue. */
+    /** Up to this much is passed to the socket's buffer; the rest stays in the connection's own queue. */
     static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(256 << 10, 512 << 10);
 
-    /**
-     * For connections whose first handler keeps what it reads until something is complete (a record of TLS, a frame): these cannot read
-     * into the loop's buffer.
-     */
+    /** For connections whose first handler retains its input until a TLS record or a frame is complete; they cannot use the loop's shared buffer. */
     private static final RecvByteBufAllocator KEPT_READ_BUFFERS =
             new AdaptiveRecvByteBufAllocator(1 << 10, 4 << 10, LoopContext.READ_SIZE).maxMessagesPerRead(1);
 
@@ -35,15 +32,15 @@ public final class SocketListener implements AutoCloseable {
         this.server = server;
     }
 
-    /** Takes over the sockets of a port. */
+    /** Receives the sockets of a port. */
     @FunctionalInterface
     public interface Acceptor {
-        /** Takes over {@code channel}, on its event loop. Nothing is read before this returns. */
+        /** Receives {@code channel}, on its event loop. Nothing is read before this returns. */
         void accept(Channel channel, LoopContext loop);
     }
 
     /**
-     * Opens {@code port} of {@code host}, 0 for a free one; sockets are accepted from {@link #accept()} on.
+     * Binds {@code port} on {@code host}, or a random free port for 0; sockets are accepted once {@link #accept()} is called.
      *
      * @throws RuntimeException if the address cannot be listened on, see {@link BindFailedException}
      */
@@ -51,7 +48,7 @@ public final class SocketListener implements AutoCloseable {
         return new SocketListener(network.listen(host, port, acceptor));
     }
 
-    /** Opens a socket of the system, see {@link Network#listen}. */
+    /** Binds an operating system socket, see {@link Network#listen}. */
     static Channel open(String host, int port, EventLoops loops, Acceptor acceptor) {
         TcpServer server = TcpServer.create()
                 .runOn(loops.resources(), loops.preferNative())
@@ -74,22 +71,22 @@ public final class SocketListener implements AutoCloseable {
         channel.config().setAutoRead(true);
     }
 
-    /** Lets each read of the channel have a buffer that may be kept. */
+    /** Gives each read of the channel its own buffer, which handlers may retain. */
     public static void keepReadBuffers(Channel channel) {
         channel.config().setRecvByteBufAllocator(KEPT_READ_BUFFERS);
     }
 
-    /** The address that is listened on. */
+    /** The listen address. */
     public InetSocketAddress address() {
         return (InetSocketAddress) server.localAddress();
     }
 
-    /** Begins to accept sockets. Those that came since {@link #bind} wait in the system's queue until now. */
+    /** Starts accepting sockets. Connections made since {@link #bind} wait in the accept backlog until then. */
     public void accept() {
         server.config().setAutoRead(true);
     }
 
-    /** Stops listening; open connections stay. */
+    /** Stops listening; existing connections stay open. */
     @Override
     public void close() {
         server.close().syncUninterruptibly();

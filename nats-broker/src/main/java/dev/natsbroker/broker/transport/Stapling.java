@@ -18,20 +18,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows clients what the authority of the server's certificate says about it (OCSP stapling). The JDK does that, for all servers in a JVM or for
- * none; it asks the authority in the middle of a handshake, and waits. No event loop may wait with it.
+ * OCSP stapling of the server's certificate. The JDK implements it, for all servers in a JVM or for none. It queries the responder during a
+ * handshake and blocks, so this must not happen on an event loop.
  */
 final class Stapling {
-    /** Turns it on; the JDK looks at it whenever a context of TLS is made. */
+    /** The system property that enables stapling; the JDK reads it whenever a TLS context is created. */
     static final String SWITCH = "jdk.tls.server.enableStatusRequestExtension";
 
-    /** How long the JDK waits for an authority, in milliseconds; by default longer than a handshake may take. */
+    /** The system property for the JDK's responder timeout in milliseconds, whose default exceeds the handshake timeout. */
     private static final String TIMEOUT = "jdk.tls.stapling.responseTimeout";
 
     private static final String TIMEOUT_MILLIS = "1000";
     private static final Duration TIMEOUT_AT_START = Duration.ofSeconds(5);
 
-    /** An extension by which a certificate demands stapling (RFC 7633); it lists extensions of TLS, of which this is the fifth. */
+    /** The extension by which a certificate requires stapling (RFC 7633); it lists TLS extensions, of which stapling is number 5. */
     private static final String TLS_FEATURES = "1.3.6.1.5.5.7.1.24";
 
     private static final byte STATUS_REQUEST = 5;
@@ -40,10 +40,10 @@ final class Stapling {
     private Stapling() {}
 
     /**
-     * Turns it on from now on if one of the server's certificates is to have it.
+     * Enables stapling from now on if one of the server's certificates needs it.
      *
-     * @return the certificates, each of those with its issuer, which the JDK needs for the question
-     * @throws TlsSetupException if the authority cannot be asked, or has revoked a certificate
+     * @return the certificates, where each stapled one includes its issuer, which the JDK needs for the OCSP request
+     * @throws TlsSetupException if the responder cannot be queried, or a certificate is revoked
      */
     static TlsCredentials prepare(TlsCredentials credentials, StaplingMode mode, BrokerClock clock) {
         List<TlsKeyPair> pairs = credentials.pairs().stream()
@@ -99,7 +99,7 @@ final class Stapling {
                 cause);
     }
 
-    /** For the context that is made next: threads that may wait, or without stapling the event loop itself. */
+    /** The executor for the handshakes of the next context: threads that may block, or without stapling the event loop itself. */
     static Executor handshakes() {
         if (!Boolean.getBoolean(SWITCH)) {
             return ImmediateExecutor.INSTANCE;
@@ -111,7 +111,7 @@ final class Stapling {
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
                 new DefaultThreadFactory("nats-tls", true));
-        threads.allowCoreThreadTimeOut(true); // so that nobody has to end them
+        threads.allowCoreThreadTimeOut(true); // so that the pool needs no shutdown
         return threads;
     }
 }

@@ -9,8 +9,8 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.io.IOException;
 
 /**
- * Translates the end of an established TLS connection for the handler after it: the client's good-bye is the end of its input,
- * a damaged record is a failed read.
+ * Translates the end of an established TLS connection for the next handler: the client's close_notify becomes the end of input, and a corrupt
+ * record becomes a read error.
  */
 @ChannelHandler.Sharable
 final class TlsCloseHandler extends ChannelInboundHandlerAdapter {

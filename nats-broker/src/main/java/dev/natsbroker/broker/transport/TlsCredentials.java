@@ -8,21 +8,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the files of TLS options hold.
+ * The certificates and keys loaded from the files in the TLS options.
  *
- * @param pairs the server's certificates with their keys; empty if code provides them
- * @param authorities whose client certificates are valid; empty for those that the system or code trusts
+ * @param pairs the server's certificates with their keys; empty if they are supplied programmatically
+ * @param authorities the CAs for client certificates; empty to use the system's or the supplied trust material
  */
 record TlsCredentials(List<TlsKeyPair> pairs, List<X509Certificate> authorities) {
 
-    /** @throws TlsSetupException if something is missing, unreadable or of no use */
+    /** @throws TlsSetupException if something is missing, unreadable or invalid */
     static TlsCredentials load(TlsOptions options) {
         List<TlsKeyPair> pairs = options.keyMaterial() == null ? pairs(options) : List.of();
         Path caFile = options.caFile();
         return new TlsCredentials(pairs, caFile == null ? List.of() : authorities(caFile));
     }
 
-    /** The same for a connection that this server opens, for which it needs no certificate of its own. */
+    /** Loads the credentials of an outbound connection, for which a certificate is optional. */
     static TlsCredentials loadOptional(TlsOptions options) {
         boolean hasKeys = options.certFile() != null
                 || options.keyFile() != null
@@ -77,7 +77,7 @@ record TlsCredentials(List<TlsKeyPair> pairs, List<X509Certificate> authorities)
         return authorities;
     }
 
-    /** All certificates that are named here. */
+    /** All loaded certificates. */
     List<X509Certificate> certificates() {
         List<X509Certificate> all = new ArrayList<>(authorities);
         pairs.forEach(pair -> all.addAll(pair.chain()));

@@ -22,16 +22,16 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 
-/** The TLS of connections that this server opens to others. Immutable. */
+/** The TLS of this server's outbound connections. Immutable. */
 public final class TlsDialer {
     private final SslContext context;
     private final TlsOptions options;
     private final PeerCheck check;
 
     /**
-     * Loads what the options name; a certificate of its own is shown if there is one.
+     * Loads the configured certificates and keys; a client certificate is presented if there is one.
      *
-     * @throws TlsSetupException if something is missing, unreadable or of no use
+     * @throws TlsSetupException if something is missing, unreadable or invalid
      */
     public TlsDialer(TlsOptions options, BrokerClock clock) {
         this.options = options;
@@ -66,10 +66,10 @@ public final class TlsDialer {
     }
 
     /**
-     * Begins the handshake; {@code peer} is in the pipeline already, and learns what comes of it.
+     * Starts the handshake; {@code peer} must already be in the pipeline, and is notified of the result.
      *
-     * @param host the name or address that the other server's certificate has to hold
-     * @param isFirst whether nothing was said before
+     * @param host the host name or address that the remote certificate must contain
+     * @param isFirst whether the handshake precedes any protocol line
      */
     public void connect(Channel channel, String host, int port, boolean isFirst, TlsCandidate peer) {
         SocketListener.keepReadBuffers(channel);

@@ -23,8 +23,8 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands before a connection until it is settled whether it is encrypted: decides by the set-up and the client's first byte
- * whether INFO or the handshake comes first, puts TLS in front, and watches over its time. Then it goes away.
+ * Precedes a connection's handler until it is decided whether the connection uses TLS. Decides from the setup and the client's first byte
+ * whether INFO or the handshake comes first, inserts the TLS handler, enforces the handshake timeout, and then removes itself.
  *
  * <p>Owned by the connection's event loop.
  */
@@ -39,9 +39,9 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
         WAITING_FOR_CHOICE,
         /** The client has to begin the handshake. */
         WAITING_FOR_HANDSHAKE,
-        /** The handshake runs. */
+        /** The handshake is in progress. */
         HANDSHAKE,
-        /** It is settled, or the connection ends. */
+        /** The decision is made, or the connection is closing. */
         DONE
     }
 
@@ -60,7 +60,7 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
         this.timers = timers;
     }
 
-    /** Puts a gate before the handlers of {@code client}, which are in the pipeline already. */
+    /** Inserts a gate before the handlers of {@code client}, which must already be in the pipeline. */
     public static TlsGate before(Channel channel, TlsSetup setup, TlsCandidate client, Timers timers) {
         TlsGate gate = new TlsGate(setup, client, timers);
         SocketListener.keepReadBuffers(channel);
@@ -79,7 +79,7 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
         if (client.openBeforeTls(!handshakeFirst)) {
             begin();
         }
-        client.flush(); // last: a client that has read INFO finds the time-outs running
+        client.flush(); // flushed last, so that the timeouts are running when the client reads INFO
     }
 
     private void begin() {
@@ -152,12 +152,12 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
                 }
             }
             case WAITING_FOR_EAGER_CLIENT -> expectHandshake();
-            case WAITING_FOR_HANDSHAKE, HANDSHAKE, DONE -> {} // decided before
+            case WAITING_FOR_HANDSHAKE, HANDSHAKE, DONE -> {} // already decided
         }
         pass(bytes, tls, channel);
     }
 
-    /** Gives the first bytes to whom they belong. */
+    /** Passes the first bytes to the TLS handler or the plaintext handler. */
     private void pass(ByteBuf bytes, boolean tls, ChannelHandlerContext channel) {
         if (state != State.WAITING_FOR_HANDSHAKE) {
             channel.fireChannelRead(bytes);

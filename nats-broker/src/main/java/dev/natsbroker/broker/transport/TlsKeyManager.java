@@ -18,8 +18,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks the server's certificate: among those whose kind of key the client understands the first one that holds the name which
- * the client asks for (SNI), else the first one. Immutable.
+ * Selects the server's certificate: among those with a key type that the client supports, the first that matches the requested server name
+ * (SNI), or else the first. Immutable.
  */
 final class TlsKeyManager extends X509ExtendedKeyManager {
     /** The kind of a subject alternative name that holds a DNS name (RFC 5280). */
@@ -32,7 +32,7 @@ final class TlsKeyManager extends X509ExtendedKeyManager {
             return pair.key().getAlgorithm().equals(keyType);
         }
 
-        /** Whether the certificate is for {@code host}; a wildcard stands for the first label only. */
+        /** Whether the certificate is for {@code host}; a wildcard matches the first label only. */
         boolean isFor(String host) {
             int dot = host.indexOf('.');
             String wildcard = dot < 0 ? host : "*" + host.substring(dot);
@@ -63,7 +63,7 @@ final class TlsKeyManager extends X509ExtendedKeyManager {
                 }
             }
         } catch (CertificateParsingException e) {
-            return List.of(); // no names: the certificate is taken when nothing fits better
+            return List.of(); // no names: the certificate is only used as a fallback
         }
         return names;
     }

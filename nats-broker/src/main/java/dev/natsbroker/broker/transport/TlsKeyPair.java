@@ -16,7 +16,7 @@ import java.util.List;
  * A certificate chain with the private key of its first certificate.
  *
  * @param chain the server's own certificate first
- * @param key known to fit it
+ * @param key the matching private key
  */
 record TlsKeyPair(List<X509Certificate> chain, PrivateKey key) {
 
@@ -34,9 +34,9 @@ record TlsKeyPair(List<X509Certificate> chain, PrivateKey key) {
     }
 
     /**
-     * The same with the certificate of the issuer, which may have to come from {@code authorities}.
+     * Returns a copy that includes the issuer's certificate, taken from {@code authorities} if necessary.
      *
-     * @throws TlsSetupException if it is not there
+     * @throws TlsSetupException if the issuer is not found
      */
     TlsKeyPair withIssuer(List<X509Certificate> authorities) {
         if (chain.size() > 1) {
@@ -51,7 +51,7 @@ record TlsKeyPair(List<X509Certificate> chain, PrivateKey key) {
                         + own.getIssuerX500Principal() + " in cert_file, after the server's, or in ca_file"));
     }
 
-    /** @throws TlsSetupException if a certificate in the file is damaged */
+    /** @throws TlsSetupException if a certificate in the file is malformed */
     static List<X509Certificate> certificates(PemFile file) {
         List<X509Certificate> certificates = new ArrayList<>();
         try {
@@ -110,7 +110,7 @@ record TlsKeyPair(List<X509Certificate> chain, PrivateKey key) {
         return ": " + files.keyFile() + " is not the key of " + files.certFile();
     }
 
-    /** Signs something with one key and checks it with the other: that works alike for all kinds of keys. */
+    /** Signs data with one key and verifies it with the other, which works for all key types. */
     private static boolean verifies(PublicKey publicKey, PrivateKey key) {
         byte[] text = {1, 2, 3, 4};
         try {

@@ -29,17 +29,17 @@ import org.jspecify.annotations.Nullable;
 import reactor.netty.ChannelPipelineConfigurer;
 
 /**
- * The TLS of a listener, ready for use: certificates and keys are loaded and checked. The listener holds one and gets a new one
- * when the configuration is reloaded; connections keep what they began with. Immutable but for the count of handshakes.
+ * The TLS of a listener, ready for use: certificates and keys are loaded and checked. The listener holds one and gets a new one when the
+ * configuration is reloaded; connections keep the setup that they started with. Immutable except for the count of handshakes.
  */
 public final class TlsSetup {
-    /** How long a connection waits for the room to say good-bye in TLS before it is closed without. */
+    /** How long a connection waits for buffer space to send close_notify before it is closed without it. */
     private static final long LAST_ALERT_MILLIS = 1000;
 
     /**
-     * How long a client may take up its saved session again where certificates are asked for, in seconds; the shortest time that there
-     * is. The JDK does not look at the certificate of a saved session again, and a client whose certificate was renewed should show the
-     * new one. Tickets of TLS 1.2 outlive it: {@link #problemOf} is what keeps expired certificates out.
+     * The session resumption timeout in seconds if client certificates are required; the shortest possible value. The JDK does not recheck the
+     * certificate of a resumed session, and a client with a renewed certificate should present the new one. TLS 1.2 tickets outlive this
+     * timeout, so {@link #problemOf} rejects expired certificates.
      */
     private static final long VERIFIED_SESSION_SECONDS = 1;
 
@@ -54,10 +54,10 @@ public final class TlsSetup {
     private final Executor handshakes;
 
     /**
-     * Loads what the options name.
+     * Loads the configured certificates and keys.
      *
-     * @param allowNonTls whether clients may stay in plain text
-     * @throws TlsSetupException if something is missing, unreadable or of no use
+     * @param allowNonTls whether plaintext clients are accepted
+     * @throws TlsSetupException if something is missing, unreadable or invalid
      */
     public TlsSetup(TlsOptions options, boolean allowNonTls, BrokerClock clock, ServerLog log) {
         this.options = options;
@@ -86,15 +86,15 @@ public final class TlsSetup {
                     "OCSP peer verification for client connections requires TLS verify (mTLS) to be enabled");
         }
         if (chains.isEmpty()) {
-            throw new TlsSetupException("ocsp_peer needs to know the authorities of client certificates: set ca_file");
+            throw new TlsSetupException("ocsp_peer requires the CAs of client certificates: set ca_file");
         }
         return new RevocationCheck(ocsp, chains, clock, log);
     }
 
     /**
-     * The same for a port on which a client sends something first, and that in TLS.
+     * Creates the setup for a port on which the client starts with the TLS handshake and no INFO precedes it.
      *
-     * @throws TlsSetupException if something is missing, unreadable or of no use
+     * @throws TlsSetupException if something is missing, unreadable or invalid
      */
     public static TlsSetup withoutInfo(TlsOptions options, BrokerClock clock, ServerLog log) {
         return new TlsSetup(
@@ -102,15 +102,15 @@ public final class TlsSetup {
     }
 
     /**
-     * A context for HTTPS with the same certificates, which asks callers for none of their own.
+     * A context for HTTPS with the same certificates, which does not request client certificates.
      *
-     * @throws TlsSetupException if something is missing, unreadable or of no use
+     * @throws TlsSetupException if something is missing, unreadable or invalid
      */
     public static SslContext httpsContext(TlsOptions options) {
         return context(options, TlsCredentials.load(options), false);
     }
 
-    /** Ends connections of HTTPS that begin a second handshake; for their channels, after the handler of TLS. */
+    /** Closes HTTPS connections that start a renegotiation; applied to their channels after the TLS handler. */
     public static ChannelPipelineConfigurer httpsGuard() {
         return (observer, channel, address) ->
                 channel.pipeline().addFirst(new RenegotiationGuard(ChannelHandlerContext::close));
@@ -162,7 +162,7 @@ public final class TlsSetup {
         }
     }
 
-    /** The server's side of TLS for one connection. Its owner watches over the time of the handshake. */
+    /** The server's side of TLS for one connection. Its owner enforces the handshake timeout. */
     SslHandler newHandler(ByteBufAllocator allocator) {
         SSLEngine engine = context.newEngine(allocator);
         if (groups != null) {
@@ -176,19 +176,19 @@ public final class TlsSetup {
         return handler;
     }
 
-    /** What speaks against a client that has shown {@code peer}; null if nothing does. */
+    /** Returns why a client that presented {@code peer} is rejected; null if it is accepted. */
     @Nullable
     String problemOf(List<X509Certificate> peer) {
         return check.problemOf(peer);
     }
 
-    /** Finds the issuers of {@code peer} when somebody wants them, as they were valid at the handshake. */
+    /** Lazily builds the verified chain of {@code peer}, as of the time of the handshake. */
     Supplier<List<X509Certificate>> verifiedChainOf(List<X509Certificate> peer, Instant verifiedAt) {
         PeerChains known = chains;
         return known == null || peer.isEmpty() ? List::of : () -> known.chainOf(peer, verifiedAt);
     }
 
-    /** Asks whether the certificates of clients were revoked; null if nobody is to be asked. */
+    /** The OCSP check of client certificates; null if it is disabled. */
     @Nullable
     RevocationCheck revocation() {
         return revocation;
@@ -202,7 +202,7 @@ public final class TlsSetup {
         return limiter;
     }
 
-    /** The time for a handshake, in nanoseconds. */
+    /** The handshake timeout, in nanoseconds. */
     long timeoutNanos() {
         return options.timeout().toNanos();
     }

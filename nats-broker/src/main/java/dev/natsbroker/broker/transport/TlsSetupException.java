@@ -3,8 +3,8 @@ package dev.natsbroker.broker.transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS options that cannot be used: a file that cannot be read, a key that does not fit its certificate, an unknown name. The
- * message is one line for the operator, in nats-server's words where it has some.
+ * Thrown for invalid TLS options: an unreadable file, a key that does not match its certificate, an unknown name. The message is one line for
+ * the operator, and matches nats-server's where it has one.
  */
 public final class TlsSetupException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;

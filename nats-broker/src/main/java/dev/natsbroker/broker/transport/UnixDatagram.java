@@ -10,12 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/**
- * A datagram socket of this machine, as syslog servers have it: the JDK has none, the native transport does. Used by one thread
- * at a time.
- */
+/** A Unix domain datagram socket for syslog, which the native transport supports and the JDK does not. Used by one thread at a time. */
 public final class UnixDatagram implements SyslogConnection {
-    /** The rest of a longer message is cut off: syslog servers do not take more. */
+    /** Longer messages are truncated, since syslog servers accept no more. */
     private static final int BYTES_MAX = 64 << 10;
 
     private final Socket socket;
@@ -30,7 +27,7 @@ public final class UnixDatagram implements SyslogConnection {
     /**
      * A socket that sends to the one at {@code path}.
      *
-     * @throws IOException if there is none, it is no datagram socket, or there is no native transport for this machine
+     * @throws IOException if the socket does not exist, is not a datagram socket, or there is no native transport for this machine
      */
     public static UnixDatagram open(Path path) throws IOException {
         if (!Epoll.isAvailable()) {
@@ -54,7 +51,7 @@ public final class UnixDatagram implements SyslogConnection {
         int length = Math.min(message.length, BYTES_MAX);
         buffer.clear().put(message, 0, length);
         if (socket.sendToDomainSocket(buffer, 0, length, path) != length) {
-            throw new IOException("The system log takes no more messages at the moment");
+            throw new IOException("The syslog server is not accepting messages at the moment");
         }
     }
 

@@ -15,8 +15,8 @@ import java.security.spec.AlgorithmParameterSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies the signature of a certificate that was read with a mark which its issuer did not write (see {@link NamelessCertificates}), by
- * the bytes without the mark. The JDK does the work.
+ * Verifies the signature of a certificate to which the critical flag was added during parsing (see {@link NamelessCertificates}), against the
+ * original bytes. Delegates to the JDK.
  */
 final class UnmarkedSignature extends SignatureSpi {
     static final String PROVIDER = "NatsBrokerSignatures";
@@ -30,7 +30,7 @@ final class UnmarkedSignature extends SignatureSpi {
         this.algorithm = algorithm;
     }
 
-    /** All the JDK's kinds of signatures. The last provider of all, so that only those get it who ask for it by name. */
+    /** Provides all of the JDK's signature algorithms. Registered last, so that it is only used when requested by name. */
     static final class Source extends Provider {
         private static final long serialVersionUID = 1L;
 
@@ -87,12 +87,12 @@ final class UnmarkedSignature extends SignatureSpi {
 
     @Override
     protected void engineInitSign(PrivateKey privateKey) throws InvalidKeyException {
-        throw new InvalidKeyException("This is for verifying only");
+        throw new InvalidKeyException("Only verification is supported");
     }
 
     @Override
     protected byte[] engineSign() throws SignatureException {
-        throw new SignatureException("This is for verifying only");
+        throw new SignatureException("Only verification is supported");
     }
 
     @Override

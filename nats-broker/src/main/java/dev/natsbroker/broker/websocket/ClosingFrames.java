@@ -8,11 +8,11 @@ import io.netty.handler.codec.http.websocketx.CorruptedWebSocketFrameException;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 import org.jspecify.annotations.Nullable;
 
-/** How WebSocket clients learn why their connection ends: a status code, and the reason that monitoring shows. */
+/** Builds the close frames that report to WebSocket clients why their connection is closed: a status code and the reason shown in monitoring. */
 final class ClosingFrames {
     private ClosingFrames() {}
 
-    /** The last frame of a connection whose client sent what is no frame. */
+    /** The close frame for a client that sent a malformed frame. */
     static CloseWebSocketFrame of(DecoderException problem) {
         if (problem instanceof CorruptedWebSocketFrameException corrupted) {
             return new CloseWebSocketFrame(corrupted.closeStatus(), String.valueOf(corrupted.getMessage()));
@@ -24,10 +24,10 @@ final class ClosingFrames {
                         "compressed message is corrupt or larger than max_payload");
     }
 
-    /** The last frame of a connection; null if it ends without a word. */
+    /** The close frame for a close reason; null if the connection is closed without one. */
     static @Nullable CloseWebSocketFrame of(CloseReason reason) {
         WebSocketCloseStatus status = switch (reason) {
-            // the client does not read, or cannot be understood
+            // the client is not reading, or its data cannot be parsed
             case SLOW_CONSUMER_PENDING_BYTES,
                     SLOW_CONSUMER_WRITE_DEADLINE,
                     WRITE_ERROR,

@@ -12,7 +12,7 @@ import io.netty.handler.codec.http.websocketx.extensions.compression.PerMessageD
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compressed messages for one connection. Each message is compressed by itself, so that an idle connection needs no memory for it.
+ * Per-message compression for one connection. Each message is compressed independently, so that an idle connection needs no compression state.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc7692">RFC 7692</a>
  */
@@ -20,14 +20,14 @@ final class Compression {
     private static final String EXTENSION = "permessage-deflate";
     private static final String SERVER_WINDOW = "server_max_window_bits";
 
-    /** What the server answers to any offer that it can serve. */
+    /** The server's response to any acceptable offer. */
     static final String AGREED = EXTENSION + "; server_no_context_takeover; client_no_context_takeover";
 
     private static final WebSocketExtensionData AGREEMENT =
             WebSocketExtensionUtil.extractExtensions(AGREED).get(0);
 
     private static final int FASTEST = 1;
-    /** Less is sent as it is. */
+    /** Smaller messages are sent uncompressed. */
     private static final int WORTHWHILE_BYTES = 64;
 
     private static final WebSocketExtensionFilterProvider FILTERS = new WebSocketExtensionFilterProvider() {
@@ -49,9 +49,9 @@ final class Compression {
     }
 
     /**
-     * The compression that the client offers; null if it offers none, or only with a smaller window than ours.
+     * Negotiates the compression that the client offers; null if it offers none, or only with a smaller window than the server's.
      *
-     * @param inflatedMax the most bytes that a frame of the client may become
+     * @param inflatedMax the maximum decompressed size of a client frame, in bytes
      */
     static @Nullable Compression of(HttpHeaders request, int inflatedMax) {
         String offers = String.join(",", request.getAll(HttpHeaderNames.SEC_WEBSOCKET_EXTENSIONS));
@@ -76,7 +76,7 @@ final class Compression {
         return extension == null ? null : new Compression(extension);
     }
 
-    /** Puts itself into the pipeline. */
+    /** Adds the compression handlers to the pipeline. */
     void addBefore(ChannelHandlerContext handler) {
         handler.pipeline()
                 .addBefore(handler.name(), "ws-inflate", extension.newExtensionDecoder())

@@ -23,28 +23,28 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Between the frames of a WebSocket and a client, who knows bytes only. What one read brings goes to the client at once, whatever the
- * frames in it; what the client flushes at once becomes one frame. Owned by the connection's event loop.
+ * Converts between WebSocket frames and the byte stream of a client connection. The payload of one read is passed on together, regardless of
+ * frame boundaries, and each flush becomes one frame. Owned by the connection's event loop.
  */
 final class FrameBridge extends ChannelDuplexHandler {
-    /** Larger batches become several frames, so that the socket's buffer tells in time when it is full. */
+    /** Larger batches are split into several frames, so that the socket buffer signals backpressure in time. */
     private static final int FRAME_MAX = 256 << 10;
     /** Browsers handle small frames better. */
     private static final int BROWSER_FRAME_MAX = 4 << 10;
-    /** The client gets what has come when it is this much. */
+    /** Buffered payload is passed to the client connection when it reaches this size. */
     private static final int GATHERED_MAX = 128 << 10;
-    /** The time for the last frame to reach the socket. */
+    /** The timeout for writing the close frame. */
     private static final long TIMEOUT_SECONDS = 2;
 
-    /** Why the connection ends; null while it does not. */
+    /** Supplies the close reason; null while the connection is open. */
     private final Supplier<@Nullable CloseReason> end;
 
     private final int frameMax;
     private @Nullable ByteBuf received;
     private @Nullable ByteBuf toSend;
-    /** What the last PING said that has not been answered. */
+    /** The payload of the last unanswered PING. */
     private @Nullable ByteBuf ping;
-    /** The last frame, if it does not follow from why the connection ends: what the client said at its end, or what it did wrong. */
+    /** The close frame, if it is not derived from the close reason: the client's own close frame, or one for its protocol error. */
     private @Nullable CloseWebSocketFrame farewell;
 
     private boolean closing;
@@ -54,7 +54,7 @@ final class FrameBridge extends ChannelDuplexHandler {
         this.frameMax = browser ? BROWSER_FRAME_MAX : FRAME_MAX;
     }
 
-    // ---- frames in ----
+    // ---- inbound frames ----
 
     @Override
     public void channelRead(ChannelHandlerContext channel, Object message) {
@@ -118,7 +118,7 @@ final class FrameBridge extends ChannelDuplexHandler {
         channel.fireExceptionCaught(cause);
     }
 
-    /** Answers the last PING only, as the protocol allows: a client that does not read must not fill the memory with answers. */
+    /** Responds only to the last PING, as the protocol allows, so that a client that does not read cannot exhaust memory with PONGs. */
     private void answerPing(ChannelHandlerContext channel) {
         ByteBuf payload = ping;
         if (payload != null && !closing && channel.channel().isWritable()) {
@@ -133,12 +133,12 @@ final class FrameBridge extends ChannelDuplexHandler {
         channel.fireChannelWritabilityChanged();
     }
 
-    // ---- bytes out ----
+    // ---- outbound bytes ----
 
     @Override
     public void write(ChannelHandlerContext channel, Object message, ChannelPromise promise) {
         ByteBuf bytes = (ByteBuf) message;
-        if (!bytes.isReadable()) { // nothing but the question when all before it is sent
+        if (!bytes.isReadable()) { // an empty write only serves to signal when all earlier writes have completed
             writeFrames(channel);
             channel.write(bytes, promise);
             return;
@@ -177,9 +177,9 @@ final class FrameBridge extends ChannelDuplexHandler {
         channel.flush();
     }
 
-    // ---- the end ----
+    // ---- closing ----
 
-    /** Says why, unless that cannot reach the client any more, and then closes the socket. */
+    /** Sends the close frame, unless it can no longer reach the client, and then closes the socket. */
     @Override
     public void close(ChannelHandlerContext channel, ChannelPromise promise) {
         CloseWebSocketFrame last = closing ? null : lastFrame();

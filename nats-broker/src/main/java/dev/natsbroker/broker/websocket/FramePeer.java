@@ -5,15 +5,15 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import io.netty.channel.ChannelInboundHandler;
 import org.jspecify.annotations.Nullable;
 
-/** Another server that speaks in frames, and whose handler knows bytes only. */
+/** The byte-stream handler of a server that is connected by WebSocket. */
 public interface FramePeer extends ChannelInboundHandler {
-    /** The frames can be understood now: begins. {@code tls} is that of the socket below them; null for plain text. */
+    /** Starts the connection once the WebSocket handshake is complete. {@code tls} describes the underlying socket; null for plain text. */
     void openWebSocket(@Nullable TlsInfo tls);
 
-    /** Whether it is admitted. */
+    /** Whether the peer is authenticated. */
     boolean isLoggedIn();
 
-    /** Why the connection ends; null while it does not. */
+    /** The close reason; null while the connection is open. */
     @Nullable
     CloseReason closeReason();
 }

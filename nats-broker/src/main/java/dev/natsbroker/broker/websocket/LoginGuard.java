@@ -7,14 +7,14 @@ import io.netty.handler.codec.TooLongFrameException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Lets a client or leaf node send little before it has logged in: a frame is held until it is complete, and strangers must not fill the memory with
- * frames that never are. Goes away after the login. Owned by the connection's event loop.
+ * Limits how much a client or leaf node may send before it has authenticated. A frame is buffered until it is complete, so unauthenticated
+ * peers could otherwise exhaust memory with incomplete frames. Removes itself after authentication. Owned by the connection's event loop.
  */
 final class LoginGuard extends ChannelInboundHandlerAdapter {
     private final BooleanSupplier isLoggedIn;
     private long left;
 
-    /** @param max the most bytes before the login */
+    /** @param max the maximum number of bytes before authentication */
     LoginGuard(BooleanSupplier isLoggedIn, long max) {
         this.isLoggedIn = isLoggedIn;
         this.left = max;
@@ -36,7 +36,7 @@ final class LoginGuard extends ChannelInboundHandlerAdapter {
         }
         bytes.release();
         if (!refused) {
-            channel.fireExceptionCaught(new TooLongFrameException("too many bytes before the login"));
+            channel.fireExceptionCaught(new TooLongFrameException("too many bytes before authentication"));
         }
     }
 }

@@ -30,8 +30,8 @@ import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket that is not a client yet: it may have to make a TLS handshake, and then sends an HTTP request, all of it within one time limit.
- * Once that was answered, this handler goes away. Owned by the connection's event loop.
+ * Handles a socket until it becomes a WebSocket connection: the optional TLS handshake and the HTTP upgrade request, under one timeout.
+ * Removes itself after the response. Owned by the connection's event loop.
  */
 final class OpeningHandshake extends ChannelInboundHandlerAdapter implements TlsCandidate {
     static final String NAME = "ws-handshake";
@@ -56,7 +56,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
         context = added;
     }
 
-    /** The client's time runs. */
+    /** Starts the handshake timeout. */
     void begin() {
         long nanos = acceptor.options().handshakeTimeout().toNanos();
         if (nanos > 0) {
@@ -104,7 +104,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
         boolean browser = request.headers().get(HttpHeaderNames.USER_AGENT, "").startsWith(BROWSER);
         // The request may offer several protocols, and Netty's handshaker takes no list.
         request.headers().set(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET);
-        channel.channel().config().setAutoRead(false); // what comes next is for handlers that are not there yet
+        channel.channel().config().setAutoRead(false); // the next bytes are for handlers that are not installed yet
         new WebSocketServerHandshaker13("", null, frames(masked, compression != null))
                 .handshake(
                         channel.channel(),
@@ -185,7 +185,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
                 (InetSocketAddress) channel.channel().remoteAddress());
     }
 
-    // ---- the end ----
+    // ---- closing ----
 
     @Override
     public void userEventTriggered(ChannelHandlerContext channel, Object event) {
@@ -244,11 +244,12 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
         if (added != null && added.channel().isActive()) {
             acceptor.log().error("websocket: TLS handshake error from " + address(added) + ": " + problem);
         }
-        loop.execute(this::close); // later, because TLS may be about to send the alert that tells the client why
+        loop.execute(this::close); // deferred, because TLS may be about to send the alert that reports the cause to the
+        // client
     }
 
     @Override
     public void flush() {
-        // nothing was made ready
+        // nothing to release
     }
 }

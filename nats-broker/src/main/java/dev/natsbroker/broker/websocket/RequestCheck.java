@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which HTTP requests may become a connection. Immutable.
+ * Validates WebSocket upgrade requests. Immutable.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc6455#section-4.2.1">RFC 6455, 4.2.1</a>
  */
@@ -34,14 +34,14 @@ final class RequestCheck {
     }
 
     /**
-     * Why a request is turned away.
+     * Why a request is rejected.
      *
      * @param status for the client
      * @param reason for the log
      */
     record Refusal(HttpResponseStatus status, String reason) {}
 
-    /** What speaks against the request; null if nothing does. */
+    /** Returns why the request is rejected; null if it is valid. */
     @Nullable
     Refusal refusalOf(FullHttpRequest request, boolean encrypted, boolean takesLeafNodes) {
         if (request.decoderResult().isFailure()) {
@@ -72,10 +72,10 @@ final class RequestCheck {
         }
         return cause instanceof TooLongHttpLineException
                 ? new Refusal(HttpResponseStatus.REQUEST_URI_TOO_LONG, "the request line is too long")
-                : new Refusal(HttpResponseStatus.BAD_REQUEST, "this is no HTTP request");
+                : new Refusal(HttpResponseStatus.BAD_REQUEST, "not an HTTP request");
     }
 
-    /** Whether a leaf node asks. */
+    /** Whether the request comes from a leaf node. */
     static boolean isOfLeafNode(FullHttpRequest request) {
         return pathOf(request.uri()).endsWith("/leafnode");
     }
@@ -116,7 +116,7 @@ final class RequestCheck {
         }
     }
 
-    /** Only browsers send an origin, and only for them it says something. */
+    /** Only browsers send an origin, and it is only meaningful for them. */
     private @Nullable String problemOfOrigin(HttpHeaders headers, boolean encrypted) {
         String text = headers.get(HttpHeaderNames.ORIGIN, "");
         if (text.isEmpty()) {

@@ -11,12 +11,12 @@ import io.netty.util.NetUtil;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads from the headers of a request what the connection needs later. */
+/** Extracts the request headers that the connection needs later. */
 final class RequestDetails {
     private RequestDetails() {}
 
     static WebRequest of(HttpHeaders headers, LoginCookies names, @Nullable TlsInfo tls) {
-        // Proxies that take HTTP/2 pass on each cookie in a header of its own.
+        // Proxies that accept HTTP/2 forward each cookie in a separate header.
         List<Cookie> cookies = headers.getAll(HttpHeaderNames.COOKIE).stream()
                 .flatMap(header -> ServerCookieDecoder.LAX.decodeAll(header).stream())
                 .toList();
@@ -29,7 +29,7 @@ final class RequestDetails {
                 tls);
     }
 
-    /** Of several cookies with one name the last counts, as with nats-server. */
+    /** If several cookies have the same name, the last one wins, as in nats-server. */
     private static @Nullable String value(List<Cookie> cookies, @Nullable String name) {
         return cookies.stream()
                 .filter(cookie -> cookie.name().equals(name))
@@ -38,7 +38,7 @@ final class RequestDetails {
                 .orElse(null);
     }
 
-    /** The text if it is one IP address. */
+    /** Returns the string if it is a single IP address. */
     private static @Nullable String address(@Nullable String text) {
         return text != null && (NetUtil.isValidIpV4Address(text) || NetUtil.isValidIpV6Address(text)) ? text : null;
     }

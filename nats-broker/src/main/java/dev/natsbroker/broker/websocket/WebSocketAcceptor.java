@@ -19,7 +19,7 @@ import java.net.InetSocketAddress;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Lets each socket make its HTTP request, and then makes a client of it. Thread-safe. */
+/** Handles the HTTP upgrade of each accepted socket, and then creates its client connection. Thread-safe. */
 final class WebSocketAcceptor implements SocketListener.Acceptor {
     private static final int REQUEST_LINE_MAX = 16 << 10;
     /** Cookies may hold whole tokens. */
@@ -71,7 +71,7 @@ final class WebSocketAcceptor implements SocketListener.Acceptor {
         }
     }
 
-    /** Makes a client of a socket that speaks WebSocket now; its frames are handled before {@code handshake}, which goes away. */
+    /** Creates the client connection of an upgraded socket; its frame handlers are inserted before {@code handshake}, which is removed. */
     void serve(Channel channel, LoopContext loop, WebRequest request, boolean browser) {
         ClientConnection client =
                 new ClientConnection(clients, loop, (InetSocketAddress) channel.remoteAddress(), request);
@@ -89,7 +89,7 @@ final class WebSocketAcceptor implements SocketListener.Acceptor {
         }
     }
 
-    /** The same for a leaf node. */
+    /** Creates the leaf node connection of an upgraded socket. */
     void serveLeafNode(Channel channel, LoopContext loop, LeafNodeAcceptor nodes, @Nullable TlsInfo handshake) {
         FramePeer peer = nodes.accept((InetSocketAddress) channel.remoteAddress(), loop);
         channel.pipeline().addAfter(OpeningHandshake.NAME, "nats", peer);
@@ -116,22 +116,22 @@ final class WebSocketAcceptor implements SocketListener.Acceptor {
         return check;
     }
 
-    /** The most bytes that a message may have which a client sends compressed. */
+    /** The maximum decompressed size of a client message, in bytes. */
     int inflatedMax() {
         long max =
                 (long) clients.settings().maxPayload() + 2L * clients.settings().maxControlLine();
         return (int) Math.min(Integer.MAX_VALUE, max);
     }
 
-    /** The most bytes that a frame may have: it is held until it is complete. */
+    /** The maximum frame size in bytes; a frame is buffered until it is complete. */
     int frameMax() {
         return (int) Math.min(Integer.MAX_VALUE, (long) clients.settings().maxPayload() + SENT_AT_ONCE_MAX);
     }
 
-    /** What one read may bring along with a CONNECT. */
+    /** The data that may arrive in the same read as a CONNECT. */
     private static final int READ_AT_ONCE = LoopContext.READ_SIZE;
 
-    /** Clients keep this much while they are disconnected, and send it in one frame later. */
+    /** Clients buffer this much while disconnected, and send it in one frame after reconnecting. */
     private static final int SENT_AT_ONCE_MAX = 8 << 20;
 
     ServerLog log() {

@@ -11,7 +11,7 @@ import dev.natsbroker.broker.transport.TlsSetup;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** The port for clients that connect by WebSocket. */
+/** The listener for WebSocket clients. */
 public final class WebSocketListener implements AutoCloseable {
     private final SocketListener sockets;
     private final WebSocketAcceptor acceptor;
@@ -22,10 +22,10 @@ public final class WebSocketListener implements AutoCloseable {
     }
 
     /**
-     * Opens the port that the options name; clients are served from {@link #accept()} on.
+     * Binds the configured port; clients are served once {@link #accept()} is called.
      *
      * @param tls the TLS of the port, or null for plain text
-     * @param interceptor is shown each connection, once it speaks WebSocket
+     * @param interceptor is called for each connection after its WebSocket upgrade
      * @throws BindFailedException if the address cannot be listened on
      */
     public static WebSocketListener bind(
@@ -44,7 +44,7 @@ public final class WebSocketListener implements AutoCloseable {
         }
     }
 
-    /** The address that is listened on. */
+    /** The listen address. */
     public InetSocketAddress address() {
         return sockets.address();
     }
@@ -54,17 +54,17 @@ public final class WebSocketListener implements AutoCloseable {
         sockets.accept();
     }
 
-    /** Serves leaf nodes, too. */
+    /** Also accepts leaf nodes. */
     public void acceptLeafNodes(LeafNodeAcceptor leafNodes) {
         acceptor.acceptLeafNodes(leafNodes);
     }
 
-    /** The TLS of the connections that come from now on, or null for plain text. */
+    /** Sets the TLS of new connections; null for plain text. */
     public void useTls(@Nullable TlsSetup tls) {
         acceptor.useTls(tls);
     }
 
-    /** Stops listening; open connections stay. */
+    /** Stops listening; existing connections stay open. */
     @Override
     public void close() {
         sockets.close();

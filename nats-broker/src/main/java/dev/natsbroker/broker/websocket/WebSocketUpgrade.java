@@ -14,7 +14,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketVersion;
 import java.net.URI;
 import java.util.function.Consumer;
 
-/** Turns a socket that this server has opened into a WebSocket. Owned by the connection's event loop. */
+/** Upgrades an outbound socket to a WebSocket. Owned by the connection's event loop. */
 public final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttpResponse> {
     private static final int ANSWER_MAX = 64 << 10;
     private static final int FRAME_MAX = 128 << 20;
@@ -31,10 +31,10 @@ public final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttp
     }
 
     /**
-     * Sends the request for {@code uri}; the bytes that follow the answer go to {@code peer}.
+     * Sends the request for {@code uri}; the bytes that follow the response go to {@code peer}.
      *
      * @param name the name of {@code peer} in the pipeline
-     * @param onFailure gets the reason if the other side does not agree
+     * @param onFailure receives the reason if the remote server rejects the upgrade
      */
     public static void begin(Channel channel, String name, URI uri, FramePeer peer, Consumer<String> onFailure) {
         WebSocketUpgrade upgrade = new WebSocketUpgrade(uri, peer, onFailure);
@@ -51,7 +51,7 @@ public final class WebSocketUpgrade extends SimpleChannelInboundHandler<FullHttp
             handshaker.finishHandshake(channel.channel(), answer);
             channel.pipeline().replace(this, "ws-frames", new FrameBridge(peer::closeReason, false));
         } catch (WebSocketHandshakeException e) {
-            onFailure.accept("the answer to the WebSocket request was " + answer.status());
+            onFailure.accept("the response to the WebSocket upgrade request was " + answer.status());
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Clients that connect by WebSocket: the HTTP request, and the frames around the bytes of NATS. */
+/** WebSocket connections: the HTTP upgrade, and the framing of the NATS byte stream. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.websocket;

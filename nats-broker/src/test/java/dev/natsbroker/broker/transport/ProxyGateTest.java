@@ -66,7 +66,7 @@ class ProxyGateTest {
                     .anyMatch(line -> line.startsWith("[WRN] 127.0.0.1:")
                             && line.endsWith(
                                     "Error reading PROXY protocol header: invalid PROXY protocol header: \"x\" is"
-                                            + " no address of TCP4"));
+                                            + " not a valid address for TCP4"));
         }
     }
 }

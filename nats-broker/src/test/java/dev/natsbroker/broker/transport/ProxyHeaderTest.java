@@ -77,11 +77,11 @@ class ProxyHeaderTest {
         "PROXY TCP4 1.2.3.4 5.6.7.8 1111, invalid v1 format",
         "PROXY TCP4 1.2.3.4 5.6.7.8 1111 4222 7, invalid v1 format",
         "PROXY UDP4 1.2.3.4 5.6.7.8 1111 4222, invalid protocol UDP4",
-        "PROXY TCP4 ::1 ::1 1111 4222, \"::1\" is no address of TCP4",
-        "PROXY TCP6 1.2.3.4 ::1 1111 4222, \"1.2.3.4\" is no address of TCP6",
-        "PROXY TCP6 fe80::1%eth0 ::1 1111 4222, \"fe80::1%eth0\" is no address of TCP6",
-        "PROXY TCP4 1.2.3 5.6.7.8 1111 4222, \"1.2.3\" is no address of TCP4",
-        "PROXY TCP4 1.2.3.4 localhost 1111 4222, \"localhost\" is no address of TCP4",
+        "PROXY TCP4 ::1 ::1 1111 4222, \"::1\" is not a valid address for TCP4",
+        "PROXY TCP6 1.2.3.4 ::1 1111 4222, \"1.2.3.4\" is not a valid address for TCP6",
+        "PROXY TCP6 fe80::1%eth0 ::1 1111 4222, \"fe80::1%eth0\" is not a valid address for TCP6",
+        "PROXY TCP4 1.2.3 5.6.7.8 1111 4222, \"1.2.3\" is not a valid address for TCP4",
+        "PROXY TCP4 1.2.3.4 localhost 1111 4222, \"localhost\" is not a valid address for TCP4",
         "PROXY TCP4 1.2.3.4 5.6.7.8 65536 4222, invalid source port: \"65536\"",
         "PROXY TCP4 1.2.3.4 5.6.7.8 1111 -1, invalid dest port: \"-1\""
     })

@@ -52,7 +52,7 @@ class UnixDatagramTest {
                         }
                     })
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("takes no more messages");
+                    .hasMessageContaining("is not accepting messages");
         } finally {
             server.close();
         }
