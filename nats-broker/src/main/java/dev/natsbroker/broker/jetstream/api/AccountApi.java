@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tells an account what it uses and may use. Called on the control lane. */
+/** Reports an account's JetStream usage and limits. Called on the control lane. */
 final class AccountApi {
-    /** What stands in the place of an account's limits if each tier has its own, and of those of a tier that it has lost. */
+    /** Placeholder for the limits of an account with tiered limits, and for those of a removed tier. */
     private static final JetStreamAccountLimits OF_TIERS = new JetStreamAccountLimits(0, 0, 0, 0, 0, 0, 0, false);
 
     private static final List<String> TIERS = List.of("R1", "R2", "R3", "R4", "R5");
@@ -52,7 +52,7 @@ final class AccountApi {
                 ApiResponse.of("account_info_response").inline(info).build());
     }
 
-    /** A tier that was taken away is shown as long as something is left in it. */
+    /** A removed tier is reported as long as it still has usage. */
     private static Map<String, AccountTier> tiers(
             JetStreamAccountOptions account, List<StreamConfig> streams, List<Usage> usage) {
         Map<String, AccountTier> tiers = new TreeMap<>();

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 
-/** Brings the requests of one account to the API. Called on the control lane. */
+/** Passes the requests of one account to the API. Called on the control lane. */
 final class AccountReceiver implements LaneReceiver {
     private final JetStreamApi api;
     private final ApiAccount account;

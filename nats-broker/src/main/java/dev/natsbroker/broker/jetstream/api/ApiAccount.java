@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One account that the API serves: its streams, if it may have any, and the ways in and out. Owned by the control lane; the counters
- * are thread-safe.
+ * An account that the API serves: its streams, if it has JetStream, its subscriptions and its publisher. Owned by the control lane; the
+ * counters are thread-safe.
  */
 final class ApiAccount {
     private static final byte[] NO_SID = {'0'};
@@ -61,7 +61,7 @@ final class ApiAccount {
         return account;
     }
 
-    /** Whether it is the account of the server itself. */
+    /** Whether this is the system account. */
     boolean isSystem() {
         return core.isSystem();
     }
@@ -78,7 +78,7 @@ final class ApiAccount {
         return reports;
     }
 
-    /** What becomes of fields that requests should not have. */
+    /** How unknown fields in requests are handled. */
     GoJsonReader.Unknown unknownFields() {
         return context.options().strict() ? GoJsonReader.Unknown.REFUSE : GoJsonReader.Unknown.IGNORE;
     }
@@ -95,13 +95,13 @@ final class ApiAccount {
         return core.name();
     }
 
-    /** Publishes a message; returns how many receivers took it. */
+    /** Publishes a message; returns the number of receivers. */
     int publish(byte[] subject, byte[] headers, byte[] payload) {
         outbound.to(subject).body(headers, payload);
         return publisher.publish(outbound);
     }
 
-    /** Publishes a message that may be replied to; returns how many receivers took it. */
+    /** Publishes a message with a reply subject; returns the number of receivers. */
     int publish(byte[] subject, byte[] reply, byte[] headers, byte[] payload) {
         outbound.to(subject).reply(reply, 0, reply.length).body(headers, payload);
         return publisher.publish(outbound);
@@ -120,14 +120,14 @@ final class ApiAccount {
         return subscription;
     }
 
-    /** Whether somebody subscribes to exactly this subject, on any server. */
+    /** Whether any server has a subscription to exactly this subject. */
     boolean hasSubscriptionTo(byte[] subject) {
         Matches<Subscription> matches = core.interest().match(subject, 0, subject.length);
         return IntStream.range(0, matches.plainCount())
                 .anyMatch(i -> Arrays.equals(matches.plain(i).subject(), subject));
     }
 
-    /** Has {@code onChange} called on the control lane when subscriptions to a subject come or go, until the result is run. */
+    /** Calls {@code onChange} on the control lane when the interest in a subject changes; run the result to cancel. */
     Runnable watchInterest(byte[] subject, Runnable onChange) {
         Runnable toLane = () -> context.lane().execute(onChange);
         core.interest().watch(subject, toLane);
@@ -139,13 +139,13 @@ final class ApiAccount {
         subscriptions.remove(subscription);
     }
 
-    /** Ends all that was subscribed here. */
+    /** Removes the account's API subscriptions. */
     void unsubscribeAll() {
         subscriptions.forEach(core.interest()::remove);
         subscriptions.clear();
     }
 
-    /** Counts an answer. */
+    /** Counts a response. */
     void count(boolean isError) {
         total.increment();
         if (isError) {
@@ -161,7 +161,7 @@ final class ApiAccount {
         return total.sum();
     }
 
-    /** How many of them with an error. */
+    /** How many requests were answered with an error. */
     long errors() {
         return errors.sum();
     }

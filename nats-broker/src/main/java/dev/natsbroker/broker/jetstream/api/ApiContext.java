@@ -9,17 +9,17 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * What the API needs of its server.
+ * The API's dependencies on its server.
  *
  * @param lane the control lane, which owns the API and all registries
- * @param intake brings requests to it
- * @param writer writes answers that may take long, so that neither the control lane nor an event loop does
+ * @param intake delivers requests to that lane
+ * @param writer serializes large responses off the control lane and the event loops
  * @param clock the broker's clock
- * @param ids makes unique ids on the control lane
+ * @param ids generates unique ids on the control lane
  * @param log the operational log
  * @param options the options of JetStream
  * @param serverName the name of the server
- * @param serverVersion the version that the server tells
+ * @param serverVersion the version that the server reports
  */
 public record ApiContext(
         Lane lane,
@@ -31,7 +31,7 @@ public record ApiContext(
         JetStreamOptions options,
         String serverName,
         String serverVersion) {
-    /** One whose control lane writes everything. */
+    /** A context that serializes all responses on the control lane. */
     public ApiContext(
             Lane lane,
             LaneIntake intake,

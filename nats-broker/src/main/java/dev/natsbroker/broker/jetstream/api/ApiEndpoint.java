@@ -5,15 +5,15 @@ import dev.natsbroker.broker.jetstream.model.ApiError;
 import java.util.Arrays;
 
 /**
- * One kind of request.
+ * An endpoint of the JetStream API.
  *
  * @param pattern the subject after {@code $JS.API.}, with wildcards
  * @param type the type of its responses without the prefix
- * @param zeroMembers the members that stand in a response even if it tells an error
+ * @param zeroMembers the JSON members that even an error response has
  * @param isGuarded whether the required level and the account are checked before all else
- * @param weight how large an answer may be, compared with that to a plain question: the heavier, the fewer are worked on at once
- * @param scope which server of a cluster answers
- * @param handler who answers
+ * @param weight the size of a response relative to a simple one: the heavier, the fewer requests are processed concurrently
+ * @param scope which server of a cluster responds
+ * @param handler handles the requests
  */
 record ApiEndpoint(
         String pattern,
@@ -24,7 +24,7 @@ record ApiEndpoint(
         Scope scope,
         ApiHandler handler) {
 
-    /** Which server of a cluster answers. */
+    /** Which server of a cluster responds. */
     enum Scope {
         /** The leader of the stream that the first wildcard names. */
         STREAM,
@@ -33,7 +33,7 @@ record ApiEndpoint(
         /** Every server. */
         SERVER
     }
-    /** For lists, and for what tells of many subjects or messages. */
+    /** For lists, and responses that cover many subjects or messages. */
     static final int HEAVY = 64;
 
     static final int BYTES_OF_UNIT = 4 << 10;
@@ -46,17 +46,17 @@ record ApiEndpoint(
         return new ApiEndpoint(pattern, type, "", true, 1, Scope.STREAM, handler);
     }
 
-    /** The same with another handler. */
+    /** A copy with another handler. */
     ApiEndpoint answeredBy(ApiHandler other) {
         return new ApiEndpoint(pattern, type, zeroMembers, isGuarded, weight, scope, other);
     }
 
-    /** The same, answered by the meta leader of a cluster. */
+    /** A copy that the meta leader of a cluster handles. */
     ApiEndpoint atMetaLeader() {
         return new ApiEndpoint(pattern, type, zeroMembers, isGuarded, weight, Scope.META, handler);
     }
 
-    /** The same, answered by every server of a cluster. */
+    /** A copy that every server of a cluster handles. */
     ApiEndpoint atEveryServer() {
         return new ApiEndpoint(pattern, type, zeroMembers, isGuarded, weight, Scope.SERVER, handler);
     }
@@ -66,33 +66,33 @@ record ApiEndpoint(
         return request.stream(Arrays.asList(pattern.split("\\.")).indexOf("*"));
     }
 
-    /** Whether it does no harm if two servers carry out the same request. */
+    /** Whether the request is idempotent, so that two servers may both execute it. */
     boolean isRepeatable() {
         return isInfo() || pattern.contains(".CREATE.") || pattern.contains(".GET.");
     }
 
-    /** The same with members that are never left out. */
+    /** A copy whose responses always have these members. */
     ApiEndpoint alwaysWith(String members) {
         return new ApiEndpoint(pattern, type, members, isGuarded, weight, scope, handler);
     }
 
-    /** The same whose handler looks at the body, or at nothing, before level and account. */
+    /** A copy that does not check the API level and the account before its handler runs. */
     ApiEndpoint unguarded() {
         return new ApiEndpoint(pattern, type, zeroMembers, false, weight, scope, handler);
     }
 
-    /** The same with larger answers. */
+    /** A copy with another weight, for larger responses. */
     ApiEndpoint weighing(int newWeight) {
         return new ApiEndpoint(pattern, type, zeroMembers, isGuarded, newWeight, scope, handler);
     }
 
-    /** The weight of a request: one that asks for information with a body wants details, and a long body takes long to read. */
+    /** The weight of a request: an info request with a body asks for details, and a long body is slow to parse. */
     int weightOf(ApiRequest request) {
         int length = request.body().length;
         return Math.max(isInfo() && length > 0 ? HEAVY : weight, length / BYTES_OF_UNIT);
     }
 
-    /** Whether it only tells what there is: such requests have a limit of their own. */
+    /** Whether this is an info request; these have a separate limit. */
     boolean isInfo() {
         return pattern.equals("INFO")
                 || pattern.contains(".INFO.")
@@ -100,7 +100,7 @@ record ApiEndpoint(
                 || pattern.contains(".LIST");
     }
 
-    /** The answer to a request that fails. */
+    /** The error response. */
     ApiResponse failure(ApiError error) {
         return ApiResponse.of(type).error(error).members(zeroMembers).build();
     }

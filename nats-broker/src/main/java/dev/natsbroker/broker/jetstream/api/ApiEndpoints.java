@@ -21,7 +21,7 @@ final class ApiEndpoints {
                 new PeerApi(context, admin).endpoints()));
     }
 
-    /** What the system account may request. A single server does not respond to requests about the cluster. */
+    /** What the system account may request. A standalone server does not respond to requests about the cluster. */
     static ApiTable ofSystem(ApiContext context, StreamAdmin admin, boolean isClustered) {
         return new ApiTable(List.of(
                 new SystemApi(admin).endpoints(),

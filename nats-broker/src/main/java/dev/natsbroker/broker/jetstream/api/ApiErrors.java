@@ -8,11 +8,11 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Which error an exception is. */
+/** Maps exceptions to API errors. */
 final class ApiErrors {
     private ApiErrors() {}
 
-    /** The error to answer; what is no refusal is a fault of ours and is logged. */
+    /** The error for the response; any failure other than a rejection is a server fault and is logged. */
     static ApiError errorOf(@Nullable Throwable failure, ApiRequest request, ServerLog log) {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) {

@@ -15,21 +15,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * Requests between their arrival and their answer. Those of one sender begin in the order in which they came, and senders take turns:
- * who asks for a lot, or does not take the answers, waits for itself. What is too much is refused. Owned by the control lane.
+ * Queues API requests from arrival to response. Each sender's requests start in arrival order, and senders are served round-robin, so a client
+ * that sends expensive requests or does not read its responses delays only itself. Excess requests are rejected. Owned by the control lane.
  */
 final class ApiQueue {
-    /** How much is worked on at once, in units of {@link ApiEndpoint#weight}. */
+    /** Maximum total {@link ApiEndpoint#weight} of the requests in progress. */
     private static final int RUNNING_MAX = 512;
 
     private static final int RUNNING_OF_SENDER_MAX = 128;
 
-    /** The bodies of all requests together may take this part of the heap; those of one sender, like its number, half of that. */
+    /** The share of the heap that all request bodies may use; one sender gets half of that, and half of the request count. */
     private static final int HEAP_SHARE = 16;
 
     private static final int SHORT = 64;
 
-    /** One request: {@code weight} is 0 unless it is worked on. */
+    /** A request; {@code weight} is 0 unless it is in progress. */
     static final class Entry {
         private final ApiEndpoint endpoint;
         private final ApiRequest request;
@@ -51,7 +51,7 @@ final class ApiQueue {
         }
     }
 
-    /** What waits or is worked on, of a connection or of all. */
+    /** The queued and running requests of one connection or of all. */
     private static final class Load {
         private int infos;
         private int others;
@@ -72,7 +72,7 @@ final class ApiQueue {
         }
     }
 
-    /** Whoever sends requests; all that have no known origin are one. */
+    /** A sender of requests; all requests of unknown origin share one. */
     private static final class Sender {
         private final Object key;
         private final Deque<Entry> waiting = new ArrayDeque<>();
@@ -98,7 +98,7 @@ final class ApiQueue {
     private final AtomicInteger running = new AtomicInteger();
     private boolean isBeginning;
 
-    /** @param work begins what is its turn; {@link #finished} is called once for each */
+    /** @param work starts a request when it is its turn; {@link #finished} is called once for each */
     ApiQueue(Lane lane, JetStreamOptions options, Consumer<Entry> work) {
         this.lane = lane;
         this.infosMax = options.infoQueueLimit();
@@ -107,7 +107,7 @@ final class ApiQueue {
         this.work = work;
     }
 
-    /** Takes a request, which begins now or later; returns whether there was room for it. */
+    /** Starts or queues a request; returns false if the queue is full. */
     boolean offer(ApiEndpoint endpoint, ApiRequest request) {
         MessageSender origin = request.origin();
         Object key = origin == null ? this : origin;
@@ -130,7 +130,7 @@ final class ApiQueue {
         return true;
     }
 
-    /** One sender may have a part of everything, so that others find room; of a short queue it may have all. */
+    /** One sender may use only a share of each limit, to leave capacity for others; it may fill a short queue. */
     private boolean isFull(Load load, boolean isInfo, ApiRequest request, int part) {
         int count = isInfo ? load.infos : load.others;
         int countMax = isInfo ? infosMax : othersMax;
@@ -147,7 +147,7 @@ final class ApiQueue {
 
     private void beginNext() {
         if (isBeginning) {
-            return; // what has just begun is finished already: the loop below goes on
+            return; // the request just started has already finished: the loop below continues
         }
         isBeginning = true;
         try {
@@ -157,7 +157,7 @@ final class ApiQueue {
         }
     }
 
-    /** Begins the next request of the sender whose turn it is; returns whether there may be more to begin. */
+    /** Starts the next request of the sender whose turn it is; returns whether more may be ready to start. */
     private boolean beginOne() {
         Sender sender = turns.peek();
         Entry entry = sender == null ? null : sender.waiting.peek();
@@ -171,7 +171,7 @@ final class ApiQueue {
         turns.remove();
         sender.isInTurn = false;
         if (sender.load.running > 0 && sender.load.running + weight > RUNNING_OF_SENDER_MAX) {
-            return true; // it gets a turn when one of its own is finished
+            return true; // the sender gets a turn when one of its requests finishes
         }
         sender.waiting.remove();
         waitingLike(entry).decrementAndGet();
@@ -185,7 +185,7 @@ final class ApiQueue {
         return true;
     }
 
-    /** A small answer that waits for a commit leaves its room to others, which can wait for the same commit. */
+    /** A small response that waits for a commit releases its weight, so that other requests can share that commit. */
     private void lighten(Entry entry, int answerBytes) {
         int spare = entry.weight - 1 - answerBytes / ApiEndpoint.BYTES_OF_UNIT;
         if (spare > 0) {
@@ -204,7 +204,7 @@ final class ApiQueue {
     /**
      * A request was answered.
      *
-     * @param pauseNanos how long its sender has to wait for more, because the receiver of the answer does not keep up
+     * @param pauseNanos how long the sender's next request is delayed because the receiver of the response is slow
      */
     void finished(Entry entry, long pauseNanos) {
         Sender sender = entry.sender;
@@ -222,7 +222,7 @@ final class ApiQueue {
         beginNext();
     }
 
-    /** In real time, whatever the broker's clock says: a socket is what it waits for. */
+    /** Uses real time, not the broker's clock, because it waits for a socket. */
     private void pause(Sender sender, long nanos) {
         sender.isPaused = true;
         Executor later = CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, lane);
@@ -237,12 +237,12 @@ final class ApiQueue {
         return entry.endpoint.isInfo() ? waitingInfos : waitingOthers;
     }
 
-    /** What monitoring shows; any thread may ask. */
+    /** The backlog for monitoring; thread-safe. */
     ApiBacklog backlog() {
         return new ApiBacklog(waitingOthers.get(), waitingInfos.get(), running.get());
     }
 
-    /** How many requests wait or are worked on. */
+    /** The number of queued and running requests. */
     int size() {
         return all.infos + all.others;
     }

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/** One request, copied out of its message. Owned by the control lane; what it shows does not change. */
+/** One request, copied out of its message. Owned by the control lane; its contents do not change. */
 final class ApiRequest {
 
     static final String PREFIX = "$JS.API.";
 
-    /** Of the requests that nats-server does not have. It stays a part of their names. */
+    /** Prefix of the requests that nats-server does not have. It remains part of their names. */
     static final String OWN_PREFIX = "$BROKER.API.";
-    /** What the objects of a request take beside its text. */
+    /** Approximate memory of a request's objects, excluding its content. */
     private static final int OVERHEAD = 400;
 
     private static final String REQUEST_INFO = "Nats-Request-Info";
@@ -56,7 +56,7 @@ final class ApiRequest {
         this.origin = message.origin();
     }
 
-    /** The same request, asked by {@code asking}, by way of the account that it came in. */
+    /** A copy on behalf of {@code asking}, routed through the account in which it arrived. */
     private ApiRequest(ApiAccount asking, ApiRequest request) {
         this.served = asking;
         this.answers = request.served;
@@ -68,14 +68,15 @@ final class ApiRequest {
         this.origin = request.origin;
     }
 
-    /** The same request, as one of the account {@code asking}; the answer goes the way that the request came. */
+    /** A copy on behalf of the account {@code asking}; the response takes the original request's path back. */
     ApiRequest askedBy(ApiAccount asking) {
         return new ApiRequest(asking, this);
     }
 
     /**
-     * The account that asks by way of the system account, because its client is connected to a server without JetStream; null if the system account
-     * asks for itself. Of a chain of imports the last account counts. A header that names nobody gives the empty name, which no account has.
+     * The account whose request came through the system account, because its client is connected to a server without JetStream; null for the
+     * system account's own requests. In a chain of imports the last account counts. A header without an account yields the empty name, which
+     * no account has.
      */
     @Nullable
     String requester() {
@@ -96,12 +97,12 @@ final class ApiRequest {
         return Arrays.copyOfRange(bytes, offset, offset + length);
     }
 
-    /** The account that asks, with the way to it. */
+    /** The requesting account. */
     ApiAccount served() {
         return served;
     }
 
-    /** The account in which the answer is published. */
+    /** The account in which the response is published. */
     ApiAccount answers() {
         return answers;
     }
@@ -130,7 +131,7 @@ final class ApiRequest {
         return tokens[index];
     }
 
-    /** The stream of the asking account that a token names. */
+    /** The requesting account's stream that a token names. */
     StreamKey stream(int index) {
         return new StreamKey(served.name(), token(index));
     }
@@ -145,7 +146,7 @@ final class ApiRequest {
         return String.join(".", Arrays.asList(tokens).subList(index, tokens.length));
     }
 
-    /** Where the answer goes; empty for nowhere. */
+    /** The reply subject; empty if there is none. */
     byte[] reply() {
         return reply;
     }
@@ -155,18 +156,18 @@ final class ApiRequest {
         return body;
     }
 
-    /** About how much memory it takes. */
+    /** The approximate memory size. */
     int size() {
         return OVERHEAD + 2 * subject.length() + reply.length + headers.length + body.length;
     }
 
-    /** Who asks, null if that is not known. */
+    /** The sender; null if unknown. */
     @Nullable
     MessageSender origin() {
         return origin;
     }
 
-    /** Who asks, as advisories show it; {@code search} is called the first time only. */
+    /** The requesting client as shown in advisories; {@code search} is called only the first time. */
     CompletableFuture<ClientInfo> client(Function<ApiRequest, CompletableFuture<ClientInfo>> search) {
         if (client == null) {
             client = search.apply(this);
@@ -174,12 +175,12 @@ final class ApiRequest {
         return client;
     }
 
-    /** Publishes an advisory that names who asks. */
+    /** Publishes an advisory that names the requesting client. */
     void advise(Function<ClientInfo, Advisory> advisory) {
         served.reports().advise(this, advisory);
     }
 
-    /** A handler completes this, on any lane, if it knows about how large its answer is long before it may give it. */
+    /** Completed by a handler, on any lane, that knows the approximate size of its response long before it may send it. */
     CompletableFuture<Integer> answerBytes() {
         return answerBytes;
     }
@@ -198,13 +199,13 @@ final class ApiRequest {
         return new String(value.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8).stripLeading();
     }
 
-    /** Fails if the request needs a level that this server has not, or the account has no JetStream. */
+    /** Fails if the request needs an API level that this server lacks, or the account has no JetStream. */
     void guard() {
         requireLevel();
         account();
     }
 
-    /** Fails if the request needs a level that this server has not. */
+    /** Fails if the request needs an API level that this server lacks. */
     void requireLevel() {
         String required = header(REQUIRED_LEVEL);
         if (required != null && !ApiLevel.isMet(required)) {
@@ -235,7 +236,7 @@ final class ApiRequest {
         return i < body.length && (body[i] == '{' || body[i] == '[');
     }
 
-    /** Whether the body is nothing: no bytes, or an object without members. */
+    /** Whether the body is empty: no bytes, or an object without members. */
     boolean isEmpty() {
         String text = new String(body, StandardCharsets.UTF_8);
         if (text.isEmpty()) {

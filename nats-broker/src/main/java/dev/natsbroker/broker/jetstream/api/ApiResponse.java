@@ -8,43 +8,43 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer.
+ * An API response.
  *
  * @param json the whole text; empty for requests that get no answer
  * @param headers a header block, or empty
- * @param isError whether it tells an error
- * @param isAudited whether it is counted and an advisory tells of it
+ * @param isError whether it reports an error
+ * @param isAudited whether it is counted and reported in an advisory
  */
 record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudited) {
     private static final byte[] NOTHING = {};
 
-    /** Nothing to say. */
+    /** No response is sent. */
     static final ApiResponse SILENT = new ApiResponse(NOTHING, NOTHING, false, false);
 
-    /** What the types of responses begin with. */
+    /** The prefix of response types. */
     static final String TYPE_PREFIX = "io.nats.jetstream.api.v1.";
 
-    /** Begins a response of this type; one of nats-server's is given without its prefix. */
+    /** Starts a response of this type; nats-server's types are given without their prefix. */
     static Builder of(String type) {
         return new Builder(type);
     }
 
-    /** A response that says nothing but that the request was carried out. */
+    /** A response that only reports success. */
     static ApiResponse success(String type) {
         return of(type).member("success", true).build();
     }
 
-    /** The same answer with headers. */
+    /** A copy with headers. */
     ApiResponse withHeaders(byte[] block) {
         return new ApiResponse(json, block, isError, isAudited);
     }
 
-    /** The same answer, neither counted nor told of. */
+    /** A copy that is neither counted nor reported in an advisory. */
     ApiResponse unaudited() {
         return new ApiResponse(json, headers, isError, false);
     }
 
-    /** Writes a response, member by member. For one thread. */
+    /** Writes a response, member by member. Not thread-safe. */
     static final class Builder {
         private final ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
         private boolean isError;
@@ -59,7 +59,7 @@ record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudit
             return member("error", error);
         }
 
-        /** Members as they stand, e.g. {@code "total":0}; none if empty. */
+        /** Raw JSON members, e.g. {@code "total":0}; none if empty. */
         Builder members(String text) {
             return text.isEmpty() ? this : raw(',' + text);
         }
@@ -69,12 +69,12 @@ record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudit
             return raw(",\"" + name + "\":" + value);
         }
 
-        /** A truth value. */
+        /** A boolean. */
         Builder member(String name, boolean value) {
             return raw(",\"" + name + "\":" + value);
         }
 
-        /** Any value that has JSON. */
+        /** Any value that can be serialized as JSON. */
         Builder member(String name, Object value) {
             return raw(",\"" + name + "\":").put(GoJson.compact(value));
         }
@@ -89,7 +89,7 @@ record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudit
             return inline(GoJson.compact(object));
         }
 
-        /** The same for an object that is written already. */
+        /** All members of an already serialized object. */
         Builder inline(byte[] json) {
             if (json.length > 2) {
                 out.write(',');
@@ -98,7 +98,7 @@ record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudit
             return this;
         }
 
-        /** The same for its text. */
+        /** All members of an object given as a JSON string. */
         Builder inline(String json) {
             return inline(json.getBytes(StandardCharsets.UTF_8));
         }

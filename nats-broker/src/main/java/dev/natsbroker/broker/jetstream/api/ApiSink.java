@@ -8,8 +8,8 @@ import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Takes all subjects of the API but those of pulls and direct gets: streams and consumers listen to these by themselves, and if
- * nobody does, the requester learns that there are no responders. Thread-safe.
+ * Receives all API subjects except pull requests and direct gets: streams and consumers subscribe to those themselves, so that the requester
+ * gets "no responders" if none does. Thread-safe.
  */
 final class ApiSink implements MessageSink {
     private static final byte[] PULLS = bytes("$JS.API.CONSUMER.MSG.NEXT.");
@@ -18,7 +18,7 @@ final class ApiSink implements MessageSink {
     private final MessageSink next;
     private final boolean isAnnounced;
 
-    /** @param isAnnounced whether other servers send their clients' requests here; not so if all have the same answer */
+    /** @param isAnnounced whether other servers forward their clients' requests here; false if all would send the same response */
     ApiSink(MessageSink next, boolean isAnnounced) {
         this.next = next;
         this.isAnnounced = isAnnounced;

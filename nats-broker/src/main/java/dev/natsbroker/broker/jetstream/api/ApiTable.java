@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Which endpoint serves which subject. Immutable once filled. */
+/** Maps subjects to endpoints. Immutable once filled. */
 final class ApiTable {
     private static final int KEY_TOKENS = 2;
 

@@ -18,13 +18,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every JetStream server of a cluster gets every request: this decides whether it is this server's. The leader of a stream answers for the stream
- * and its consumers, the meta leader for everything else. While there is no such leader a request waits a moment for one. Owned by the control lane.
+ * Decides whether this server handles a request, since every JetStream server of a cluster receives all of them. A stream's leader responds
+ * for the stream and its consumers, the meta leader for everything else. Without such a leader, a request waits briefly for one. Owned by the
+ * control lane.
  */
 final class ClusterDispatch {
 
     /**
-     * What the servers of a cluster subscribe to in each account. Pull requests and direct gets are left out, so that they go to one server
+     * What the servers of a cluster subscribe to in each account. Pull requests and direct gets are omitted, so that they go to one server
      * only, and find no responders if none serves them.
      */
     static final List<String> SUBJECTS = List.of(
@@ -44,7 +45,7 @@ final class ClusterDispatch {
 
     /** Below the two seconds that clients wait by default. */
     private static final Duration TIMEOUT = Duration.ofMillis(1_500);
-    /** A replica that can show a stream without its leader does so before the others refuse. */
+    /** Shorter, so that a replica can report a leaderless stream before the other servers reject the request. */
     private static final Duration REPLICA_TIMEOUT = Duration.ofMillis(1_200);
 
     private static final Duration OFFLINE_TIMEOUT = Duration.ofMillis(500);
@@ -64,7 +65,7 @@ final class ClusterDispatch {
     private int waiting;
     private long waitingBytes;
 
-    /** @param queue takes what this server answers */
+    /** @param queue receives the requests that this server handles */
     ClusterDispatch(ApiContext context, ClusterNode node, BiConsumer<ApiEndpoint, ApiRequest> queue) {
         this.context = context;
         this.node = node;
@@ -88,7 +89,7 @@ final class ClusterDispatch {
         }
     }
 
-    /** Two clusters have no leader in common, so the server of the client gives the one answer. */
+    /** Two clusters share no leader, so only the client's server responds. */
     private void refuseInConflict(ApiEndpoint endpoint, ApiRequest request, String conflict) {
         if (request.origin() != null && !node.isAnsweredByOthers()) {
             ApiError usual = JetStreamError.CLUSTER_NOT_AVAILABLE.toError();
@@ -97,7 +98,7 @@ final class ClusterDispatch {
         }
     }
 
-    /** Whether the meta leader is another server, which gives the answers that all could give. */
+    /** Whether another server is the meta leader, and so sends the responses that any server could send. */
     boolean leavesToMetaLeader() {
         ClusterMember member = node.member();
         return member != null && otherIn(member.meta().livePeers().leaderOf(MetaGroup.ID)) == Leader.OTHER;
@@ -124,7 +125,7 @@ final class ClusterDispatch {
         return leader == null || leader.equals(context.serverName()) ? Leader.NONE : Leader.OTHER;
     }
 
-    /** The stream whose leader answers; null if the meta leader does, which also says that a stream does not exist. */
+    /** The stream whose leader responds; null if the meta leader does, which also reports unknown streams. */
     private @Nullable StreamRecord streamOf(ApiEndpoint endpoint, ApiRequest request) {
         ClusterMember member = node.member();
         return member == null || endpoint.scope() != ApiEndpoint.Scope.STREAM
@@ -157,7 +158,7 @@ final class ClusterDispatch {
                     waitingBytes -= request.size();
                     Leader leader = leaderFor(endpoint, request);
                     if (leader == Leader.SELF
-                            && endpoint.isRepeatable()) { // the leader before may have done it already
+                            && endpoint.isRepeatable()) { // the previous leader may already have executed it
                         answer(endpoint, request);
                     } else if (leader != Leader.OTHER) {
                         refuse(endpoint, request);
@@ -167,7 +168,10 @@ final class ClusterDispatch {
                 });
     }
 
-    /** The successor has left the request to this server if it came before the news of the hand-over. If not, its answer is the first. */
+    /**
+     * The new leader ignored the request if it arrived before the news of the leadership transfer. Otherwise the new leader's response arrives
+     * first.
+     */
     private void refuseLate(ApiEndpoint endpoint, ApiRequest request) {
         node.attempts()
                 .clusterClock()
@@ -216,7 +220,7 @@ final class ClusterDispatch {
                         context.lane());
     }
 
-    /** Only a member knows of streams. */
+    /** Only a cluster member knows the streams. */
     private ClusterMember joined() {
         return Objects.requireNonNull(node.member());
     }

@@ -71,7 +71,7 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
         return decisions().deleteAll(account);
     }
 
-    /** The meta leader restores the stream as a single server does. The cluster then adopts it, and moves it to where it belongs. */
+    /** The meta leader restores the stream as a standalone server does. The cluster then adopts it, and moves it to where it belongs. */
     @Override
     public Restore admitRestore(JetStreamAccount account, StreamConfig requested) {
         StreamKey key = new StreamKey(account.name(), requested.name());
@@ -122,7 +122,7 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
                         .thenApplyAsync(offline -> infosOf(streams, infos, offline, member), context.writer()));
     }
 
-    /** A stream whose servers are offline is both shown and missing, as with nats-server. */
+    /** A stream whose servers are offline is both shown and missing, as in nats-server. */
     private static Infos infosOf(
             List<StreamRecord> streams, Map<String, String> infos, Map<String, String> offline, ClusterMember member) {
         List<String> shown = new ArrayList<>();

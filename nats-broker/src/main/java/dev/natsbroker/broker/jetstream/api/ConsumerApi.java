@@ -126,7 +126,7 @@ final class ConsumerApi {
         });
     }
 
-    /** What those see who ask for a consumer alone. Called on the stream's lane. */
+    /** The consumer info as returned for a single consumer. Called on the stream's lane. */
     static ConsumerInfo shown(ConsumerEntry consumer, ApiContext context) {
         return consumer.info(ApiLevel.shown(consumer.config(), context.serverVersion()));
     }
@@ -197,7 +197,7 @@ final class ConsumerApi {
         try {
             return request.readLeniently(UnpinRequest.FIELDS, new UnpinRequest());
         } catch (GoJsonException e) {
-            // The reference reads this request at once, not as a stream: it says so of what is cut off.
+            // nats-server parses this request as a whole, not as a stream, and reports truncated input with this text.
             throw "unexpected EOF".equals(e.getMessage()) ? new GoJsonException("unexpected end of JSON input") : e;
         }
     }

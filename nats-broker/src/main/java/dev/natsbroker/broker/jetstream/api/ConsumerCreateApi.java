@@ -17,12 +17,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Makes and changes consumers, by any of the four forms of subjects. Called on the control lane. */
+/** Creates and updates consumers, for all four subject forms. Called on the control lane. */
 final class ConsumerCreateApi {
     private static final String TYPE = "consumer_create_response";
     private static final String IDENTITY = "Nats-Stream-Identity";
 
-    /** What is answered; with the identity of its stream for a consumer that is a source's. */
+    /** The result for the response; includes the stream's identity if the consumer belongs to a source. */
     private record Made(ConsumerInfo info, @Nullable String identity) {}
 
     private final ApiContext context;
@@ -42,7 +42,7 @@ final class ConsumerCreateApi {
                         .unguarded());
     }
 
-    /** What all forms have in common: the body is read before level and account are checked. */
+    /** Common to all forms: the body is parsed before the API level and the account are checked. */
     private CreateConsumerRequest read(ApiRequest request, String streamName) {
         CreateConsumerRequest wanted =
                 CreateConsumerRequest.read(request.body(), request.served().unknownFields());
@@ -112,7 +112,8 @@ final class ConsumerCreateApi {
                         : CompletableFuture.completedFuture(ready.sort()))
                 .thenCompose(ready -> stream.ask(consumers -> ready.during(() -> {
                     checkIdentity(request, consumers, config);
-                    // Shown at once: clients take num_pending of this answer for what they are going to get.
+                    // Take the info immediately: clients treat num_pending of this response as the number of messages
+                    // they will get.
                     ConsumerEntry consumer = consumers.create(config, wanted.action(), wanted.pedantic());
                     return consumers.whenDurable(consumer.position(), made(consumers, consumer));
                 })))
@@ -133,7 +134,7 @@ final class ConsumerCreateApi {
                         .getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A source that goes on with a stream must find the one that it knows. */
+    /** A source that resumes must find the same stream that it consumed before. */
     private static void checkIdentity(ApiRequest request, StreamConsumers consumers, ConsumerConfig config) {
         String known = request.header(IDENTITY);
         if (config.sourcing() && known != null && !known.isEmpty() && !known.equals(identityOf(consumers))) {

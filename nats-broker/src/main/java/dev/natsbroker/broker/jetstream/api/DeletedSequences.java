@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** Which sequences of a stream are deleted, as ranges: filled on the stream's lane, told in full by whoever writes the answer. */
+/** The deleted sequences of a stream, as ranges: collected on the stream's lane, expanded by the thread that writes the response. */
 final class DeletedSequences implements RangeVisitor {
-    /** More are not listed: an answer must stay smaller than what may wait for a client. */
+    /** The most that are listed: a response must stay below a client's pending limit. */
     static final int SHOWN_MAX = 1_000_000;
 
     private long[] bounds = new long[32];
@@ -23,7 +23,7 @@ final class DeletedSequences implements RangeVisitor {
         bounds[size++] = to;
     }
 
-    /** The lowest ones. */
+    /** The lowest sequences. */
     List<Long> first() {
         return IntStream.range(0, size / 2)
                 .boxed()

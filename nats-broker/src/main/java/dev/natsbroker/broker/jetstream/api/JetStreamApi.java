@@ -20,11 +20,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API of JetStream: takes the requests of all accounts and answers them. Owned by the control lane, on which every method is
- * called unless it says otherwise.
+ * The JetStream API: handles the requests of all accounts. Owned by the control lane, on which every method is called unless noted otherwise.
  *
- * <p>Requests of a client begin in the order in which they come; what they ask of streams goes on meanwhile, so that answers may
- * overtake each other, but not their effects.
+ * <p>A client's requests start in arrival order, and their work on streams runs asynchronously: responses may be reordered, but effects are
+ * not.
  */
 public final class JetStreamApi {
     private final ApiContext context;
@@ -39,15 +38,15 @@ public final class JetStreamApi {
     private long dropped;
 
     /**
-     * An API that serves nobody yet.
+     * Creates an API that serves no account yet.
      *
-     * @param publishers the ways from the control lane to the accounts
+     * @param publishers publish from the control lane to each account
      */
     public JetStreamApi(ApiContext context, Function<Account, Publisher> publishers) {
         this(context, publishers, null);
     }
 
-    /** The same for a server of a cluster, unless {@code node} is null. */
+    /** Creates the API for a clustered server, or for a standalone one if {@code node} is null. */
     public JetStreamApi(ApiContext context, Function<Account, Publisher> publishers, @Nullable ClusterNode node) {
         this.context = context;
         this.publishers = publishers;
@@ -68,7 +67,7 @@ public final class JetStreamApi {
         serve(new ApiAccount(context, core, account, publishers.apply(core), reports));
     }
 
-    /** Tells an account that it has no JetStream. */
+    /** Serves an account without JetStream, whose requests get the corresponding error. */
     public void serveWithout(Account core) {
         serve(new ApiAccount(context, core, null, publishers.apply(core), reports));
     }
@@ -94,7 +93,7 @@ public final class JetStreamApi {
         return account != null && account.account() != null;
     }
 
-    /** Serves an account no more. */
+    /** Stops serving an account. */
     public void stopServing(String accountName) {
         ApiAccount account = served.remove(accountName);
         if (account != null) {
@@ -102,7 +101,7 @@ public final class JetStreamApi {
         }
     }
 
-    /** How many requests of all accounts were answered, and how many of them with an error; any thread may ask. */
+    /** How many requests of all accounts were answered, and how many of them with an error; callable from any thread. */
     public ApiStats stats() {
         long total = 0;
         long errors = 0;
@@ -114,18 +113,18 @@ public final class JetStreamApi {
         return new ApiStats(ApiLevel.CURRENT, total, errors, backlog.waiting() + backlog.running());
     }
 
-    /** What is not answered yet; any thread may ask. */
+    /** The unanswered requests; thread-safe. */
     public ApiBacklog backlog() {
         return queue.backlog();
     }
 
-    /** How many requests of an account were answered; any thread may ask. */
+    /** How many requests of an account were answered; callable from any thread. */
     public long total(String accountName) {
         ApiAccount account = served.get(accountName);
         return account == null ? 0 : account.total();
     }
 
-    /** How many of them with an error; any thread may ask. */
+    /** How many requests of an account were answered with an error; thread-safe. */
     public long errors(String accountName) {
         ApiAccount account = served.get(accountName);
         return account == null ? 0 : account.errors();
@@ -136,7 +135,7 @@ public final class JetStreamApi {
         return account == null ? null : account.account();
     }
 
-    /** A request could not even wait. */
+    /** Called when a request is dropped because the queue is full. */
     void refused() {
         dropped++;
     }
@@ -152,7 +151,7 @@ public final class JetStreamApi {
         }
     }
 
-    /** Takes a request. */
+    /** Accepts a request. */
     void receive(ApiRequest request) {
         if (request.served().isSystem()) {
             receiveBySystem(request);
@@ -193,7 +192,7 @@ public final class JetStreamApi {
         if (cluster == null || hasJetStream) {
             dispatch(endpoint, request);
         } else if (!request.answers().isSystem() || !cluster.leavesToMetaLeader()) {
-            // All servers get what comes by the system account; otherwise only this one does.
+            // All servers receive requests that come through the system account; otherwise only this server does.
             answer(request, endpoint.failure(JetStreamError.NOT_ENABLED_FOR_ACCOUNT.toError()));
         }
     }
@@ -226,7 +225,7 @@ public final class JetStreamApi {
         });
     }
 
-    /** Whether anybody takes the answer: who has asked for a lot may have gone meanwhile. */
+    /** Whether the reply subject still has interest: a client with many queued requests may have disconnected. */
     private static boolean isHeard(ApiRequest request) {
         byte[] reply = request.reply();
         return request.served().advisories().isWanted(ApiAudit.SUBJECT)

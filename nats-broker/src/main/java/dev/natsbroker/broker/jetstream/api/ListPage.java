@@ -6,28 +6,28 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * A part of a sorted list.
+ * A page of a sorted list.
  *
  * @param items what is shown
  * @param total how many there are
- * @param offset where the part begins
- * @param limit how many a part may have
+ * @param offset the index of the first item
+ * @param limit the maximum page size
  */
 record ListPage<T>(List<T> items, int total, int offset, int limit) {
     /** Names on one page. */
     static final int NAMES = 1024;
     /** Infos on one page. */
     static final int INFOS = 256;
-    /** What a response has while it tells an error. */
+    /** The paging members of an error response. */
     static final String ZERO = "\"total\":0,\"offset\":0,\"limit\":0";
 
-    /** The page that begins at {@code offset}, moved into the list. */
+    /** The page that begins at {@code offset}, clamped to the list. */
     static <T> ListPage<T> of(List<T> all, long offset, int limit) {
         int start = (int) Math.max(0, Math.min(offset, all.size()));
         return new ListPage<>(all.subList(start, Math.min(all.size(), start + limit)), all.size(), start, limit);
     }
 
-    /** The same, cut off before the item with which {@code weight} exceeds a limit, but not before the first. */
+    /** This page, truncated before the item at which the total {@code weight} exceeds the limit; the first item always stays. */
     ListPage<T> upTo(long weightMax, ToLongFunction<T> weight) {
         long sum = 0;
         for (int i = 0; i < items.size(); i++) {
@@ -39,12 +39,12 @@ record ListPage<T>(List<T> items, int total, int offset, int limit) {
         return this;
     }
 
-    /** The members that tell which page it is. */
+    /** The JSON members that describe the page. */
     String members() {
         return "\"total\":" + total + ",\"offset\":" + offset + ",\"limit\":" + limit;
     }
 
-    /** What a request for a page may say. Filled by the reader. */
+    /** The body of a paged request. Filled by the JSON reader. */
     static final class Request {
         static final JsonFields<Request, Request> OF_STREAMS = JsonFields.<Request, Request>of("JSApiStreamsRequest")
                 .field("offset", JsonType.INT, request -> request.offset, (request, value) -> request.offset = value)

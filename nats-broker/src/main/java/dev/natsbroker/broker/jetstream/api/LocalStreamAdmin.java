@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams of a single server: the registry of each account decides.
+ * The streams of a standalone server: the registry of each account decides.
  *
  * @param context of the API
  * @param accounts finds an account that has JetStream by its name
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStreamAccount> accounts)
         implements StreamAdmin {
 
-    /** A single nats-server says {@code did_create} of an existing stream, too. */
+    /** A standalone nats-server also sets {@code did_create} for an existing stream. */
     @Override
     public CompletableFuture<Created> create(JetStreamAccount account, StreamConfigRequest request) {
         boolean isNew = account.find(request.config().name()) == null;
@@ -101,7 +101,7 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
                                 page.offset() == 0 ? unreadable : Map.of())));
     }
 
-    /** The streams are asked all at once, each on its lane. */
+    /** The streams are queried concurrently, each on its lane. */
     private CompletableFuture<Infos> infosOf(List<StreamEntry> entries, Map<String, String> offline) {
         List<CompletableFuture<Optional<StreamInfo>>> infos = entries.stream()
                 .map(entry -> infoOf(entry).thenApply(Optional::of).exceptionally(failure -> Optional.empty()))

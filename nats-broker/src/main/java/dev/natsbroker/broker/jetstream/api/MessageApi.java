@@ -53,7 +53,7 @@ final class MessageApi {
                         context.lane());
     }
 
-    /** What a crash could still undo is not shown, nor the lack of a message that was just deleted. Called on the stream's lane. */
+    /** Waits until a crash can no longer undo the result, including the absence of a message that was just deleted. Called on the stream's lane. */
     private static CompletableFuture<MessageCopy> whenSafe(
             Stream stream, MessageGetRequest wanted, ApiRequest request) {
         try {

@@ -29,7 +29,7 @@ final class PeerApi {
         this.admin = admin;
     }
 
-    /** What an account may request for its own streams. A single server rejects it before any other check. */
+    /** What an account may request for its own streams. A standalone server rejects it before any other check. */
     List<ApiEndpoint> endpoints() {
         return List.of(
                 succeeding("STREAM.LEADER.STEPDOWN.*", "stream_leader_stepdown_response", this::stepDown),
@@ -104,7 +104,7 @@ final class PeerApi {
                 .thenComposeAsync(found -> member.stepDowns().stepDown(key, wanted.placement()), context.lane());
     }
 
-    /** A consumer lives on the servers of its stream, so that the stream moves in both cases. */
+    /** A consumer is stored on the servers of its stream, so the stream moves in both cases. */
     private CompletableFuture<?> removePeer(ApiRequest request) {
         ClusterMember member = member();
         request.guard();

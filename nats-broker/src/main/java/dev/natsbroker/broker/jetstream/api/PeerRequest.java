@@ -9,7 +9,7 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What requests about leaders and servers may say. Filled by the reader. */
+/** The body of a request about leaders and peers. Filled by the JSON reader. */
 final class PeerRequest {
 
     static final JsonFields<PeerRequest, PeerRequest> STEP_DOWN = JsonFields.<PeerRequest, PeerRequest>of(
@@ -48,7 +48,7 @@ final class PeerRequest {
         return placement;
     }
 
-    /** Which tags the servers must have that a stream moves to. */
+    /** The tags required of the servers that a stream moves to. */
     List<String> tags() {
         return tags;
     }
@@ -57,12 +57,12 @@ final class PeerRequest {
         return !server.isEmpty() || !peerId.isEmpty();
     }
 
-    /** Whether the server that is meant may be in this cluster. */
+    /** Whether the requested server may be in this cluster. */
     boolean allowsCluster(String name) {
         return cluster.isEmpty() || cluster.equals(name);
     }
 
-    /** The one of {@code names} that is meant, by its name or its id; fails with {@code otherwise} if there is none. */
+    /** The requested server among {@code names}, matched by name or id; fails with {@code otherwise} if there is none. */
     String serverAmong(Collection<String> names, JetStreamError otherwise) {
         String meant = peerId.isEmpty() ? server : peerId;
         return names.stream()

@@ -14,8 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells those who listen about requests and their senders: by advisories in the account, and by a copy of each request for the clients of the system
- * account. Owned by the control lane.
+ * Reports API requests and their senders: as advisories in the account, and as a copy of each request for subscribers in the system account.
+ * Owned by the control lane.
  */
 final class RequestReports {
     private static final int WAITING_MAX = 1_024;
@@ -25,7 +25,7 @@ final class RequestReports {
     private CompletableFuture<Void> lastAdvisory = CompletableFuture.completedFuture(null);
     private int waiting;
 
-    /** @param node null if the server stands alone */
+    /** @param node null if the server is standalone */
     RequestReports(String server, @Nullable ClusterNode node) {
         this.server = server;
         this.node = node;
@@ -63,7 +63,7 @@ final class RequestReports {
                 || request.name().startsWith("STREAM.RESTORE.");
     }
 
-    /** Publishes an advisory in the request's account once its client is known, and after those that wait for theirs. */
+    /** Publishes an advisory in the request's account once its client is known, and after earlier advisories that still wait for their client. */
     void advise(ApiRequest request, Function<ClientInfo, Advisory> advisory) {
         waiting++;
         lastAdvisory = lastAdvisory

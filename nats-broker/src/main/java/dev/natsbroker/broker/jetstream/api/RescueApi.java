@@ -13,13 +13,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The ways back from a lost majority. Only the system account may ask, because a group holds streams of all accounts. Called on the control lane. */
+/**
+ * The endpoints that recover from a lost quorum. Only the system account may use them, because a group holds streams of all accounts. Called
+ * on the control lane.
+ */
 record RescueApi(StreamAdmin admin) {
 
     private static final String META_TYPE = "meta_rescue_response";
     private static final String STREAM_TYPE = "dev.natsbroker.api.v1.stream_rescue_response";
 
-    /** What the requests may say. Filled by the reader. */
+    /** The body of a rescue request. Filled by the JSON reader. */
     private static final class Wanted {
         static final JsonFields<Wanted, Wanted> OF_META = JsonFields.<Wanted, Wanted>of("JSApiMetaRescueRequest")
                 .field("quorum_needed", JsonType.INT, wanted -> wanted.quorum, (wanted, value) -> wanted.quorum = value)
@@ -45,7 +48,7 @@ record RescueApi(StreamAdmin admin) {
                         .atMetaLeader());
     }
 
-    /** Every server answers, so that a refusal names its server, too. */
+    /** Every server responds, so a rejection also names its server. */
     private CompletionStage<ApiResponse> rescueMeta(ApiRequest request) {
         MetaRescue rescue = admin.member().metaRescue();
         ApiResponse.Builder answer = ApiResponse.of(META_TYPE);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Begins to restore streams. Called on the control lane. */
+/** Starts stream restores. Called on the control lane. */
 final class RestoreApi {
     private static final int STREAM = 2;
 

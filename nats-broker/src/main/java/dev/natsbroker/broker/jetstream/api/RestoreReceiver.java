@@ -31,8 +31,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives one archive in pieces, each of which is acknowledged when its messages are written; an empty piece ends it and is answered
- * like a create request. What is wrong with the archive is reported then. Owned by the control lane.
+ * Receives one archive in chunks, each acknowledged once its messages are written. An empty chunk ends the transfer and is answered like a
+ * create request; errors in the archive are reported then. Owned by the control lane.
  */
 final class RestoreReceiver {
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -70,7 +70,7 @@ final class RestoreReceiver {
         this.start = context.clock().now();
     }
 
-    /** Begins; returns the subject for the pieces. */
+    /** Starts the restore; returns the subject for the chunks. */
     String begin() {
         subscription = request.served().subscribe(subject, this::receive);
         request.advise(client -> StreamTransfer.restoreBegins(name, client));
@@ -125,7 +125,7 @@ final class RestoreReceiver {
         }
     }
 
-    /** Fulfilled when the messages of the piece are written. */
+    /** Completes when the messages of the chunk are written. */
     private CompletableFuture<Void> take(byte[] buffer, int offset, int length) {
         if (problem != null) {
             return CompletableFuture.completedFuture(null);
@@ -210,7 +210,7 @@ final class RestoreReceiver {
         }
     }
 
-    /** Messages at the end may have been deleted: their sequences are not given again. */
+    /** Messages at the end may have been deleted: their sequences are not reused. */
     private void skipToEnd(Stream stream) {
         if (lastSequence > stream.store().lastSequence()) {
             stream.store().skipTo(lastSequence, stream.services().clock().epochNanos());

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 final class SnapshotApi {
     private static final int STREAM = 2;
 
-    /** Each holds some megabytes of the stream, and its receiver a window of them. */
+    /** Each running snapshot buffers some megabytes of the stream, and its receiver a window of them. */
     private static final int RUNNING_MAX = 8;
 
     private static final int WAITING_MAX = 32;
@@ -62,7 +62,7 @@ final class SnapshotApi {
                         context.lane())
                 .thenApply(contents -> {
                     SnapshotSender sender = new SnapshotSender(context, request, entry, wanted, contents, this::ended);
-                    // The second hop puts it after the answer.
+                    // The second hop orders the start after the response.
                     context.lane().execute(() -> context.lane().execute(sender::begin));
                     return ApiResponse.of("stream_snapshot_response")
                             .member("config", contents.config)
@@ -71,7 +71,7 @@ final class SnapshotApi {
                 });
     }
 
-    /** Fulfilled when another snapshot may begin. */
+    /** Completes when another snapshot may start. */
     private CompletableFuture<Boolean> turn() {
         if (waiting.size() == WAITING_MAX) {
             throw JetStreamError.INSUFFICIENT_RESOURCES.toException();
@@ -94,11 +94,11 @@ final class SnapshotApi {
         }
     }
 
-    /** What the snapshot begins with. Called on the stream's lane. */
+    /** Captures the snapshot's metadata. Called on the stream's lane. */
     private static Contents contents(StreamConsumers consumers, boolean withConsumers) {
         Map<String, ConsumerArchive> archives = new LinkedHashMap<>();
         if (withConsumers) {
-            // Mirrors and sources make their direct consumers again, and no server restores one.
+            // Mirrors and sources recreate their direct consumers, and no server restores one.
             consumers.all().stream()
                     .filter(consumer -> !consumer.config().direct())
                     .forEach(consumer -> archives.put(consumer.name(), consumer.archive()));
@@ -111,15 +111,15 @@ final class SnapshotApi {
     }
 
     /**
-     * What a snapshot begins with.
+     * The metadata at the start of a snapshot.
      *
      * @param config the configuration of the stream
-     * @param state what it holds
-     * @param consumers how far its consumers have come
-     * @param epochNanos when that was
+     * @param state its state
+     * @param consumers its consumers with their state
+     * @param epochNanos when this was captured
      */
     record Contents(StreamConfig config, StreamState state, Map<String, ConsumerArchive> consumers, long epochNanos) {
-        /** The first entries of the archive. Their text is long: not to be asked for on the stream's lane. */
+        /** The first entries of the archive. They are expensive to serialize, so do not call this on the stream's lane. */
         List<ArchiveEntry> files() {
             List<ArchiveEntry> files = new ArrayList<>();
             // nats-server reads as many consumers as the state counts.
@@ -131,7 +131,7 @@ final class SnapshotApi {
         }
     }
 
-    /** What a request for a snapshot says. Filled by the reader. */
+    /** The body of a snapshot request. Filled by the JSON reader. */
     static final class SnapshotRequest {
         private static final JsonFields<SnapshotRequest, SnapshotRequest> FIELDS =
                 JsonFields.<SnapshotRequest, SnapshotRequest>of("JSApiStreamSnapshotRequest")
@@ -180,12 +180,12 @@ final class SnapshotApi {
             return deliverSubject;
         }
 
-        /** The bytes of one message. */
+        /** The chunk size in bytes. */
         int chunkSize() {
             return clamped(chunkSize, CHUNK, CHUNK_MAX);
         }
 
-        /** The bytes that may be on their way. */
+        /** The maximum bytes in flight. */
         int windowSize() {
             return clamped(windowSize, WINDOW, WINDOW_MAX);
         }

@@ -17,11 +17,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one snapshot: reads messages on the stream's lane, some at a time, and sends them in chunks as fast as the receiver takes them.
+ * Sends one snapshot: reads messages in batches on the stream's lane, and sends them in chunks as fast as the receiver acknowledges them.
  * Owned by the control lane.
  *
- * <p>A chunk has the reply subject {@code $JS.SNAPSHOT.ACK.STREAM.ID.SIZE.INDEX}; the receiver answers to it to be sent more. The last
- * chunk, if it is short, has none. A message with a status line ends the transfer.
+ * <p>A chunk has the reply subject {@code $JS.SNAPSHOT.ACK.STREAM.ID.SIZE.INDEX}; the receiver replies to it to get more. The last chunk, if
+ * it is short, has none. A message with a status line ends the transfer.
  */
 final class SnapshotSender {
     private static final long INTEREST_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -72,7 +72,7 @@ final class SnapshotSender {
                 new SnapshotSource(contents.state().firstSeq(), contents.state().lastSeq());
     }
 
-    /** Begins, once the request is answered. */
+    /** Starts sending; called after the response to the request. */
     void begin() {
         request.advise(client -> StreamTransfer.snapshotBegins(entry.name(), contents.state(), client));
         acks = request.served().subscribe(ackPrefix + ".*.*", this::acknowledged);
@@ -82,14 +82,14 @@ final class SnapshotSender {
         interestChanged();
     }
 
-    /** The wildcard of the requester's inbox is not the receiver: tools subscribe to the subject itself only after the answer. */
+    /** The wildcard subscription of the requester's inbox is not the receiver: tools subscribe to the subject itself only after the response. */
     private void interestChanged() {
         if (watch != null && request.served().hasSubscriptionTo(target)) {
             stopWaiting();
         }
     }
 
-    /** Behind an import, or for a client that has nothing else, a wildcard is all that can be seen of the receiver. */
+    /** Behind an import, or for a client without another subscription, a wildcard is the only visible interest of the receiver. */
     private void stopWaiting() {
         Objects.requireNonNull(watch).run();
         watch = null;
@@ -108,7 +108,7 @@ final class SnapshotSender {
         try {
             unacknowledged = Math.max(0, unacknowledged - Long.parseLong(tokens[0]));
         } catch (NumberFormatException e) {
-            return; // nobody but us makes these subjects
+            return; // only this server creates these subjects
         }
         restartTimer();
         pump();
@@ -127,7 +127,7 @@ final class SnapshotSender {
         }
     }
 
-    /** Sends what the window allows, and asks for more. */
+    /** Sends what the window allows, and reads more. */
     private void pump() {
         while (!ended && unacknowledged < windowSize && ready.size() >= chunkSize) {
             byte[] bytes = ready.toByteArray();

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Reads the messages of a stream for a snapshot, some at a time. Used on the stream's lane. */
+/** Reads the messages of a stream for a snapshot, in batches. Used on the stream's lane. */
 final class SnapshotSource {
     private static final int BYTES = 256 << 10;
 

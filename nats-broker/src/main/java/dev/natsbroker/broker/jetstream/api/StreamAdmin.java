@@ -27,7 +27,7 @@ import java.util.function.Function;
 interface StreamAdmin {
 
     /**
-     * A stream that exists now.
+     * The result of a create request.
      *
      * @param info its info
      * @param didCreate what the response says in {@code did_create}
@@ -35,7 +35,7 @@ interface StreamAdmin {
     record Created(String info, boolean didCreate) {}
 
     /**
-     * The streams of one moment.
+     * The streams at one point in time.
      *
      * @param streams those that exist
      * @param infos gets the infos of a page of them
@@ -68,7 +68,7 @@ interface StreamAdmin {
     /** Deletes a stream with its consumers. */
     CompletableFuture<?> delete(JetStreamAccount account, String name);
 
-    /** Begins to delete all streams of an account. */
+    /** Starts to delete all streams of an account. */
     CompletableFuture<?> deleteAll(String account);
 
     /** Checks a stream that is about to be restored on this server. */
@@ -80,7 +80,7 @@ interface StreamAdmin {
     /** Lists these streams of an account, once the changes that are pending now are durable. */
     CompletableFuture<Listing> list(JetStreamAccount account, List<StreamConfig> streams);
 
-    /** What an account's streams and consumers use. */
+    /** The usage of an account's streams and consumers. */
     List<Usage> usage(JetStreamAccount account);
 
     /** The streams in other clusters that have the same messages. */
@@ -92,6 +92,6 @@ interface StreamAdmin {
     /** Whether this server still leads the stream. */
     boolean leads(StreamKey stream);
 
-    /** This server as a member of its cluster; a single server rejects the request that needs it. */
+    /** This server as a member of its cluster; a standalone server rejects the request that needs it. */
     ClusterMember member();
 }

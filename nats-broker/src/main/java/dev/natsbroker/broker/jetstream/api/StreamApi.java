@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Makes, changes, deletes and purges streams, and tells about one. Called on the control lane. */
+/** Creates, updates, deletes and purges streams, and returns stream info. Called on the control lane. */
 final class StreamApi {
     private static final int STREAM = 2;
     private static final int SUBJECTS_MAX = 100_000;

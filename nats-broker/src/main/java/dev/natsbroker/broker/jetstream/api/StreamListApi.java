@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Lists streams. Called on the control lane. */
 final class StreamListApi {
-    /** Of all streams on a page. */
+    /** Maximum number of subjects of all streams on a page. */
     private static final int SUBJECTS_MAX = 200_000;
 
     private final ApiContext context;
@@ -57,7 +57,7 @@ final class StreamListApi {
         });
     }
 
-    /** The streams that listen to a subject, or all for an empty one, by name. */
+    /** The streams that match a subject, or all for an empty subject, sorted by name. */
     private CompletableFuture<StreamAdmin.Listing> matching(JetStreamAccount account, String subject) {
         AccountStreams streams = admin.streams(account);
         List<StreamConfig> found =

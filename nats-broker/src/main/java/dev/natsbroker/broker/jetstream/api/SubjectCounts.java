@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * How many messages subjects have. Filled on a stream's lane, which must not be held up: there it only copies; sorting and the rest is
- * done by whoever writes the answer.
+ * Message counts per subject. Only copied on the stream's lane, which must not be blocked; the thread that writes the response does the
+ * sorting and the rest.
  */
 final class SubjectCounts implements SubjectTotals {
     private static final int FIRST = 64;
@@ -44,7 +44,7 @@ final class SubjectCounts implements SubjectTotals {
         return size == 0;
     }
 
-    /** The numbers of the subjects from {@code offset} on, in the order of their bytes. */
+    /** The indexes of the subjects from {@code offset} on, in byte order. */
     ListPage<Integer> page(long offset, int limit) {
         List<Integer> sorted = IntStream.range(0, size)
                 .boxed()
@@ -53,7 +53,7 @@ final class SubjectCounts implements SubjectTotals {
         return ListPage.of(sorted, offset, limit);
     }
 
-    /** The subjects with these numbers, and how many messages they have. */
+    /** The subjects at these indexes, with their message counts. */
     Map<String, Long> of(List<Integer> numbers) {
         Map<String, Long> part = new LinkedHashMap<>();
         numbers.forEach(number -> part.put(subject(number), counts[number]));

@@ -1,4 +1,4 @@
-/** The API of JetStream, {@code $JS.API}: requests in, answers out, on a lane of its own. */
+/** The JetStream API, {@code $JS.API}: handles requests on a lane of its own. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.api;

@@ -23,9 +23,9 @@ final class AccountOnLane implements StreamHost {
     /**
      * The replicas of a stream.
      *
-     * @param count how many its configuration asks for, which chooses the tier of the account's limits
-     * @param storage this server's
-     * @param servers who holds it
+     * @param count the configured number of replicas, which selects the account's tier
+     * @param storage the storage on this server
+     * @param servers the servers that hold the stream
      */
     record Replicas(int count, StreamStorage storage, Supplier<@Nullable ClusterInfo> servers) {}
 
@@ -170,7 +170,7 @@ final class AccountOnLane implements StreamHost {
 
     @Override
     public boolean claimLease(Runnable retry) {
-        // The acknowledgement of what is delivered just before a hand-over would find nobody.
+        // The ack of a message delivered just before a leadership transfer would find no subscriber.
         return !isWithdrawn && replicas.storage.claimLease(retry);
     }
 

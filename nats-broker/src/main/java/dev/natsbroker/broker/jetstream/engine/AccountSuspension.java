@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Stops the streams of an account that loses JetStream, and starts them when it gets it back. They keep their messages and consumers meanwhile,
- * also those in memory. For a server that stands alone: in a cluster the reconciler starts and stops streams. Used on the control lane.
+ * Stops the streams of an account that loses JetStream, and starts them when it regains JetStream. They keep their messages and consumers
+ * meanwhile, including memory streams. Only for standalone servers: in a cluster the reconciler starts and stops streams. Used on the control
+ * lane.
  */
 final class AccountSuspension {
     private final LaneStores stores;
@@ -20,7 +21,7 @@ final class AccountSuspension {
         this.log = log;
     }
 
-    /** Completes when the streams have stopped, also those that were being made. */
+    /** Completes when the streams have stopped, including those still being created. */
     CompletableFuture<Void> stop(JetStreamAccount account) {
         return account.settled()
                 .thenCompose(settled -> CompletableFuture.allOf(account.snapshot().stream()
@@ -28,7 +29,7 @@ final class AccountSuspension {
                         .toArray(CompletableFuture[]::new)));
     }
 
-    /** Completes when the streams that an account of this name has left are in its registry, and take messages. */
+    /** Completes when the suspended streams of the account with this name are in its registry and accept messages. */
     CompletableFuture<Void> resume(JetStreamAccount account) {
         List<StreamReplica> copies = stores.stopped().stream()
                 .filter(copy -> copy.account().equals(account.name()))
@@ -46,7 +47,7 @@ final class AccountSuspension {
                 .thenCompose(listening -> listening);
     }
 
-    /** One stream must not keep a reload from reaching the others. Completes on the control lane, after the change of the registry. */
+    /** A failure of one stream must not stop a reload from reaching the others. Completes on the control lane, after the change of the registry. */
     private CompletableFuture<Boolean> logFailure(
             CompletableFuture<?> work, String verb, JetStreamAccount account, String stream) {
         return work.handleAsync(

@@ -10,9 +10,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Brings acknowledgements of the second form ({@code $JS.ACK.<domain>.<account hash>.<stream>.<consumer>.…}) to their consumers.
- * Consumers subscribe to the first form only, so that one subscription serves the second form of a whole account. Owned by the
- * control lane.
+ * Dispatches acknowledgements of the second form ({@code $JS.ACK.<domain>.<account hash>.<stream>.<consumer>.…}) to their consumers. Consumers
+ * subscribe to the first form only, so that one subscription serves the second form of a whole account. Owned by the control lane.
  */
 final class AckDispatch implements LaneReceiver {
     private static final byte[] SID = {'0'};
@@ -25,7 +24,7 @@ final class AckDispatch implements LaneReceiver {
         this.account = account;
     }
 
-    /** Returns what ends the subscription. */
+    /** Subscribes; returns the action that unsubscribes. */
     Runnable subscribe(LaneIntake intake) {
         String subject = "$JS.ACK.*." + ShortHash.of(account.name()) + ".>";
         Subscription subscription =

@@ -10,7 +10,7 @@ import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import dev.natsbroker.broker.jetstream.stream.core.CommitQueue;
 
-/** A replicated log on a lane, with the answers that wait for it. Owned by the lane. */
+/** A replicated log on a lane, with the responses that wait for its commits. Owned by the lane. */
 public final class AttachedLog {
 
     /** How much the streams of the log may hold in memory only. */
@@ -34,7 +34,7 @@ public final class AttachedLog {
         lane.add(log);
     }
 
-    /** The answers that wait for the log. */
+    /** The responses that wait for a commit. */
     public CommitQueue commits() {
         return log.commits();
     }
@@ -46,7 +46,7 @@ public final class AttachedLog {
         return new StreamReplica(stores, storage, definition);
     }
 
-    /** Takes the log off the lane, when its streams have stopped. */
+    /** Detaches the log from the lane after its streams have stopped. */
     public void detach() {
         shares.close();
         lane.remove(log);

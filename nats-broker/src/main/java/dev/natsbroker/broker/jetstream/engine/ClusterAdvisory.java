@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * What a cluster tells of its leaders and servers.
+ * An advisory about a cluster's leaders or servers.
  *
  * @param subject where it is published
- * @param type its whole type
+ * @param type its full type name
  * @param fields its fields in their order
  */
 public record ClusterAdvisory(String subject, String type, Map<String, Object> fields) implements Advisory {
@@ -46,7 +46,7 @@ public record ClusterAdvisory(String subject, String type, Map<String, Object> f
         return about(stream, consumer, "LEADER_ELECTED").ledBy(servers.leader(), servers.replicas());
     }
 
-    /** It has none. */
+    /** A stream, or one of its consumers, has lost its quorum. */
     public static ClusterAdvisory quorumLost(String stream, @Nullable String consumer, ClusterInfo servers) {
         return about(stream, consumer, "QUORUM_LOST").with("replicas", servers.replicas());
     }
@@ -76,7 +76,7 @@ public record ClusterAdvisory(String subject, String type, Map<String, Object> f
                 .with("cluster", cluster);
     }
 
-    /** The same for the system account, which has to be told whose stream it is. */
+    /** A copy for the system account, which also names the stream's account. */
     public ClusterAdvisory ofAccount(String account) {
         ClusterAdvisory named = new ClusterAdvisory(subject, type, new LinkedHashMap<>()).with("account", account);
         named.fields.putAll(fields);

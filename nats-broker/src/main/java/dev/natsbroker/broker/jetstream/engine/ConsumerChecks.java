@@ -19,13 +19,13 @@ final class ConsumerChecks {
         if (config.durableName().getBytes(StandardCharsets.UTF_8).length > NAME_LENGTH_MAX) {
             throw JetStreamError.CONSUMER_NAME_TOO_LONG.toException(NAME_LENGTH_MAX);
         }
-        // nats-server checks other names by trying to make a file of that name.
+        // nats-server checks other names by trying to create a file of that name.
         if (config.name().getBytes(StandardCharsets.UTF_8).length > NAME_LENGTH_MAX && !config.memoryStorage()) {
             throw JetStreamError.CONSUMER_CREATE.toException("error creating store for consumer");
         }
     }
 
-    /** The limits that hold for a consumer: those of the tier of its own replicas. Fails if the account has no such tier. */
+    /** The limits that apply to a consumer: those of the tier for its own replica count. Fails if the account has no such tier. */
     static JetStreamAccountOptions limitsOf(ConsumerConfig config, StreamConfig stream, JetStreamAccount account) {
         int replicas = isLimited(config) ? config.replicasIn(stream) : stream.numReplicas();
         JetStreamAccountOptions limits = account.resources().limits();
@@ -52,7 +52,7 @@ final class ConsumerChecks {
         }
     }
 
-    /** The same for the limit of the account alone, which holds for each of its streams. */
+    /** Fails if the stream has reached the account's consumer limit, which applies per stream. */
     static void requirePlaceInTier(
             ConsumerConfig config, Collection<ConsumerConfig> others, StreamConfig stream, JetStreamAccount account) {
         long max = limitsOf(config, stream, account).maxConsumers();

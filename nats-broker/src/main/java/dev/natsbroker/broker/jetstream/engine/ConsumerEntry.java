@@ -16,8 +16,8 @@ import dev.natsbroker.broker.message.Message;
 import java.time.Instant;
 
 /**
- * One consumer in the registry of its stream, as the API sees it: saves each change of the configuration. Owned by the stream's lane.
- * Requests that are refused fail with a {@link dev.natsbroker.broker.jetstream.model.JetStreamException}.
+ * One consumer in the registry of its stream, as the API sees it: saves each change of the configuration. Owned by the stream's lane. Requests
+ * that are rejected fail with a {@link dev.natsbroker.broker.jetstream.model.JetStreamException}.
  */
 public final class ConsumerEntry {
     private final Consumer consumer;
@@ -36,7 +36,7 @@ public final class ConsumerEntry {
         return consumer.name();
     }
 
-    /** The configuration in force; any thread may call this. */
+    /** The current configuration; any thread may call this. */
     public ConsumerConfig config() {
         return consumer.config();
     }
@@ -46,12 +46,12 @@ public final class ConsumerEntry {
         return consumer.info(shown);
     }
 
-    /** What an archive of the stream keeps of the consumer. */
+    /** The consumer as stored in an archive of its stream. */
     public ConsumerArchive archive() {
         return new ConsumerArchive(config(), ConsumerStateJson.of(consumer.state()));
     }
 
-    /** Logs a checked configuration and puts it in force. */
+    /** Logs and applies a validated configuration. */
     void update(ConsumerConfig config) {
         ConsumerConfig next =
                 config.toBuilder().pauseUntil(config().pauseUntil()).build();
@@ -59,7 +59,7 @@ public final class ConsumerEntry {
         consumer.update(next);
     }
 
-    /** If the consumer names its number of replicas, changes that to one that {@code stream} allows. */
+    /** If the consumer sets its own replica count, adjusts it to one that {@code stream} allows. */
     void followReplicasOf(StreamConfig stream) {
         int named = config().numReplicas();
         int allowed = stream.retention() == RetentionPolicy.LIMITS ? config().replicasIn(stream) : stream.numReplicas();
@@ -93,12 +93,12 @@ public final class ConsumerEntry {
         }
     }
 
-    /** Starts again at {@code sequence}, or at the ack floor if it is 0; returns where it starts. */
+    /** Restarts delivery at {@code sequence}, or at the ack floor if it is 0; returns the start sequence. */
     public long reset(long sequence) {
         return consumer.reset(sequence);
     }
 
-    /** Stops the consumer; of its state stays what a restart would find. */
+    /** Stops the consumer, retaining only the state that a restart would recover. */
     StoppedConsumer resign() {
         consumer.resign();
         consumer.state().restore(consumer.state().snapshot());

@@ -47,29 +47,30 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JetStream of one server: its lanes, its store, and the accounts that have it.
+ * The JetStream engine of one server: its lanes, its store, and the accounts with JetStream enabled.
  *
- * <p>Life: {@link #start} recovers what is stored, {@link #enable} gives an account its streams back and lets it make more, {@link #disable}
- * stops them, {@link #stop} writes everything and ends the lanes. Thread-safe; {@link #enable} and {@link #disable} are called on the control lane.
+ * <p>Life cycle: {@link #start} recovers what is stored, {@link #enable} starts an account's streams and lets it create more, {@link #disable}
+ * stops them, {@link #stop} writes everything and terminates the lanes. Thread-safe; {@link #enable} and {@link #disable} are called on the
+ * control lane.
  */
 @SuppressWarnings("deprecation") // the superclass is its name in version 0.1.0
 public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStream {
     /**
-     * What JetStream needs of its server.
+     * JetStream's dependencies on its server.
      *
      * @param options the options of JetStream
      * @param server the server's names
      * @param limits what a message and a connection may use
      * @param control the control lane, which owns the registries of the accounts
-     * @param controlIntake brings messages to the control lane
-     * @param laneFactory makes the lanes of the streams
+     * @param controlIntake delivers messages to the control lane
+     * @param laneFactory creates the lanes of the streams
      * @param acksOfSecondForm whether acknowledgement subjects name domain and account
      * @param clock the broker's clock
-     * @param random the source of chance, thread-safe
+     * @param random a thread-safe random source
      * @param log the operational log
      * @param disk the file layer
-     * @param storage how files are laid out, and who waits for them; ended by {@link #stop}
-     * @param systemAccount the account in which operators listen, if there is one; any thread may ask
+     * @param storage the file layout and the I/O executors; shut down by {@link #stop}
+     * @param systemAccount the system account, if there is one; callable from any thread
      */
     public record Setup(
             JetStreamOptions options,
@@ -86,7 +87,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
             StorageParts storage,
             Supplier<@Nullable Account> systemAccount) {}
 
-    /** The reserve is to hold what streams have not written, in whole pages, and what a checkpoint writes beside it. */
+    /** The reserve must hold the streams' unwritten data, in whole pages, plus what a checkpoint writes. */
     private static final int RESERVE_PARTS = 4;
 
     private final Setup setup;
@@ -147,9 +148,9 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     }
 
     /**
-     * Opens the store and recovers what is in it. Waits for the device.
+     * Opens the store and recovers what is in it. Blocks on disk I/O.
      *
-     * @throws IOException if the store cannot be used, with a text for the operator; nothing has changed then
+     * @throws IOException if the store cannot be used, with a message for the operator; nothing has changed then
      */
     public static JetStream start(Setup setup) throws IOException {
         try {
@@ -196,7 +197,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         reserve.restore(); // before a lane opens it
     }
 
-    /** The folders of all stored streams, with the lanes that they will live on. */
+    /** The directories of all stored streams, with their lanes. */
     private Map<Path, LaneResources> streamsOnLanes() throws IOException {
         Map<Path, LaneResources> directories = new LinkedHashMap<>();
         for (Path directory : root.streams()) {
@@ -216,9 +217,9 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     }
 
     /**
-     * Gives an account JetStream: its stored streams are served from now on.
+     * Enables JetStream for an account and starts serving its stored streams.
      *
-     * @return the account, once all of its streams take messages
+     * @return the account, once all of its streams accept messages
      */
     public CompletableFuture<JetStreamAccount> enable(Account core, JetStreamAccountOptions limits) {
         setup.control().requireCurrent();
@@ -245,8 +246,8 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     }
 
     /**
-     * Takes JetStream away from an account. Its streams stop and keep what they hold until {@link #enable}, which must not be called before this
-     * is complete. In a cluster they stop when that reviews its streams.
+     * Disables JetStream for an account. Its streams stop and retain their data until {@link #enable}, which must not be called before this
+     * completes. In a cluster they stop at the cluster's next review of its streams.
      */
     public CompletableFuture<Void> disable(JetStreamAccount account) {
         setup.control().requireCurrent();
@@ -265,7 +266,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         return done;
     }
 
-    /** A cluster does so by itself, before the disk is full. */
+    /** A cluster publishes this advisory itself, before the disk is full. */
     private void adviseOutOfSpace(LaneResources lane) {
         Account system = setup.systemAccount().get();
         if (system != null && !isClustered) {
@@ -299,7 +300,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         return setup.disk().isDirectory(root.cluster());
     }
 
-    /** Leaves it to a cluster which streams are served, also of those that are stored here. Called before any account is enabled. */
+    /** Lets the cluster decide which streams are served, including those already stored here. Called before any account is enabled. */
     public StreamHosting joinCluster() {
         isClustered = true;
         List<JetStreamRecovery.Recovered> stored = new ArrayList<>();
@@ -317,24 +318,24 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         return accounts.get(name);
     }
 
-    /** All lanes, that of the API last: for those who wait until everything that was begun is done. */
+    /** All lanes, the API's lane last, for callers that wait for all pending work. */
     public List<Lane> lanes() {
         List<Lane> all = new ArrayList<>(lanes.stream().map(LaneResources::lane).toList());
         all.add(setup.control());
         return all;
     }
 
-    /** What all accounts use, and may use. */
+    /** The usage and limits of all accounts together. */
     public StorageUsage usage() {
         return usage;
     }
 
-    /** How much may be stored. */
+    /** The storage limits. */
     public StoreSizes sizes() {
         return sizes;
     }
 
-    /** Puts reloaded options in force, as far as they may change while it runs; what was found out at the start stays. */
+    /** Applies the reloaded options that can change at runtime; values detected at startup stay. */
     public void reconfigure(JetStreamOptions wanted) {
         options = wanted;
         stores.limitBatches(wanted.limits().batch());
@@ -349,7 +350,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         usage.limit(now.memoryBytes(), now.fileBytes());
     }
 
-    /** The options in force. */
+    /** The current options. */
     @Override
     public JetStreamOptions options() {
         return options;
@@ -377,7 +378,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         return lanes.stream().anyMatch(lane -> lane.local().failure() != null);
     }
 
-    /** What the journals of lanes have failed with; empty while all is well. */
+    /** The failures of the lanes' journals; empty if there are none. */
     @Override
     public List<String> failures() {
         return lanes.stream()
@@ -393,7 +394,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         return lanes.size();
     }
 
-    /** How the lanes work, in the order of their numbers; each answers when it comes to it. */
+    /** The statistics of the lanes, by lane number; each completes when its lane gets to the request. */
     public List<CompletableFuture<LaneFigures>> laneFigures() {
         return lanes.stream()
                 .map(lane -> lane.lane().ask(() -> figuresOf(lane)))
@@ -409,14 +410,15 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     }
 
     /**
-     * Stops taking messages, notifies consumers, writes everything and ends the lanes. What was acknowledged is there at the next start.
+     * Stops accepting messages, notifies consumers, writes everything and terminates the lanes. Everything that was acknowledged survives the
+     * restart.
      */
     public void stop() {
         closeLanes().join();
         release();
     }
 
-    /** Takes nothing more and writes everything. */
+    /** Stops accepting work and writes everything. */
     CompletableFuture<Void> closeLanes() {
         return disabling.exceptionally(failure -> null).thenCompose(done -> closeAll());
     }
@@ -425,7 +427,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         return CompletableFuture.allOf(lanes.stream().map(maintenance::close).toArray(CompletableFuture[]::new));
     }
 
-    /** Ends the threads. */
+    /** Terminates the threads. */
     void release() {
         lanes.forEach(lane -> lane.lane().close());
         setup.storage().release().run();

@@ -28,11 +28,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams of one account: which there are, what may be made, changed and deleted. Owned by the control lane; for other threads
- * there are {@link #resources}, which are thread-safe, and {@link #snapshot}.
+ * The registry of one account's streams, which decides what may be created, updated and deleted. Owned by the control lane; other threads may
+ * use {@link #resources}, which are thread-safe, and {@link #snapshot}.
  *
- * <p>Everything is decided here at once, and then done by the stream on its lane and by the stores; the futures complete when it is done
- * and durable. They are completed on any lane.
+ * <p>Decisions are made here synchronously, then carried out by the stream on its lane and by the stores. The futures complete, on any lane,
+ * when the change is done and durable.
  */
 public final class JetStreamAccount {
     private final RegistryContext context;
@@ -46,19 +46,19 @@ public final class JetStreamAccount {
     private List<String> unreadable = List.of();
     private boolean isDisabled;
 
-    /** An account without streams, which may use what {@code limits} say. */
+    /** Creates an account without streams, with the given {@code limits}. */
     public JetStreamAccount(RegistryContext context, Account account, JetStreamAccountOptions limits) {
         this.context = context;
         this.account = account;
         this.resources = new AccountResources(limits, context.usage());
     }
 
-    /** The account's name; any thread may ask. */
+    /** The account's name; callable from any thread. */
     public String name() {
         return account.name();
     }
 
-    /** The account whose streams these are; any thread may ask. */
+    /** The account whose streams these are; callable from any thread. */
     public Account core() {
         return account;
     }
@@ -73,42 +73,48 @@ public final class JetStreamAccount {
         return resources;
     }
 
-    /** The streams in the order of their names; one that comes or goes meanwhile may be among them or not. Any thread may ask. */
+    /** The streams sorted by name; one that is created or deleted concurrently may or may not be included. Callable from any thread. */
     public List<StreamEntry> snapshot() {
         return List.copyOf(streams.values());
     }
 
-    /** The streams in the order of their names. */
+    /** The streams sorted by name. */
     public Collection<StreamEntry> streams() {
         context.lane().requireCurrent();
         return streams.values();
     }
 
-    /** Takes acknowledgements of the second form until it is disabled. */
+    /** Receives acknowledgements of the second form until the account is disabled. */
     void receiveAcks(LaneIntake intake) {
         unsubscribeAcks = new AckDispatch(this).subscribe(intake);
     }
 
-    /** The account has lost JetStream: this registry takes no further streams. If it gets it back, that is with a new one. */
+    /**
+     * Marks the account as having lost JetStream: this registry accepts no more streams. If JetStream is enabled again, the account gets a new
+     * registry.
+     */
     void disable() {
         isDisabled = true;
         unsubscribeAcks.run();
         restores.abortAll();
     }
 
-    /** Fails if the account has lost JetStream, for requests that were taken before. */
+    /** Fails if the account has lost JetStream, for requests that were accepted earlier. */
     public void requireEnabled() {
         if (isDisabled) {
             throw JetStreamError.NOT_ENABLED_FOR_ACCOUNT.toException();
         }
     }
 
-    /** These streams are stored, but cannot be read. */
+    /** Records the streams that are stored but unreadable. */
     void offline(List<String> names) {
         unreadable = names;
     }
 
-    /** The streams that are stored and not served, by name, with the reason. The log has more, which is not for clients: paths, for one. */
+    /**
+     * The streams that are stored and not served, by name, with the reason. Details that clients must not see, such as paths, are only in the
+     * log.
+     */
     public SortedMap<String, String> offline() {
         SortedMap<String, String> reasons = new TreeMap<>(Utf8Order.INSTANCE);
         unreadable.stream()
@@ -139,8 +145,8 @@ public final class JetStreamAccount {
     }
 
     /**
-     * Changes that are decided but not durable yet: streams that are being made, changed, restored or deleted. Answers that show which streams
-     * there are waits for them.
+     * Changes that are decided but not durable yet: streams being created, updated, restored or deleted. Responses that list streams wait for
+     * them.
      */
     PendingChanges changes() {
         return changes;
@@ -163,9 +169,9 @@ public final class JetStreamAccount {
     }
 
     /**
-     * Makes a stream, or finds the same one.
+     * Creates a stream, or returns an existing one with the same configuration.
      *
-     * @throws JetStreamException if the configuration is refused; nothing has changed then
+     * @throws JetStreamException if the configuration is rejected; nothing has changed then
      */
     public CompletableFuture<StreamEntry> create(StreamConfig requested, boolean pedantic) {
         context.lane().requireCurrent();
@@ -188,12 +194,12 @@ public final class JetStreamAccount {
         return new RegisteredStreams(streams);
     }
 
-    /** The checks of a single server. A cluster makes them against its catalog. */
+    /** The admission checks of a standalone server. A cluster runs them against its catalog. */
     public StreamAdmission admission() {
         return new StreamAdmission(this, configs());
     }
 
-    /** The limits of the server together with those of one of the account's tiers. Any thread. */
+    /** The limits of the server together with those of one of the account's tiers. Callable from any thread. */
     ServerLimits serverLimits(JetStreamAccountOptions tier) {
         JetStreamLimitOptions server = context.options().limits();
         return new ServerLimits(
@@ -213,7 +219,7 @@ public final class JetStreamAccount {
         reserve(entry.config(), 0);
     }
 
-    /** In a cluster the catalog says what is reserved, also on the servers that do not lead. */
+    /** In a cluster the catalog determines the reservations, including those on followers. */
     private void reserve(StreamConfig config, long before) {
         if (!context.isClustered()) {
             resources.reserve(config, before);
@@ -228,7 +234,7 @@ public final class JetStreamAccount {
         return changes.add(done);
     }
 
-    /** Makes a stream that is not started, once an older one of that name is deleted. */
+    /** Creates a stream without starting it, once an older stream of that name is deleted. */
     CompletableFuture<Stream> make(StreamConfig config, Instant created) {
         return changes.add(deletions
                 .ended(config.name())
@@ -236,7 +242,7 @@ public final class JetStreamAccount {
                 .thenCompose(opening -> opening));
     }
 
-    /** A stream that cannot start was not made: nothing of it stays. */
+    /** A stream that fails to start counts as never created, and is removed entirely. */
     private CompletableFuture<Stream> started(Stream stream) {
         return stream.services()
                 .lane()
@@ -284,7 +290,7 @@ public final class JetStreamAccount {
     /**
      * Changes a stream's configuration.
      *
-     * @throws JetStreamException if the change is refused; nothing has changed then
+     * @throws JetStreamException if the change is rejected; nothing has changed then
      */
     public CompletableFuture<StreamEntry> update(StreamConfigRequest request, String name) {
         context.lane().requireCurrent();
@@ -292,7 +298,7 @@ public final class JetStreamAccount {
         return change(require(name), config);
     }
 
-    /** Puts a configuration in force that was checked. */
+    /** Applies a validated configuration. */
     public CompletableFuture<StreamEntry> change(StreamEntry entry, StreamConfig config) {
         StreamConfig before = entry.config();
         entry.config(config);
@@ -313,7 +319,7 @@ public final class JetStreamAccount {
         return changes.add(done);
     }
 
-    /** The stream has refused: what was decided does not hold. */
+    /** Rolls back an update that the stream has rejected. */
     private void takeBack(StreamEntry entry, StreamConfig before, StreamConfig refused) {
         if (entry.config() == refused) {
             entry.config(before);
@@ -321,7 +327,7 @@ public final class JetStreamAccount {
         }
     }
 
-    /** Deletes a stream with its consumers; its name is free at once. */
+    /** Deletes a stream with its consumers; its name is free immediately. */
     public CompletableFuture<Void> delete(StreamEntry entry) {
         context.lane().requireCurrent();
         forget(entry);
@@ -336,7 +342,7 @@ public final class JetStreamAccount {
                 name, stopping.thenComposeAsync(stream -> context.stores().delete(this, stream), runner())));
     }
 
-    /** Runs on the control lane; at once if this is it. */
+    /** Runs tasks on the control lane; inline if the caller is on it. */
     Executor runner() {
         return task -> {
             if (context.lane().isCurrent()) {

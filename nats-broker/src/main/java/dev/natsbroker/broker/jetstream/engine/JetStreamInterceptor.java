@@ -4,19 +4,19 @@ import dev.natsbroker.broker.account.AccountPublishers;
 import dev.natsbroker.broker.lane.LaneReceiver;
 
 /**
- * Stands between JetStream and the rest of the broker, for tests that lose messages on their way. It is asked while the parts are
- * put together, so that nothing is in the way of messages unless it wants to be. Thread-safe.
+ * Intercepts messages between JetStream and the rest of the broker, for tests that drop messages. It is called only during wiring, so it adds
+ * nothing to the message path unless it wraps a component. Thread-safe.
  */
 public interface JetStreamInterceptor {
-    /** Stands nowhere. */
+    /** Intercepts nothing. */
     JetStreamInterceptor NONE = new JetStreamInterceptor() {};
 
-    /** What takes messages in place of {@code receiver}: a stream, the acknowledgements or requests of a consumer, the API. */
+    /** Wraps {@code receiver}: a stream, a consumer's receiver of acknowledgements or requests, or the API. */
     default LaneReceiver receiver(LaneReceiver receiver) {
         return receiver;
     }
 
-    /** The way to the clients in place of {@code publishers}: deliveries, acknowledgements, answers, advisories. */
+    /** Wraps {@code publishers}, which send deliveries, acknowledgements, responses and advisories to clients. */
     default AccountPublishers publishers(AccountPublishers publishers) {
         return publishers;
     }

@@ -25,14 +25,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Recovers stores: opens each stream as its last checkpoint left it, applies what the logs hold after that, and makes the result durable.
- * Runs once, on one thread, before the lanes own the streams: at the start of the server for all streams, later for those of one log.
+ * Recovers stores: opens each stream as its last checkpoint left it, applies what the logs hold after that, and makes the result durable. Runs
+ * once, on one thread, before the lanes own the streams: at the start of the server for all streams, later for those of one log.
  *
  * <p>A stream that cannot be read is reported and left as it is; the others are served. A copy of the journal is kept then, because the
- * journals start again.
+ * journals are reset.
  */
 final class JetStreamRecovery {
-    /** A stream that was found, on the lane that it will live on. */
+    /** A recovered stream and its lane. */
     record Recovered(Path directory, FileStreamStore store, StreamDefinition definition, LaneResources lane) {
         /** The journal may hold a later configuration. */
         Recovered withReplayedDefinition() {
@@ -48,7 +48,7 @@ final class JetStreamRecovery {
         }
     }
 
-    /** Finds the folders of streams, with the lanes that they will live on. */
+    /** Finds the stream directories and their lanes. */
     interface Streams {
         Map<Path, LaneResources> find() throws IOException;
     }
@@ -76,10 +76,10 @@ final class JetStreamRecovery {
     }
 
     /**
-     * Recovers everything that can be.
+     * Recovers all readable streams.
      *
      * @param streams finds the streams once the logs can be read
-     * @throws IOException if the device fails, or the journal is of another version: then nothing was changed
+     * @throws IOException if the disk fails, or the journal is of another version: then nothing was changed
      */
     void run(Streams streams) throws IOException {
         boolean logsAreWhole = logs.scan();
@@ -168,7 +168,7 @@ final class JetStreamRecovery {
         }
     }
 
-    /** What was found. */
+    /** The recovered streams. */
     List<Recovered> recovered() {
         return recovered;
     }

@@ -21,15 +21,15 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Makes lanes with their intakes.
+ * Creates lanes and their intakes.
  *
- * @param options limits of what may wait for a lane
- * @param hosts the event loops, which lanes live on unless the options ask for threads
- * @param publishers the way to the clients for each lane, one for each
+ * @param options the limits of a lane's queue
+ * @param hosts the event loops, on which lanes run unless the options specify dedicated threads
+ * @param publishers creates a publisher to the clients for each lane
  * @param clock the broker's clock
- * @param random seeds the lanes' own sources of chance
+ * @param random seeds the lanes' own random generators
  * @param log receives failures of tasks
- * @param interceptor may put itself before the receivers on the lanes
+ * @param interceptor may wrap the receivers on the lanes
  * @param memory is notified when there is no memory left
  */
 public record LaneFactory(
@@ -41,12 +41,12 @@ public record LaneFactory(
         ServerLog log,
         JetStreamInterceptor interceptor,
         MemoryWatch memory) {
-    /** Messages that wait for a lane may take this part of the heap, or 16 MiB of a small one. */
+    /** The share of the heap that messages queued for a lane may use, but at least 16 MiB. */
     private static final int HEAP_SHARE = 8;
 
     private static final long BUFFERED_LEAST = 16L << 20;
 
-    /** Lanes whose failures are only logged. */
+    /** A factory whose lanes only log their failures. */
     public LaneFactory(
             JetStreamOptions options,
             List<? extends LaneHost> hosts,
@@ -75,9 +75,7 @@ public record LaneFactory(
         return new CommitQueue(failure -> report("an answer of " + lane, failure));
     }
 
-    /**
-     * How many lanes there will be: one on each event loop, or as many threads as the options ask for.
-     */
+    /** How many lanes there will be: one on each event loop, or as many threads as the options specify. */
     public static int laneCount(JetStreamOptions options, int loops) {
         return options.lanes() > 0 ? options.lanes() : loops;
     }
@@ -91,7 +89,7 @@ public record LaneFactory(
         return Lane.on(host, name, clock, failure -> report("a task of " + name, failure));
     }
 
-    /** The way of messages to {@code lane}. */
+    /** Creates the intake that delivers messages to {@code lane}. */
     public LaneIntake intake(Lane lane) {
         return new LaneIntake(
                 lane,
@@ -106,7 +104,7 @@ public record LaneFactory(
     }
 
     private void report(String who, Throwable failure) {
-        if (!(failure instanceof MissingMessageException)) { // the store has reported that one
+        if (!(failure instanceof MissingMessageException)) { // the store has already reported a missing message
             new LaneFailures(log, memory).report("JetStream: " + who, failure);
         }
     }

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** What a lane does for all of its streams: at intervals while the server runs, and when it stops. Thread-safe; the work runs on the lane. */
+/** Maintains all streams of a lane: periodically while the server runs, and at shutdown. Thread-safe; the work runs on the lane. */
 final class LaneMaintenance {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -37,7 +37,7 @@ final class LaneMaintenance {
         lane.lane().execute(() -> watch(lane, new ClockWatch(clock)));
     }
 
-    /** Has stores release memory that nobody uses, again and again. */
+    /** Periodically has the stores release unused memory. */
     private void tick(LaneResources lane) {
         lane.lane().timers().after(TICK_NANOS, () -> tick(lane));
         stores.placed().forEach((stream, storage) -> {
@@ -48,7 +48,7 @@ final class LaneMaintenance {
         stores.stoppedOn(lane).forEach(copy -> copy.storage().tick(copy.account(), log));
     }
 
-    /** Notifies the streams when the wall clock was set, and the operator when the disk is full. */
+    /** Notifies the streams when the wall clock has jumped, and the operator when the disk is full. */
     private void watch(LaneResources lane, ClockWatch wallClock) {
         lane.lane().timers().after(WATCH_NANOS, () -> watch(lane, wallClock));
         noteSpace(lane);

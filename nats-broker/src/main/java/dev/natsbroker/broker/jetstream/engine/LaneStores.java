@@ -44,11 +44,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Places streams on lanes, and makes what they are stored in. Thread-safe; slow work of the disk is done by {@code background}, so
- * that neither the control lane nor a stream's lane waits for it.
+ * Places streams on lanes and creates their stores. Thread-safe; slow disk I/O runs on {@code background}, so that it blocks neither the
+ * control lane nor a stream's lane.
  */
 final class LaneStores implements StreamStores {
-    /** The servers of a stream on a server that stands alone. */
+    /** The cluster info of a stream on a standalone server. */
     static final Supplier<@Nullable ClusterInfo> NO_CLUSTER = () -> null;
 
     private final List<LaneResources> lanes;
@@ -88,12 +88,12 @@ final class LaneStores implements StreamStores {
         this.heap = heap;
     }
 
-    /** How much of batches may wait, in all streams together. */
+    /** Sets the limits for pending batches, across all streams. */
     void limitBatches(JetStreamBatchOptions limits) {
         batches.limit(limits);
     }
 
-    /** What a file store that writes to {@code log} needs. */
+    /** The context for a file store that writes to {@code log}. */
     FileStoreContext fileContext(LaneLog log) {
         return new FileStoreContext(disk, log.commands(), background, options);
     }
@@ -109,7 +109,7 @@ final class LaneStores implements StreamStores {
                 .orElseThrow();
     }
 
-    /** The same for a new file stream; if no log takes streams, the choice does not matter. */
+    /** The least loaded lane for a new file stream; if no log accepts streams, the choice does not matter. */
     private LaneResources leastLoadedForFiles() {
         List<LaneResources> able =
                 lanes.stream().filter(lane -> lane.local().takesStreams()).toList();
@@ -122,7 +122,7 @@ final class LaneStores implements StreamStores {
         return create(definition, made -> place(made, account, definition, NO_CLUSTER));
     }
 
-    /** Makes the store of a new stream; {@code use} gets it on its lane. */
+    /** Creates the store of a new stream; {@code use} gets it on its lane. */
     <T> CompletableFuture<T> create(StreamDefinition definition, Function<StreamStorage, T> use) {
         boolean memory = definition.config().storage() == StorageType.MEMORY;
         LaneResources lane = memory ? leastLoaded() : leastLoadedForFiles();
@@ -163,7 +163,7 @@ final class LaneStores implements StreamStores {
         }
     }
 
-    /** Makes a stream over its store. Called on the lane. */
+    /** Creates a stream on top of its store. Called on the lane. */
     Stream place(
             StreamStorage storage,
             JetStreamAccount account,
@@ -219,7 +219,7 @@ final class LaneStores implements StreamStores {
         return storageOf(stream).consumerStore(definition, state);
     }
 
-    /** Forgets a stream that was stopped to be recovered; its place on the lane stays taken. */
+    /** Unregisters a stream that was stopped for recovery; its place on the lane stays taken. */
     void forget(Stream stream) {
         placed.remove(stream);
     }
@@ -229,12 +229,12 @@ final class LaneStores implements StreamStores {
         return placed;
     }
 
-    /** The streams that were stopped, and whose stores stay open; without those of groups, which look after their own. */
+    /** The stopped streams whose stores stay open, except those of groups, which manage their own. */
     Set<StreamReplica> stopped() {
         return stopped;
     }
 
-    /** Those of them on {@code lane}. */
+    /** The stopped streams on {@code lane}. */
     List<StreamReplica> stoppedOn(LaneResources lane) {
         return stopped.stream().filter(copy -> copy.storage().lane() == lane).toList();
     }

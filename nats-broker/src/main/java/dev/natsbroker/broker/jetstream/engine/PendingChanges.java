@@ -10,12 +10,12 @@ final class PendingChanges {
     private final Set<CompletableFuture<?>> pending = new HashSet<>();
     private final Executor control;
 
-    /** @param control runs tasks on the control lane; at once if the caller is on it */
+    /** @param control runs tasks on the control lane; inline if the caller is on it */
     PendingChanges(Executor control) {
         this.control = control;
     }
 
-    /** Notes a change until it is durable or has failed. */
+    /** Tracks a change until it is durable or has failed. */
     <T> CompletableFuture<T> add(CompletableFuture<T> change) {
         if (!change.isDone()) {
             pending.add(change);
@@ -24,7 +24,7 @@ final class PendingChanges {
         return change;
     }
 
-    /** Completes, on the control lane, when the changes of this moment are durable or have failed; at once if there are none. */
+    /** Completes on the control lane when the currently pending changes are durable or have failed; immediately if there are none. */
     CompletableFuture<Boolean> settled() {
         if (pending.isEmpty()) {
             return CompletableFuture.completedFuture(true);

@@ -7,15 +7,15 @@ import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.function.Supplier;
 
 /**
- * What the registries of all accounts share.
+ * The state shared by the registries of all accounts.
  *
  * @param lane the control lane, which owns the registries
  * @param clock the broker's clock
- * @param current the options of JetStream in force, which a reload may change
- * @param usage what all accounts together use, and may use
- * @param stores makes and deletes what streams are stored in
- * @param consumers makes consumers
- * @param isClustered whether the cluster decides which streams there are; the registries hold those that this server leads then
+ * @param current the options of JetStream in effect, which a reload may change
+ * @param usage the usage and limits of all accounts together
+ * @param stores creates and deletes the stores of streams
+ * @param consumers creates consumers
+ * @param isClustered whether the cluster decides which streams exist; the registries then hold those that this server leads
  */
 public record RegistryContext(
         Lane lane,
@@ -25,7 +25,7 @@ public record RegistryContext(
         StreamStores stores,
         StreamConsumerFactory consumers,
         boolean isClustered) {
-    /** The options of JetStream in force. */
+    /** The options of JetStream in effect. */
     public JetStreamOptions options() {
         return current.get();
     }

@@ -17,14 +17,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An archive comes from a client, so what it holds passes the checks that a publish or a request for a consumer would. Called on the
- * stream's lane.
+ * Validates the contents of an archive: it comes from a client, so it must pass the same checks as a publish or a consumer request. Called on
+ * the stream's lane.
  */
 final class RestoreChecks {
     /** A stored message may have grown by headers of the server, such as that of its source. */
     private static final int SERVER_HEADERS_MAX = 16 << 10;
 
-    /** More would overflow when it is added to what is used. */
+    /** A larger value would overflow when added to the current usage. */
     private static final long BYTES_MAX = Long.MAX_VALUE / 2;
 
     private RestoreChecks() {}
@@ -46,7 +46,7 @@ final class RestoreChecks {
         requireSpaceFor(stream, size + message.subjectLength);
     }
 
-    /** Fails unless account and server have space for so many bytes more, an unsigned number. */
+    /** Fails unless the account and the server have space for {@code bytes} more, an unsigned number. */
     static void requireSpaceFor(Stream stream, long bytes) {
         if (bytes < 0 || bytes > BYTES_MAX || stream.usage().spaceFor(bytes) != null) {
             throw (stream.config().storage() == StorageType.MEMORY

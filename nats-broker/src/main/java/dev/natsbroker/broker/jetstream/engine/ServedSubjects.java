@@ -9,8 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The subscriptions by which a replicated stream and its consumers get requests. A request that another server has sent is dropped silently if
- * the subscription has ended when it arrives, so that the other servers are notified first. Owned by the lane.
+ * The subscriptions through which a replicated stream and its consumers receive requests. A request from another server is dropped silently if
+ * its subscription has ended when it arrives, so the other servers are notified first. Owned by the lane.
  */
 final class ServedSubjects {
     private final Interest interest;
@@ -35,7 +35,7 @@ final class ServedSubjects {
         }
     }
 
-    /** Ends the subscriptions for other servers only. */
+    /** Withdraws the interest from other servers only. */
     void withdraw() {
         announced.forEach(this::withdraw);
         announced.clear();
@@ -43,8 +43,8 @@ final class ServedSubjects {
 
     private void withdraw(Subscription subscription, LaneReceiver receiver) {
         if (subscription.queue() == null) {
-            interest.weigh(subscription, 0); // replacing it would miss a message, or take one twice
-        } else { // a member without weight is never drawn
+            interest.weigh(subscription, 0); // replacing it would miss a message, or receive one twice
+        } else { // a queue member with weight 0 is never selected
             Subscription standIn = new Subscription(
                     intake.localSinkOf(receiver), subscription.subject(), subscription.queue(), subscription.sid());
             standIns.put(subscription, standIn);

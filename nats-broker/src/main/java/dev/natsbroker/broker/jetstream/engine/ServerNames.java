@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.engine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How this server is called in answers and advisories.
+ * The names of this server in responses and advisories.
  *
  * @param name the server's name
  * @param id the server's public key

@@ -7,23 +7,23 @@ import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What becomes of the consumers that mirrors and sources ask for: where acknowledgements remove messages, they must not be
- * forgotten with a connection, so the consumer becomes a durable one that acknowledges by its flow control.
+ * Adapts the consumers that mirrors and sources request: where acknowledgements remove messages, they must outlive the connection, so the
+ * consumer becomes a durable one that acknowledges through flow control.
  */
 final class SourcingConsumers {
     private SourcingConsumers() {}
 
-    /** Whether a mirror or source asks for a consumer of its own. */
+    /** Whether the request is a mirror's or source's request for its own consumer. */
     static boolean isOne(ConsumerConfig requested) {
         return requested.direct() && requested.sourcing() && !requested.name().isEmpty();
     }
 
-    /** Whether a source starts again with the consumer that it has already. */
+    /** Whether a source restarts with its existing consumer. */
     static boolean startsAgain(ConsumerConfig config) {
         return config.sourcing() && config.isDurable();
     }
 
-    /** The consumer that is made for it, with a name that is its own in a stream that keeps messages by limits. */
+    /** The configuration of the consumer to create, with a unique name in a stream with limits retention. */
     static ConsumerConfig of(ConsumerConfig requested, RetentionPolicy retention, Nuid names) {
         if (retention == RetentionPolicy.LIMITS) {
             return requested.toBuilder()
@@ -40,7 +40,7 @@ final class SourcingConsumers {
                 .build();
     }
 
-    /** The same for a consumer that is there: where it began does not change. */
+    /** The configuration for an existing consumer, whose start position does not change. */
     static ConsumerConfig keepStart(ConsumerConfig config, @Nullable ConsumerEntry existing) {
         return existing == null || !startsAgain(config)
                 ? config

@@ -17,15 +17,15 @@ import java.util.List;
  * Decides whether an account may have a stream: checks its configuration, its subjects against those of the other streams, and the limits of
  * its tier. Each method throws a {@link JetStreamException} for a rejected stream, and changes nothing. Used on the control lane.
  *
- * <p>A single server and a cluster apply the same checks. Only their order differs, as in nats-server, which decides the error of a request that
- * fails several.
+ * <p>A standalone server and a cluster apply the same checks. Only their order differs, as in nats-server, which decides the error of a
+ * request that fails several.
  *
  * @param account the stream's account
  * @param streams the streams that it has
  */
 public record StreamAdmission(JetStreamAccount account, AccountStreams streams) {
 
-    /** The configuration to create, with its defaults. A stream of that name may exist if it has the same. */
+    /** The configuration to create, with its defaults. A stream of that name may exist if it has the same configuration. */
     public StreamConfig forCreate(StreamConfig requested, boolean pedantic) {
         StreamConfig existing = streams.find(requested.name());
         if (existing == null && !isClustered()) {
@@ -85,7 +85,7 @@ public record StreamAdmission(JetStreamAccount account, AccountStreams streams) 
         }
     }
 
-    /** An update that asks for nothing more passes even if the limits were lowered since. */
+    /** An update that needs no additional resources passes even if the limits were lowered since. */
     private void requireWithinLimits(StreamConfig config) {
         StreamConfig before = streams.find(config.name());
         if (before == null || before.numReplicas() != config.numReplicas()) {
@@ -112,7 +112,7 @@ public record StreamAdmission(JetStreamAccount account, AccountStreams streams) 
         }
     }
 
-    /** A stream without {@code max_bytes} counts as one byte, so that a tier that is fully reserved takes no further stream. */
+    /** A stream without {@code max_bytes} counts as one byte, so that a tier that is fully reserved accepts no further stream. */
     private boolean fitsTier(StreamConfig config) {
         Tier tier = tierOf(config);
         boolean memory = config.storage() == StorageType.MEMORY;

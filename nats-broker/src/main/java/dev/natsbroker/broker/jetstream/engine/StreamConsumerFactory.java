@@ -15,15 +15,15 @@ import java.time.Instant;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes consumers of streams of this server. Immutable; called on the stream's lane. */
+/** Creates the consumers of this server's streams. Immutable; called on the stream's lane. */
 public final class StreamConsumerFactory {
     private final StreamStores stores;
     private final @Nullable String ackScope;
 
     /**
-     * Consumers whose stores are made by {@code stores}.
+     * A factory whose consumer stores are created by {@code stores}.
      *
-     * @param ackScope what acknowledgement subjects of the second form begin with, see {@link Consumer}; null for the first form
+     * @param ackScope the prefix of acknowledgement subjects of the second form, see {@link Consumer}; null for the first form
      */
     public StreamConsumerFactory(StreamStores stores, @Nullable String ackScope) {
         this.stores = stores;
@@ -31,9 +31,9 @@ public final class StreamConsumerFactory {
     }
 
     /**
-     * Makes a consumer with its store, logs its creation and starts it.
+     * Creates a consumer with its store, logs its creation and starts it.
      *
-     * @param whenIdle runs on the stream's lane when nobody has used the consumer for its inactive threshold
+     * @param whenIdle runs on the stream's lane when the consumer has been inactive for its inactive threshold
      */
     public ConsumerEntry create(Stream stream, ConsumerConfig config, String name, Instant created, Runnable whenIdle) {
         ConsumerState state = new ConsumerState();
@@ -73,7 +73,7 @@ public final class StreamConsumerFactory {
         }
     }
 
-    /** A crash leaves a consumer with its place in the stream, or none. */
+    /** After a crash, the consumer exists either with its start position or not at all. */
     private Consumer begin(Stream stream, ConsumerDefinition definition, ConsumerState state, Runnable whenIdle) {
         stream.store().beginGroup();
         try {
@@ -86,7 +86,7 @@ public final class StreamConsumerFactory {
         }
     }
 
-    /** Makes a consumer that resumes from its stored state; {@code whenIdle} as for a new one. */
+    /** Creates a consumer that resumes from its stored state; {@code whenIdle} as for a new one. */
     ConsumerEntry resume(
             Stream stream, ConsumerDefinition definition, ConsumerState state, ConsumerStore store, Runnable whenIdle) {
         Consumer consumer = consumer(stream, definition, state, store, whenIdle);

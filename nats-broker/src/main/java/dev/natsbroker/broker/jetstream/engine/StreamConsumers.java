@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consumers of one stream, and what is done with the stream as a whole. Owned by the stream's lane, on which all is called unless
- * it says otherwise.
+ * The consumers of one stream, and the operations on the stream as a whole. Owned by the stream's lane, on which every method is called unless
+ * noted otherwise.
  */
 public final class StreamConsumers {
     private static final long EPHEMERAL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -57,22 +57,22 @@ public final class StreamConsumers {
                 stream.host().domain());
     }
 
-    /** The stream; any thread may ask. */
+    /** The stream; callable from any thread. */
     public Stream stream() {
         return stream;
     }
 
-    /** The consumers in the order of their names, as they were at some moment. Any thread may ask. */
+    /** A snapshot of the consumers, sorted by name. Callable from any thread. */
     public List<ConsumerEntry> snapshot() {
         return snapshot;
     }
 
-    /** The consumers in the order of their names. */
+    /** The consumers sorted by name. */
     public Collection<ConsumerEntry> all() {
         return consumers.values();
     }
 
-    /** How many there are that clients see. */
+    /** The number of consumers visible to clients. */
     public int count() {
         return (int) consumers.values().stream()
                 .filter(consumer -> !consumer.config().direct())
@@ -93,7 +93,7 @@ public final class StreamConsumers {
         return consumers.get(name);
     }
 
-    /** Where advisories of the stream leave. */
+    /** The publisher of the stream's advisories. */
     public AdvisoryPublisher advisories() {
         return advisories;
     }
@@ -107,7 +107,7 @@ public final class StreamConsumers {
         snapshot = List.copyOf(consumers.values());
     }
 
-    /** Makes a consumer that continues where an archive says. */
+    /** Creates a consumer that continues from its archived state. */
     void restore(String name, ConsumerArchive archive) {
         ConsumerDefinition definition =
                 new ConsumerDefinition(name, stream.services().clock().now(), archive.config());
@@ -116,7 +116,7 @@ public final class StreamConsumers {
         resume(new StoppedConsumer(definition, state, store));
     }
 
-    /** Lets a consumer continue where it was. */
+    /** Resumes a stopped consumer. */
     void resume(StoppedConsumer kept) {
         String name = kept.definition().name();
         ConsumerEntry consumer = entry.account()
@@ -134,20 +134,20 @@ public final class StreamConsumers {
         return stream.services().commits().future(position, value);
     }
 
-    /** The same for everything that was done with the stream and its consumers. */
+    /** Completes with {@code value} once all changes of the stream and its consumers are durable. */
     public <T> CompletableFuture<T> whenAllDurable(T value) {
         return whenShown(consumers.values(), value);
     }
 
     /**
-     * A future that is completed with {@code value}, which shows the stream and which consumers there are, once a crash cannot undo anything
-     * of that. Does not wait if nothing has changed recently.
+     * Completes with {@code value}, which describes the stream and its set of consumers, once a crash can no longer undo that state. Does not
+     * wait if nothing has changed recently.
      */
     public <T> CompletableFuture<T> whenShown(T value) {
         return whenDurable(shownPosition(), value);
     }
 
-    /** The same if {@code value} also shows the state of some consumers. */
+    /** Completes with {@code value} once the state of the stream and of the given consumers is durable. */
     public <T> CompletableFuture<T> whenShown(Collection<ConsumerEntry> some, T value) {
         long position = shownPosition();
         for (ConsumerEntry consumer : some) {
@@ -160,7 +160,7 @@ public final class StreamConsumers {
         return Math.max(changed, stream.store().position());
     }
 
-    /** Makes or changes a consumer, as the action allows. It has delivered nothing since, and is durable at its position. */
+    /** Creates or updates a consumer, as the action allows. On return it has not delivered anything yet, and is durable at its position. */
     public ConsumerEntry create(ConsumerConfig wanted, ConsumerAction action, boolean pedantic) {
         ConsumerConfig requested = wanted;
         if (SourcingConsumers.isOne(wanted)) {
@@ -186,14 +186,17 @@ public final class StreamConsumers {
         return update(existing, withThreshold(config, mayStay));
     }
 
-    /** A cluster of nats-servers takes the request of an ephemeral consumer again; a single one compares it with the threshold that it added. */
+    /**
+     * A clustered nats-server accepts a repeated request for an ephemeral consumer; a standalone one compares the request with the inactive
+     * threshold that it added.
+     */
     private boolean isSame(ConsumerConfig requested, ConsumerConfig existing) {
         return ConsumerConfigRules.isSame(requested, existing)
                 || entry.account().context().isClustered()
                         && ConsumerConfigRules.isSame(withThreshold(requested, requested.isDurable()), existing);
     }
 
-    /** What is not durable does not stay unused for ever. */
+    /** A consumer that is not durable needs an inactive threshold, so that it does not stay unused forever. */
     private static ConsumerConfig withThreshold(ConsumerConfig config, boolean mayStay) {
         return mayStay || config.inactiveThresholdNanos() != 0
                 ? config
@@ -260,7 +263,7 @@ public final class StreamConsumers {
         return whenDurable(changed, true);
     }
 
-    /** Nobody has used a consumer for long. */
+    /** Called when a consumer has reached its inactive threshold. */
     private void idle(String name) {
         ConsumerEntry consumer = consumers.get(name);
         if (consumer != null) {
@@ -269,7 +272,7 @@ public final class StreamConsumers {
         }
     }
 
-    /** A consumer has ended. */
+    /** Called when a consumer has ended. */
     private void gone(String name) {
         ConsumerEntry consumer = consumers.remove(name);
         if (consumer == null) {
@@ -280,7 +283,7 @@ public final class StreamConsumers {
         entry.account().resources().removeConsumer();
     }
 
-    /** Stops the stream and its consumers: nothing of what they hold in memory counts any more. */
+    /** Stops the stream and its consumers, and discards their in-memory state. */
     private void discard() {
         try {
             stream.stop(false);
@@ -316,7 +319,7 @@ public final class StreamConsumers {
         ConsumerChecks.requireFit(config, stream.config(), consumers.values());
     }
 
-    /** Puts a checked configuration of the stream in force; completed when that is durable. */
+    /** Applies a validated stream configuration; completes when that is durable. */
     CompletableFuture<Boolean> updateStream(StreamConfig config) {
         requireFit(config);
         StreamConfig inForce = config.inForce();
@@ -337,7 +340,7 @@ public final class StreamConsumers {
         }
     }
 
-    /** Stops the stream and its consumers for good. */
+    /** Stops the stream and its consumers permanently. */
     Stream deleteStream() {
         deleted = true;
         stream.store().beginDelete();

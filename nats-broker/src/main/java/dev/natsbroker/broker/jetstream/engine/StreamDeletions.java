@@ -10,12 +10,12 @@ final class StreamDeletions {
     private final Map<String, CompletableFuture<Void>> running = new TreeMap<>();
     private final Executor control;
 
-    /** @param control runs tasks on the control lane; at once if the caller is on it */
+    /** @param control runs tasks on the control lane; inline if the caller is on it */
     StreamDeletions(Executor control) {
         this.control = control;
     }
 
-    /** Notes that {@code deletion} of a stream has begun; the returned future completes after it, when the name is free. */
+    /** Records that {@code deletion} of a stream has begun; the returned future completes after it, when the name is free. */
     CompletableFuture<Void> add(String name, CompletableFuture<Void> deletion) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         running.put(name, done);

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One stream in the registry of its account. Owned by the control lane, except where noted.
  *
- * <p>The configuration here is what the control lane has decided; the stream on its lane follows, in the order of the decisions. What
- * is asked of a stream that is still being made waits for it.
+ * <p>The configuration here is what the control lane has decided; the stream on its lane follows, in the order of the decisions. Operations on
+ * a stream that is still being created wait for it.
  */
 public final class StreamEntry {
     private final JetStreamAccount account;
@@ -37,37 +37,37 @@ public final class StreamEntry {
         this.created = created;
     }
 
-    /** The account that it belongs to; any thread may ask. */
+    /** The account that it belongs to; callable from any thread. */
     public JetStreamAccount account() {
         return account;
     }
 
-    /** The stream's name; any thread may ask. */
+    /** The stream's name; callable from any thread. */
     public String name() {
         return name;
     }
 
-    /** When it was created; any thread may ask. */
+    /** When it was created; callable from any thread. */
     public Instant created() {
         return created;
     }
 
-    /** The configuration that was decided last; any thread may ask. */
+    /** The configuration that was decided last; callable from any thread. */
     public StreamConfig config() {
         return config;
     }
 
-    /** The stream, or null while it is being made; any thread may ask. */
+    /** The stream, or null while it is being created; callable from any thread. */
     public @Nullable Stream stream() {
         return stream;
     }
 
-    /** The consumers, or null while the stream is being made. Any thread may ask for them; they are owned by the stream's lane. */
+    /** The consumers, or null while the stream is being created. Callable from any thread; they are owned by the stream's lane. */
     public @Nullable StreamConsumers consumers() {
         return consumers;
     }
 
-    /** Its subjects, to be compared with others; any thread may ask. */
+    /** Its subjects, for overlap checks; callable from any thread. */
     public SubjectSet subjects() {
         return subjects;
     }
@@ -77,7 +77,7 @@ public final class StreamEntry {
         this.config = decided;
     }
 
-    /** Whether the stream could not be made after all. */
+    /** Whether the creation of the stream has failed. */
     public boolean wasNeverMade() {
         return deleted && stream == null;
     }
@@ -86,7 +86,7 @@ public final class StreamEntry {
         deleted = true;
     }
 
-    /** The stream was made: what waits for it begins. */
+    /** Called when the stream was created; starts the waiting operations. */
     void opened(Stream made, StreamConsumers itsConsumers) {
         this.consumers = itsConsumers;
         this.stream = made;
@@ -94,7 +94,7 @@ public final class StreamEntry {
         waiting.clear();
     }
 
-    /** The stream could not be made: what waits for it fails, because there is none. */
+    /** Called when the creation has failed; the waiting operations fail because there is no stream. */
     void failed() {
         deleted = true;
         waiting.forEach(Runnable::run);
@@ -102,8 +102,8 @@ public final class StreamEntry {
     }
 
     /**
-     * Asks the stream on its lane, after everything that was asked before. The answer comes on the stream's lane. A deleted stream
-     * still answers what it was, but shows no messages.
+     * Runs a query on the stream's lane, after all earlier ones; the future completes on that lane. A deleted stream still reports its last
+     * state, but no messages.
      *
      * @param question gets the consumers of the stream, which know the stream
      */
@@ -117,7 +117,7 @@ public final class StreamEntry {
         return answer;
     }
 
-    /** Completes when the stream listens to all of its subjects. */
+    /** Completes when the stream has subscribed to all of its subjects. */
     public CompletableFuture<StreamEntry> whenListening() {
         return ask(led -> led.stream().listening().thenApply(done -> this)).thenCompose(listening -> listening);
     }
@@ -141,7 +141,7 @@ public final class StreamEntry {
                 });
     }
 
-    /** What a failed store could not do is refused, and no fault of the server's. */
+    /** An operation that a failed store could not perform counts as a rejection, not as a server fault. */
     private static Throwable refusalOf(Throwable failure, Stream asked) {
         boolean isRefused =
                 failure instanceof JetStreamException || !asked.store().hasFailed();

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
-/** What a cluster needs of the engine: lanes for its logs, and stores for streams with one replica. Thread-safe, except where noted. */
+/** The engine's services for a cluster: lanes for its logs, and stores for streams with one replica. Thread-safe, except where noted. */
 public final class StreamHosting {
 
     private final JetStream.Setup setup;
@@ -49,12 +49,12 @@ public final class StreamHosting {
         this.directory = directory;
     }
 
-    /** What the engine was started with. */
+    /** The setup that the engine was started with. */
     public JetStream.Setup setup() {
         return setup;
     }
 
-    /** The folder for all that the server holds together with others. */
+    /** The directory for the server's cluster data. */
     public Path directory() {
         return directory;
     }
@@ -77,13 +77,13 @@ public final class StreamHosting {
                 new LogScheduler(lane, window, Objects.requireNonNull(backlogs.get(lane))));
     }
 
-    /** What a store needs that writes to {@code log}. */
+    /** The context for a store that writes to {@code log}. */
     public FileStoreContext fileContext(CommandLog log) {
         return new FileStoreContext(
                 setup.disk(), log, setup.storage().background(), setup.storage().files());
     }
 
-    /** The streams that the start has found on the local journals; called once. */
+    /** The streams recovered from the local journals at startup; called once. */
     public List<StreamReplica> takeStored() {
         List<StreamReplica> copies = stored.stream()
                 .map(each -> new StreamReplica(
@@ -95,7 +95,7 @@ public final class StreamHosting {
         return copies;
     }
 
-    /** Makes an empty stream on this server alone. */
+    /** Creates an empty, unreplicated stream on this server. */
     public CompletableFuture<StreamReplica> create(StreamDefinition definition) {
         return stores.create(definition, storage -> {
             storage.begin(definition.config());
@@ -103,7 +103,7 @@ public final class StreamHosting {
         });
     }
 
-    /** Stops a stream that the registry has restored by itself, to leave it to the cluster. Called on the control lane. */
+    /** Stops a stream that the registry has restored locally, to hand it to the cluster. Called on the control lane. */
     public CompletableFuture<StreamReplica> takeOver(StreamEntry restored) {
         return StreamReplica.ofStopped(stores, restored);
     }

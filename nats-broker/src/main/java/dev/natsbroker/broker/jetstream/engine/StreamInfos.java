@@ -14,12 +14,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The StreamInfo that clients see. */
+/** Builds the StreamInfo that clients see. */
 public final class StreamInfos {
     private StreamInfos() {}
 
     /**
-     * What there is of a stream now. Called on its lane.
+     * The current info of a stream. Called on its lane.
      *
      * @param deletedDetails whether deleted sequences are listed
      * @param subjectsFilter which subjects are listed; empty for none
@@ -39,7 +39,7 @@ public final class StreamInfos {
                 stream.services().clock().now());
     }
 
-    /** What a stream holds now. Called on its lane. */
+    /** The current state of a stream. Called on its lane. */
     public static StreamState state(StreamConsumers consumers, boolean deletedDetails, String subjectsFilter) {
         StreamSummary state = consumers.stream().operations().state(deletedDetails, subjectsFilter);
         Map<String, Long> subjects = state.subjects();
@@ -60,22 +60,22 @@ public final class StreamInfos {
                 consumers.count());
     }
 
-    /** The same with another configuration. */
+    /** A copy with another configuration. */
     public static StreamInfo withConfig(StreamInfo info, StreamConfig config) {
         return copy(info, config, info.state(), info.domain(), info.cluster());
     }
 
-    /** The same without the domain, which the answer to a create request does not show. */
+    /** A copy without the domain, which the response to a create request omits. */
     public static StreamInfo withoutDomain(StreamInfo info) {
         return copy(info, info.config(), info.state(), "", info.cluster());
     }
 
-    /** The same with the server that it lives on. */
+    /** A copy with the given cluster info. */
     public static StreamInfo withCluster(StreamInfo info, ClusterInfo cluster) {
         return copy(info, info.config(), info.state(), info.domain(), cluster);
     }
 
-    /** The same with the streams that have the same messages. */
+    /** A copy with the given alternates: the streams that have the same messages. */
     public static StreamInfo withAlternates(StreamInfo info, List<StreamAlternate> alternates) {
         return new StreamInfo(
                 info.config(),
@@ -89,7 +89,7 @@ public final class StreamInfos {
                 info.time());
     }
 
-    /** The same with these subjects and deleted sequences. */
+    /** A copy with these subjects and deleted sequences. */
     public static StreamInfo withDetails(StreamInfo info, Map<String, Long> subjects, List<Long> deleted) {
         StreamState state = info.state();
         StreamState part = new StreamState(

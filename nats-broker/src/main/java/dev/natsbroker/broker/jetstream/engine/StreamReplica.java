@@ -25,8 +25,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's copy of a stream that can be stopped and started again: the store, and while it runs here, the stream over it. That is any stream
- * of a cluster, and one whose account has lost JetStream. Owned by its lane, except where noted.
+ * This server's copy of a stream that can be stopped and restarted: the store, and the stream on top of it while it runs here. Used for every
+ * stream of a cluster, and for streams whose account has lost JetStream. Owned by its lane, except where noted.
  */
 public final class StreamReplica {
 
@@ -39,7 +39,7 @@ public final class StreamReplica {
     private volatile String assignment;
     private volatile @Nullable StreamEntry entry;
     private @Nullable StreamConsumers running;
-    /** The consumers that the store does not keep, while the stream does not run. */
+    /** The consumers that the store does not persist, while the stream is stopped. */
     private List<StoppedConsumer> unstored = List.of();
 
     private boolean isClosed;
@@ -65,32 +65,32 @@ public final class StreamReplica {
         });
     }
 
-    /** The name of the account; any thread may ask. */
+    /** The name of the account; callable from any thread. */
     public String account() {
         return account;
     }
 
-    /** The name of the stream; any thread may ask. */
+    /** The name of the stream; callable from any thread. */
     public String name() {
         return name;
     }
 
-    /** When the stream was created; any thread may ask. */
+    /** When the stream was created; callable from any thread. */
     public Instant created() {
         return created;
     }
 
-    /** Whether it counts as a memory stream; any thread may ask. */
+    /** Whether it counts as a memory stream; callable from any thread. */
     public boolean isMemory() {
         return isMemory;
     }
 
-    /** See {@link StreamDefinition#assignment}; any thread may ask. */
+    /** See {@link StreamDefinition#assignment}; callable from any thread. */
     public String assignment() {
         return assignment;
     }
 
-    /** The running stream, or null; any thread may ask. */
+    /** The running stream, or null; callable from any thread. */
     public @Nullable StreamEntry entry() {
         return entry;
     }
@@ -100,7 +100,7 @@ public final class StreamReplica {
         return storage.store();
     }
 
-    /** What is stored of the stream besides its messages. */
+    /** The stream's stored metadata. */
     public StreamDefinition definition() {
         return storage.definition();
     }
@@ -119,7 +119,7 @@ public final class StreamReplica {
                 .thenCompose(durable -> durable);
     }
 
-    /** The same for work without a result. */
+    /** Runs {@code work} like {@link #ask}, without a result. */
     public CompletableFuture<Boolean> change(Runnable work) {
         return ask(() -> {
             work.run();
@@ -127,7 +127,7 @@ public final class StreamReplica {
         });
     }
 
-    /** A cluster has taken over the stream, which was here before. */
+    /** Records that a cluster has adopted this existing stream. */
     public void assign(String given) {
         StreamConfig config = definition().config();
         storage.begin(config);
@@ -142,7 +142,7 @@ public final class StreamReplica {
         }
     }
 
-    /** Starts the stream, and enters it in the registry of its account. */
+    /** Starts the stream, and adds it to its account's registry. */
     public StreamConsumers start(JetStreamAccount owner, Supplier<@Nullable ClusterInfo> cluster) {
         requireComplete();
         StreamDefinition definition = definition();
@@ -171,7 +171,7 @@ public final class StreamReplica {
         running = consumers;
     }
 
-    /** What answers direct gets from the store while the stream does not run here. */
+    /** Creates a reader that serves direct gets from the store while the stream does not run here. */
     public ReplicaReader newReader(JetStreamAccount owner, StreamConfig config, Consumer<HeldGet> holder) {
         AccountOnLane host = stores.hostOf(storage, owner, config, LaneStores.NO_CLUSTER);
         return new ReplicaReader(
@@ -183,7 +183,7 @@ public final class StreamReplica {
         return running == null ? null : running.stream();
     }
 
-    /** Whether a change is half done, which other replicas apply as a whole. */
+    /** Whether a change that other replicas apply atomically is only partly done. */
     public boolean isInMidChange() {
         return running != null && running.stream().purges().isRunning();
     }
@@ -207,7 +207,7 @@ public final class StreamReplica {
     }
 
     /**
-     * Stops the stream, and refuses all that is asked from now on.
+     * Stops the stream, and rejects all further operations.
      *
      * @param isDeleted whether clients are notified that the stream is deleted
      */

@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * A stream that comes back from an archive: it is written, but nobody sees it before everything is there. Owned by the control lane;
- * what is done with the stream runs on its lane, one step after the other.
+ * A stream that is being restored from an archive: it is written, but stays invisible until it is complete. Owned by the control lane; the
+ * steps run on the stream's lane, one at a time.
  */
 public final class StreamRestore {
     private final StreamConfig config;
@@ -44,12 +44,15 @@ public final class StreamRestore {
         return opened;
     }
 
-    /** Everything that was begun. */
+    /** Completes when all steps started so far are done. */
     CompletableFuture<Void> steps() {
         return steps;
     }
 
-    /** Keeps a consumer for the end. Archives of version 0.2.0 also hold those of mirrors and sources, which make new ones. */
+    /**
+     * Holds a consumer until the end of the restore. Archives of version 0.2.0 also contain the consumers of mirrors and sources, which create
+     * new ones.
+     */
     public void add(String name, ConsumerArchive consumer) {
         if (!consumer.config().direct()) {
             consumers.put(name, consumer);
@@ -61,7 +64,7 @@ public final class StreamRestore {
         return run(stream -> RestoreChecks.requireSpaceFor(stream, bytes));
     }
 
-    /** Does something with the stream on its lane, after what was begun before; completes when it is done. */
+    /** Runs a step on the stream's lane, after all earlier steps; completes when it is done. */
     public CompletableFuture<Void> run(Consumer<Stream> step) {
         steps = steps.thenCompose(before -> opened)
                 .thenCompose(stream -> stream.services().lane().<Void>ask(() -> {
@@ -71,13 +74,13 @@ public final class StreamRestore {
         return steps;
     }
 
-    /** Appends a message where it was, or fails if the stream may not store it. Called on the stream's lane. */
+    /** Appends a message at its original sequence, or fails if the stream may not store it. Called on the stream's lane. */
     public static void append(Stream stream, NewMessage message) {
         RestoreChecks.requireStorable(stream, message);
         if (message.sequence > stream.store().lastSequence() + 1) {
             stream.store().skipTo(message.sequence - 1, message.timeNanos);
         }
         stream.store().append(message);
-        stream.usage().grown(); // restores that run at once share the limits
+        stream.usage().grown(); // concurrent restores share the limits
     }
 }

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams of an account that are being restored: they are written, but nobody sees them. Whoever makes or restores a stream of the
- * same name meanwhile takes the name. Owned by the control lane.
+ * The streams of an account that are being restored: they are written, but not visible yet. A later create or restore with the same name takes
+ * the name over. Owned by the control lane.
  */
 public final class StreamRestores {
     private final JetStreamAccount account;
@@ -24,7 +24,7 @@ public final class StreamRestores {
     }
 
     /**
-     * Begins to restore a stream that was {@link StreamAdmission#forRestore admitted}.
+     * Starts to restore a stream that was {@link StreamAdmission#forRestore admitted}.
      *
      * @throws JetStreamException if this server has a stream of that name
      */
@@ -41,9 +41,9 @@ public final class StreamRestores {
     }
 
     /**
-     * Everything was received: the stream begins, if it has a place beside the others; else nothing is left of it.
+     * Completes a restore: starts the stream if it fits beside the account's other streams, and otherwise removes it entirely.
      *
-     * @throws JetStreamException if it has no place
+     * @throws JetStreamException if it does not fit
      */
     public CompletableFuture<StreamEntry> finish(StreamRestore restore) {
         StreamConfig config = restore.config();
@@ -51,7 +51,7 @@ public final class StreamRestores {
             throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
         }
         try {
-            if (!account.context().isClustered()) { // a cluster checks when it takes the stream into its catalog
+            if (!account.context().isClustered()) { // a cluster checks this when it adds the stream to its catalog
                 account.admission().requireFits(config);
             }
         } catch (JetStreamException e) {
@@ -92,14 +92,14 @@ public final class StreamRestores {
                 : JetStreamError.STREAM_RESTORE.toException(String.valueOf(cause));
     }
 
-    /** Takes back what was restored so far. */
+    /** Aborts a restore and discards its data. */
     public void abort(StreamRestore restore) {
         if (running.remove(restore.config().name(), restore)) {
             discard(restore);
         }
     }
 
-    /** The same for whatever is being restored under a name. */
+    /** Aborts any restore with this name. */
     void abort(String name) {
         StreamRestore restore = running.remove(name);
         if (restore != null) {
@@ -107,7 +107,7 @@ public final class StreamRestores {
         }
     }
 
-    /** Takes back everything that is being restored. */
+    /** Aborts all restores. */
     void abortAll() {
         List.copyOf(running.values()).forEach(this::abort);
     }

@@ -60,7 +60,7 @@ final class StreamResumption {
         return new Resumed(stream, consumers);
     }
 
-    /** Deletes a recovered consumer that nobody has used for its inactive threshold. Called on the stream's lane. */
+    /** Deletes a recovered consumer that has been inactive for its inactive threshold. Called on the stream's lane. */
     private void idle(JetStreamAccount account, Stream stream, String name) {
         control.execute(() -> {
             StreamEntry entry = account.find(stream.config().name());

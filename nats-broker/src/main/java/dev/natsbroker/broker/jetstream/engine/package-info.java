@@ -1,7 +1,4 @@
-/**
- * JetStream of one server: lanes, journals, recovery; and what each account has of it: the registries of streams and consumers, limits
- * and usage.
- */
+/** The JetStream engine of one server: lanes, journals and recovery, and each account's registries of streams and consumers, limits and usage. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.engine;

@@ -17,9 +17,9 @@ import java.nio.charset.StandardCharsets;
  * @param payload the payload of a message, or the text of a file
  */
 public record ArchiveEntry(byte[] name, long timeNanos, long sequence, byte[] headers, byte[] payload) {
-    /** What the name of a consumer's file begins with. */
+    /** The name prefix of consumer files. */
     public static final String CONSUMERS = "consumers/";
-    /** The name of the file that tells the stream's state; it comes first. */
+    /** The name of the stream state file, which comes first. */
     public static final String STATE = "state.json";
 
     private static final byte[] NOTHING = {};

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.api.archive;
 
-/** The bytes are no snapshot. The message is what clients get to read. No stack trace: it is an answer, not a fault. */
+/** The input is not a valid snapshot. The message is sent to clients. No stack trace: this is an expected error, not a fault. */
 public final class ArchiveException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -8,7 +8,7 @@ public final class ArchiveException extends RuntimeException {
         super(message, null, false, false);
     }
 
-    /** What the reference says of bytes that are no S2. */
+    /** nats-server's error for invalid S2 data. */
     static ArchiveException corrupt() {
         return new ArchiveException("s2: corrupt input");
     }

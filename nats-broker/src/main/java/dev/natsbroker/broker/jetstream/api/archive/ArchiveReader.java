@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Reads an archive that comes in pieces. For one thread. */
+/** Reads an archive that arrives in chunks. Not thread-safe. */
 public final class ArchiveReader {
     private static final int VARINT_MAX = 10;
     private static final long PART_MAX = 64L << 20;
@@ -20,7 +20,7 @@ public final class ArchiveReader {
     private boolean ended;
     private int at;
 
-    /** Takes the next piece. */
+    /** Adds the next chunk. */
     public void add(byte[] piece, int offset, int length) {
         packed.add(piece, offset, length);
     }
@@ -36,9 +36,9 @@ public final class ArchiveReader {
     }
 
     /**
-     * The next entry, or null if the pieces so far hold no further one.
+     * The next entry, or null if more input is needed.
      *
-     * @throws ArchiveException if it is no archive, or damaged
+     * @throws ArchiveException if the input is not an archive, or is corrupt
      */
     public @Nullable ArchiveEntry next() {
         while (!ended) {

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.api.archive;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Writes an archive into memory, from where it is taken piece by piece. It packs nothing: chunks are as they are. For one thread. */
+/** Writes an archive to a buffer that is drained incrementally. The S2 chunks are uncompressed. Not thread-safe. */
 public final class ArchiveWriter {
     static final byte[] MAGIC = "NATSARC1".getBytes(StandardCharsets.US_ASCII);
 
@@ -13,7 +13,7 @@ public final class ArchiveWriter {
     private final ByteArrayOutputStream plain = new ByteArrayOutputStream(BLOCK);
     private final ByteArrayOutputStream framed = new ByteArrayOutputStream(BLOCK);
 
-    /** Begins an archive. */
+    /** Starts an archive. */
     public ArchiveWriter() {
         header(S2Frame.STREAM_ID, S2Frame.S2_ID.length);
         framed.write(S2Frame.S2_ID, 0, S2Frame.S2_ID.length);
@@ -34,7 +34,7 @@ public final class ArchiveWriter {
         write(entry.payload(), 0, entry.payload().length);
     }
 
-    /** Begins an entry whose headers and payload follow by {@link #write}. */
+    /** Starts an entry whose headers and payload follow by {@link #write}. */
     public void add(
             byte[] name,
             int nameOffset,
@@ -59,13 +59,13 @@ public final class ArchiveWriter {
         }
     }
 
-    /** Appends the end. */
+    /** Appends the end marker. */
     public void end() {
         plain.write(END, 0, END.length);
         frame();
     }
 
-    /** Takes what was written so far. */
+    /** Drains the bytes written so far. */
     public byte[] take() {
         byte[] taken = framed.toByteArray();
         framed.reset();

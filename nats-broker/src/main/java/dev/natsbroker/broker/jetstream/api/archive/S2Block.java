@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.api.archive;
 
 /**
- * Unpacks one block of S2 or Snappy: its length as a varint, then literals and copies of what was unpacked before.
+ * Decompresses one S2 or Snappy block: its length as a varint, then literals and copies of earlier output.
  *
  * @see <a href="https://github.com/google/snappy/blob/main/format_description.txt">Snappy format description</a>
  */
@@ -23,7 +23,7 @@ final class S2Block {
         this.end = end;
     }
 
-    /** The unpacked bytes; fails if the block is damaged or too large. */
+    /** The decompressed bytes; fails if the block is corrupt or too large. */
     static byte[] unpack(byte[] in, int offset, int end) {
         S2Block block = new S2Block(in, offset, end);
         try {
@@ -97,7 +97,7 @@ final class S2Block {
             throw ArchiveException.corrupt();
         }
         lastOffset = offset;
-        for (int i = 0; i < size; i++) { // the ranges may overlap: it repeats a pattern then
+        for (int i = 0; i < size; i++) { // the ranges may overlap, which repeats a pattern
             out[length] = out[length - offset];
             length++;
         }

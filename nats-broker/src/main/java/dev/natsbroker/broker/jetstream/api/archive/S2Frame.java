@@ -8,7 +8,7 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *   chunk = type (1 byte), length of the rest (3 bytes, little endian), rest
- *   data chunk = 0x00 (compressed) or 0x01 (as it is), length, masked CRC-32C of the data (4 bytes), data
+ *   data chunk = 0x00 (compressed) or 0x01 (uncompressed), length, masked CRC-32C of the data (4 bytes), data
  *   first chunk = 0xff, 6, "S2sTwO" or "sNaPpY"
  * </pre>
  *
@@ -21,7 +21,7 @@ final class S2Frame {
     static final int STREAM_ID = 0xff;
     static final int HEADER_LENGTH = 4;
     static final int CHECKSUM_LENGTH = 4;
-    /** The most that a chunk may hold when it is unpacked. */
+    /** The maximum decompressed size of a chunk. */
     static final int BLOCK_MAX = 4 << 20;
 
     static final byte[] S2_ID = "S2sTwO".getBytes(StandardCharsets.US_ASCII);

@@ -2,14 +2,14 @@ package dev.natsbroker.broker.jetstream.api.archive;
 
 import java.util.Arrays;
 
-/** Unpacks framed S2 or Snappy that comes in pieces. For one thread. */
+/** Decompresses framed S2 or Snappy incrementally. Not thread-safe. */
 final class S2Reader {
     private byte[] waiting = new byte[0];
     private int start;
     private int end;
     private boolean begun;
 
-    /** Takes the next piece. */
+    /** Adds more input. */
     void add(byte[] bytes, int offset, int length) {
         if (waiting.length - end < length) {
             int used = end - start;
@@ -22,9 +22,9 @@ final class S2Reader {
     }
 
     /**
-     * The next unpacked bytes, or none if the pieces so far hold no further chunk.
+     * The next decompressed bytes; none if more input is needed.
      *
-     * @throws ArchiveException if it is no S2, or damaged
+     * @throws ArchiveException if the input is not S2, or is corrupt
      */
     byte[] next() {
         while (end - start >= S2Frame.HEADER_LENGTH) {
@@ -45,7 +45,7 @@ final class S2Reader {
         return new byte[0];
     }
 
-    /** Whether something is left of a chunk that never ended. */
+    /** Whether an incomplete chunk remains. */
     boolean isTorn() {
         return end > start;
     }

@@ -4,11 +4,11 @@ import dev.natsbroker.broker.runtime.ProcessMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The part of the Java heap that memory streams take, and may take. What counts here is what messages really need, with their places
- * in indexes: the limits of configurations count bytes of messages alone. Thread-safe.
+ * Tracks and limits the Java heap used by memory streams. Counts the real footprint of messages, including their index entries, whereas
+ * configured limits count only message bytes. Thread-safe.
  */
 public final class MessageHeap {
-    /** What a server needs that does nothing. */
+    /** The heap that an idle server needs. */
     private static final long IDLE_BYTES = 16L << 20;
 
     private final AtomicLong used = new AtomicLong();
@@ -18,12 +18,12 @@ public final class MessageHeap {
         this.max = max;
     }
 
-    /** What a heap of {@code heapBytes} can hold of messages: collectors need space beside what lives, and so does everything else. */
+    /** The bytes of messages that fit into a heap of {@code heapBytes}, leaving headroom for the garbage collector and everything else. */
     static long maxOf(long heapBytes) {
         return Math.max(heapBytes / 4, heapBytes / 8 * 5 - IDLE_BYTES);
     }
 
-    /** The part of this JVM's heap. */
+    /** The budget for this JVM's heap. */
     public static MessageHeap ofProcess() {
         return new MessageHeap(maxOf(ProcessMemory.heapMax()));
     }

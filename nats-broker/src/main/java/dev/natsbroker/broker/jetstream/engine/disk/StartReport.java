@@ -7,7 +7,7 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** The lines of a start that operators know from nats-server, and how durable acknowledged messages are. */
+/** Logs the startup lines that operators know from nats-server, and the durability of acknowledged messages. */
 public final class StartReport {
     private static final int STEP = 1024;
     private static final String UNITS = "KMGTPE";
@@ -35,7 +35,7 @@ public final class StartReport {
                         + " (a failure of the machine may lose messages acknowledged since the last sync)";
     }
 
-    /** A size with two digits, as nats-server writes it. */
+    /** A size with two decimals, as nats-server writes it. */
     static String size(long bytes) {
         if (bytes < STEP) {
             return bytes + " B";

@@ -12,14 +12,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * How files are laid out, and who waits for the device. Simulations put small files and stepped executors here.
+ * The file layout and the executors for disk I/O. Simulations substitute small files and stepped executors.
  *
- * @param journal the sizes of the journals; the options of JetStream say when they are forced
+ * @param journal the sizes of the journals; the options of JetStream say when they are synced
  * @param files the sizes of the streams' files
- * @param sync waits for forces
- * @param background reads, makes and deletes files
+ * @param sync runs fsync calls
+ * @param background reads, creates and deletes files
  * @param logs may replace the journals by other logs
- * @param release ends both executors after the tasks that they were given
+ * @param release shuts both executors down after their pending tasks
  */
 public record StorageParts(
         JournalOptions journal,
@@ -28,7 +28,7 @@ public record StorageParts(
         Executor background,
         UnaryOperator<LogSource> logs,
         Runnable release) {
-    /** They wait for the device most of the time, which serves many at once as fast as one. */
+    /** These threads mostly wait for the disk, which serves many concurrent requests as fast as one. */
     private static final int FILE_THREADS = 32;
 
     private static final int IDLE_SECONDS = 10;

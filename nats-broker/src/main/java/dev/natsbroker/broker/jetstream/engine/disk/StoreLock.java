@@ -11,10 +11,10 @@ import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps other servers out of a store, be they in another process or in this one.
+ * Locks a store against other servers, in other processes and in this one.
  *
- * <p>The operating system gives the lock to the process, and takes it away when <em>any</em> descriptor of the file is closed. So a second
- * broker in this JVM must not even open the file: a system property says that the folder is taken, which holds over class loaders, too.
+ * <p>The operating system grants the lock to the process, and releases it when <em>any</em> descriptor of the file is closed. So a second
+ * broker in this JVM must not even open the file: a system property marks the directory as locked, which also works across class loaders.
  */
 public final class StoreLock implements AutoCloseable {
     private static final String TAKEN = "dev.natsbroker.store.";
@@ -30,9 +30,9 @@ public final class StoreLock implements AutoCloseable {
     }
 
     /**
-     * Takes the folder, which is there.
+     * Locks the directory, which must exist.
      *
-     * @throws IOException if another server has it, or there can be no lock
+     * @throws IOException if another server holds the lock, or locking is impossible
      */
     public static StoreLock take(Path root) throws IOException {
         String key = TAKEN + identity(root);
@@ -66,7 +66,7 @@ public final class StoreLock implements AutoCloseable {
         return new StoreLock(key, file, lock);
     }
 
-    /** The same for all names of a folder. */
+    /** An identity that is equal for all paths of a directory. */
     private static String identity(Path root) throws IOException {
         Object key = Files.readAttributes(root, BasicFileAttributes.class).fileKey();
         return key == null ? root.toRealPath().toString() : key.toString();
@@ -76,7 +76,7 @@ public final class StoreLock implements AutoCloseable {
         try {
             return file.tryLock();
         } catch (OverlappingFileLockException e) {
-            return null; // by an older version of this broker in another class loader
+            return null; // locked by an older version of this broker in another class loader
         }
     }
 

@@ -8,11 +8,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 
-/** Says what an operator can do about a store that cannot be used. */
+/** Explains to the operator how to fix a store that cannot be used. */
 public final class StoreProblems {
     private StoreProblems() {}
 
-    /** The same failure with a text that says what is wrong, where, and what to do; as it is if it does already. */
+    /** Returns the failure with a message that says what is wrong, where, and what to do; unchanged if it already does. */
     public static IOException explain(IOException cause, Path root) {
         if (cause instanceof DiskFullException) {
             return problem(

@@ -15,15 +15,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folder that JetStream keeps its data in, and the only place that knows how it is laid out:
+ * JetStream's data directory, and the only class that knows its layout:
  *
  * <pre>
  *   &lt;store_dir&gt;/jetstream/
- *     lock                                   held by the server that uses the folder
- *     reserve                                space for the day on which the disk is full
- *     journal/lane-0/…                       what the lanes have done since the last checkpoint
- *     accounts/&lt;account&gt;/streams/&lt;stream&gt;/   one folder for each file stream
- *     cluster/…                              what the server holds together with others
+ *     lock                                   held by the server that uses the directory
+ *     reserve                                reserved space, freed when the disk is full
+ *     journal/lane-0/…                       the lanes' changes since the last checkpoint
+ *     accounts/&lt;account&gt;/streams/&lt;stream&gt;/   one directory for each file stream
+ *     cluster/…                              the server's cluster data
  * </pre>
  */
 public final class StoreRoot implements AutoCloseable {
@@ -41,9 +41,9 @@ public final class StoreRoot implements AutoCloseable {
     }
 
     /**
-     * Opens the folder, makes it if there is none, and keeps other servers out of it.
+     * Opens the directory, creating it if necessary, and locks it against other servers.
      *
-     * @throws IOException if that cannot be done, with a text for the operator
+     * @throws IOException if that cannot be done, with a message for the operator
      */
     public static StoreRoot open(Disk disk, Path root) throws IOException {
         Path storeDirectory = Objects.requireNonNull(root.getParent());
@@ -82,9 +82,9 @@ public final class StoreRoot implements AutoCloseable {
     }
 
     /**
-     * Makes the folder for the streams of an account, durably: a stream in it is only as durable as the names above it.
+     * Durably creates the directory for an account's streams: a stream is only as durable as the entries of its parent directories.
      *
-     * @throws IOException if the device fails
+     * @throws IOException if the disk fails
      */
     public void makeAccount(String account) throws IOException {
         if (durableAccounts.contains(account)) {
@@ -102,7 +102,7 @@ public final class StoreRoot implements AutoCloseable {
         return account.resolve("streams");
     }
 
-    /** The folders of all streams that are there, whatever their state; what deleted streams have left is removed. */
+    /** The directories of all streams, whatever their state; removes the leftovers of deleted streams. */
     public List<Path> streams() throws IOException {
         List<Path> found = new ArrayList<>();
         disk.syncDirectory(root.resolve("accounts"));
@@ -116,7 +116,7 @@ public final class StoreRoot implements AutoCloseable {
         return found;
     }
 
-    /** Copies the journal aside, under a name made of {@code position}; returns where to. */
+    /** Saves a copy of the journal under a name derived from {@code position}; returns its path. */
     public Path keepJournal(long position) throws IOException {
         Path kept = root.resolve("journal-kept-" + Long.toHexString(position));
         for (Path lane : disk.list(journal())) {
@@ -145,7 +145,7 @@ public final class StoreRoot implements AutoCloseable {
         }
     }
 
-    /** Bytes that files could still take. */
+    /** The usable disk space in bytes. */
     public long usableBytes() throws IOException {
         return disk.usableBytes(root);
     }

@@ -5,8 +5,8 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 
 /**
- * How much JetStream may store, with what was left to the machine found out: what the heap of the JVM can hold of messages, and three
- * quarters of the free disk.
+ * JetStream's storage limits, with the automatic ones resolved: the messages that fit into the JVM's heap, and three quarters of the free disk
+ * space.
  *
  * @param memoryBytes bytes in memory
  * @param fileBytes bytes in files
@@ -21,7 +21,7 @@ public record StoreSizes(long memoryBytes, long fileBytes) {
                 options.maxFileBytes() == JetStreamOptions.AUTOMATIC ? fileBytes(root) : options.maxFileBytes());
     }
 
-    /** Tells operators that they allow more than the heap can hold. */
+    /** Warns if the memory limit exceeds what the heap can hold. */
     public void warnIfBeyond(MessageHeap heap, ServerLog log) {
         if (memoryBytes > heap.max()) {
             log.warn(

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 /**
  * A stored stream that could not be read, and is left as it is.
  *
- * @param account the account, as its folder is named
- * @param name the stream, as its folder is named
- * @param directory its folder
+ * @param account the account, as its directory is named
+ * @param name the stream, as its directory is named
+ * @param directory its directory
  * @param problem why it cannot be read
  */
 public record UnreadableStream(String account, String name, Path directory, String problem) {

@@ -8,9 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What an account uses and may use. Usage and the number of consumers are thread-safe; reservations are made on the control lane.
- */
+/** An account's JetStream usage and limits. Usage and the number of consumers are thread-safe; reservations are made on the control lane. */
 public final class AccountResources {
 
     private final StorageUsage usage;
@@ -20,7 +18,7 @@ public final class AccountResources {
     private volatile JetStreamAccountOptions limits;
     private volatile @Nullable RemainingLimits share;
 
-    /** A bit for each number of replicas that has no tier, so that no name is made for each message. */
+    /** A bit for each number of replicas that has no tier, so that no tier name is built for each message. */
     private volatile int missingTiers;
 
     public AccountResources(JetStreamAccountOptions limits, StorageUsage server) {
@@ -38,19 +36,19 @@ public final class AccountResources {
                 .sum();
     }
 
-    /** The limits in force. */
+    /** The current limits. */
     public JetStreamAccountOptions limits() {
         return limits;
     }
 
-    /** Changes the limits; what is beyond them stays. */
+    /** Changes the limits; existing usage beyond them stays. */
     public void limits(JetStreamAccountOptions newLimits) {
         this.limits = newLimits;
         this.missingTiers = missingTiersOf(newLimits);
         usage.limit(newLimits.maxMemoryBytes(), newLimits.maxFileBytes());
     }
 
-    /** What infos and monitoring show, which does not depend on the server that is asked. */
+    /** The totals for infos and monitoring, which are the same on every server. */
     public AccountTotals totals() {
         return totals;
     }
@@ -65,18 +63,18 @@ public final class AccountResources {
         return consumers.get();
     }
 
-    /** Counts a stored or removed message for the account and the server. Any thread. */
+    /** Counts a stored or removed message for the account and the server. Callable from any thread. */
     public void addUsage(boolean memory, long bytes) {
         usage.add(memory, bytes);
         server.add(memory, bytes);
     }
 
-    /** Takes over what the account uses in the whole cluster, which its limits are about. */
+    /** Applies the account's cluster-wide usage, to which its limits refer. */
     public void share(RemainingLimits latest) {
         share = latest;
     }
 
-    /** Why {@code bytes} more cannot be stored in a stream with so many replicas, or null if they can. Any thread. */
+    /** Why {@code bytes} more cannot be stored in a stream with this many replicas, or null if they can. Callable from any thread. */
     public StreamHost.@Nullable Refusal spaceFor(boolean memory, long bytes, int replicas) {
         if ((missingTiers & 1 << replicas) != 0) {
             return StreamHost.Refusal.NO_TIER;
@@ -88,17 +86,17 @@ public final class AccountResources {
         return server.hasSpaceFor(memory, bytes) ? null : StreamHost.Refusal.SERVER;
     }
 
-    /** Counts one more consumer. Any thread. */
+    /** Counts one more consumer. Callable from any thread. */
     public void addConsumer() {
         consumers.incrementAndGet();
     }
 
-    /** Counts one consumer less. Any thread. */
+    /** Counts one consumer less. Callable from any thread. */
     public void removeConsumer() {
         consumers.decrementAndGet();
     }
 
-    /** Reserves what a stream with this configuration may need, instead of what it reserved before. */
+    /** Replaces a stream's previous reservation with that of this configuration. */
     public void reserve(StreamConfig config, long before) {
         long change = reservationOf(config) - before;
         usage.reserve(config.storage(), change);

@@ -5,13 +5,13 @@ import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** What an account stores and has asked for on all servers of its cluster, or on the one that stands alone. Thread-safe. */
+/** An account's storage usage and API request counts across its cluster, or on a standalone server. Thread-safe. */
 public final class AccountTotals {
     /**
      * The latest reports of the servers.
      *
-     * @param memoryBytes what all replicas of memory streams hold
-     * @param fileBytes the same of file streams
+     * @param memoryBytes the bytes in all replicas of memory streams
+     * @param fileBytes the bytes in all replicas of file streams
      * @param requestsElsewhere how many requests the other servers have answered
      * @param errorsElsewhere how many of them with an error
      */
@@ -26,7 +26,7 @@ public final class AccountTotals {
         this.here = here;
     }
 
-    /** Counts an answer of this server. */
+    /** Counts a response of this server. */
     public void countRequest(boolean isError) {
         requests.increment();
         if (isError) {
@@ -39,12 +39,12 @@ public final class AccountTotals {
         return requests.sum();
     }
 
-    /** How many of them with an error. */
+    /** How many requests this server has answered with an error. */
     public long errorsHere() {
         return errors.sum();
     }
 
-    /** Takes over what the servers of a cluster report. */
+    /** Applies the latest reports of the cluster's servers. */
     public void report(Reported latest) {
         reported = latest;
     }
@@ -58,7 +58,7 @@ public final class AccountTotals {
         return memory ? known.memoryBytes : known.fileBytes;
     }
 
-    /** The requests to the API, shown with this level. */
+    /** The API statistics, with this API level. */
     public ApiStats api(long level) {
         Reported known = Objects.requireNonNullElse(reported, new Reported(0, 0, 0, 0));
         return new ApiStats(level, requestsHere() + known.requestsElsewhere, errorsHere() + known.errorsElsewhere, 0);

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.engine.limits;
 /**
  * What is left of an account's limits for this server, by the latest reports of all servers.
  *
- * @param memoryCeilings by the number of a stream's replicas: up to where the account's usage on this server may grow; negative for no limit
+ * @param memoryCeilings by replica count: the maximum memory usage of the account on this server; negative for no limit
  * @param fileCeilings the same for files
  */
 public record RemainingLimits(long[] memoryCeilings, long[] fileCeilings) {

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How much is stored and reserved in memory and in files, of an account or of the server, and how much may be. Thread-safe: lanes
- * count what they store, while the control lane reserves.
+ * The used, reserved and maximum bytes in memory and in files, of an account or of the server. Thread-safe: lanes count what they store, while
+ * the control lane reserves.
  */
 public final class StorageUsage {
     private final LongAdder memoryBytes = new LongAdder();
@@ -16,7 +16,7 @@ public final class StorageUsage {
     private volatile long memoryMax;
     private volatile long fileMax;
 
-    /** Nothing is used yet; a negative limit is none. */
+    /** Starts with no usage; a negative limit means unlimited. */
     public StorageUsage(long memoryMax, long fileMax) {
         limit(memoryMax, fileMax);
     }
@@ -53,7 +53,7 @@ public final class StorageUsage {
         return max < 0 || used(memory) + bytes <= max;
     }
 
-    /** Whether {@code bytes} more may be reserved; nothing counts as one byte, so that a full reservation takes no further stream. */
+    /** Whether {@code bytes} more may be reserved; 0 counts as one byte, so that a fully reserved limit accepts no further stream. */
     public boolean canReserve(StorageType storage, long bytes) {
         boolean memory = storage == StorageType.MEMORY;
         long max = max(memory);

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The streams of an account that share limits: all of them, or those with one number of replicas if the account has tiers.
  *
- * @param limits what they may use
+ * @param limits their limits
  * @param replicas their number of replicas; 0 for all streams, each of whose replicas counts
  */
 public record Tier(JetStreamAccountOptions limits, int replicas) {
 
-    /** The tier of streams with so many replicas; null if the account may have none. */
+    /** The tier of streams with this many replicas; null if the account may have none. */
     public static @Nullable Tier of(JetStreamAccountOptions account, int replicas) {
         if (account.tiers().isEmpty()) {
             return new Tier(account, 0);
@@ -25,7 +25,7 @@ public record Tier(JetStreamAccountOptions limits, int replicas) {
         return limits == null ? null : new Tier(limits, replicas);
     }
 
-    /** How often a byte of a stream with so many replicas counts; 0 if the stream belongs to another tier. */
+    /** How many times a byte counts in a stream with this replica count; 0 if the stream belongs to another tier. */
     public int weightOf(int ofStream) {
         if (replicas == 0) {
             return ofStream;
@@ -38,19 +38,19 @@ public record Tier(JetStreamAccountOptions limits, int replicas) {
         return memory ? limits.maxMemoryBytes() : limits.maxFileBytes();
     }
 
-    /** What the streams of this tier hold. */
+    /** The bytes that this tier's streams use of the limit. */
     public long used(List<Usage> usage, boolean memory) {
         return usage.stream()
                 .mapToLong(each -> weightOf(each.replicas()) * (memory ? each.memoryBytes() : each.fileBytes()))
                 .sum();
     }
 
-    /** What all their replicas hold: an account's info shows that, although the limit of a tier counts a stream once. */
+    /** The bytes in all replicas: account info reports these, although a tier's limit counts each stream once. */
     public long stored(List<Usage> usage, boolean memory) {
         return used(usage, memory) * Math.max(1, replicas);
     }
 
-    /** How many consumers they have. */
+    /** The number of consumers in this tier. */
     public int consumers(List<Usage> usage) {
         return usage.stream()
                 .filter(each -> weightOf(each.replicas()) > 0)
@@ -58,14 +58,14 @@ public record Tier(JetStreamAccountOptions limits, int replicas) {
                 .sum();
     }
 
-    /** What they reserve of the limit. */
+    /** The bytes that this tier's streams reserve of the limit. */
     public long reserved(List<StreamConfig> streams, boolean memory) {
         return configs(streams, memory)
                 .mapToLong(config -> weightOf(config.numReplicas()) * Math.max(0, config.maxBytes()))
                 .sum();
     }
 
-    /** The sum of their {@code max_bytes}, whatever their replicas: what an account's info shows as reserved. */
+    /** The sum of the streams' {@code max_bytes}, regardless of replicas, which account info reports as reserved. */
     public long maxBytes(List<StreamConfig> streams, boolean memory) {
         return configs(streams, memory)
                 .mapToLong(config -> Math.max(0, config.maxBytes()))
@@ -78,7 +78,7 @@ public record Tier(JetStreamAccountOptions limits, int replicas) {
                         (config.storage() == StorageType.MEMORY) == memory && weightOf(config.numReplicas()) > 0);
     }
 
-    /** How many they are. */
+    /** The number of streams in this tier. */
     public long count(List<StreamConfig> streams) {
         return streams.stream()
                 .filter(stream -> weightOf(stream.numReplicas()) > 0)

@@ -1,4 +1,4 @@
-/** What accounts and the server use of JetStream, and may use. */
+/** The JetStream usage and limits of accounts and of the server. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.engine.limits;

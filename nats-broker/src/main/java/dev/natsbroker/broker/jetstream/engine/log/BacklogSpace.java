@@ -10,7 +10,7 @@ public final class BacklogSpace {
     private static final int SPARE_CHUNKS_MAX = 256;
     private static final int KEPT_SCRATCH_BYTES_MAX = 2 << 20;
 
-    /** Publishers that wait for their acknowledgements seldom have this much on its way, and then nobody has to pause. */
+    /** Publishers that wait for their acknowledgements rarely have this much in flight, so they are not paused. */
     private static final long CROWDED_BYTES = 16L << 20;
 
     private final long bytesMax;
@@ -42,7 +42,7 @@ public final class BacklogSpace {
         return scratch;
     }
 
-    /** A backlog has another size. */
+    /** Called when the size of a backlog has changed. */
     void resized(long before, long after) {
         bytes += after - before;
         backlogs += Long.signum(after) - Long.signum(before);
@@ -51,7 +51,7 @@ public final class BacklogSpace {
         }
     }
 
-    /** Whether a backlog of this size is at least half as long as the average one. Only their publishers are paused or refused. */
+    /** Whether a backlog of this size is at least half as long as the average one. Only the publishers of such backlogs are paused or rejected. */
     boolean isLong(long backlogBytes) {
         return backlogBytes > 0 && 2 * backlogBytes * backlogs >= bytes;
     }
@@ -61,7 +61,7 @@ public final class BacklogSpace {
         return bytes > Math.min(CROWDED_BYTES, bytesMax / 2);
     }
 
-    /** Whether messages have to be refused. */
+    /** Whether messages have to be rejected. */
     boolean isFull() {
         return bytes >= bytesMax;
     }

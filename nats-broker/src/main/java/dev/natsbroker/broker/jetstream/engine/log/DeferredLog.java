@@ -4,13 +4,11 @@ import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The log of stores that are opened before their log is: during a recovery. Owned by the lane.
- */
+/** The log of stores that are opened before their real log, during recovery. Owned by the lane. */
 final class DeferredLog implements CommandLog {
     private @Nullable SharedLog log;
 
-    /** The log was opened. */
+    /** Called when the log was opened. */
     void opened(SharedLog itsLog) {
         log = itsLog;
     }
@@ -42,7 +40,7 @@ final class DeferredLog implements CommandLog {
     @Override
     public boolean isFull() {
         SharedLog own = log;
-        return own != null && own.isFull(); // a recovery goes on as long as it can
+        return own != null && own.isFull(); // recovery continues as long as it can
     }
 
     @Override

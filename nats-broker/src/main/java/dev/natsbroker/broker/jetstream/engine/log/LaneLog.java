@@ -15,8 +15,8 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log on its lane, with the answers that wait for it. A lane may carry streams of several logs. The log is opened after the recovery of its
- * streams. Owned by the lane, except for {@link #commands}, {@link #takesStreams} and {@link #failure}.
+ * A log on its lane, with the responses that wait for its commits. A lane may carry streams of several logs. The log is opened after the
+ * recovery of its streams. Owned by the lane, except for {@link #commands}, {@link #takesStreams} and {@link #failure}.
  */
 public final class LaneLog implements LogListener {
     private final int lane;
@@ -31,7 +31,7 @@ public final class LaneLog implements LogListener {
     /**
      * A log that is not open yet.
      *
-     * @param lane the number of the lane, for messages
+     * @param lane the number of the lane, for log messages
      * @param shared what the streams of this log share, with a queue of their own
      */
     public LaneLog(int lane, StreamServices shared, ServerLog serverLog) {
@@ -40,12 +40,12 @@ public final class LaneLog implements LogListener {
         this.serverLog = serverLog;
     }
 
-    /** What the streams of this log share. */
+    /** The services shared by the streams of this log. */
     public StreamServices shared() {
         return shared;
     }
 
-    /** The answers that wait for the log. */
+    /** The responses that wait for a commit. */
     public CommitQueue commits() {
         return shared.commits();
     }
@@ -55,12 +55,12 @@ public final class LaneLog implements LogListener {
         return current;
     }
 
-    /** What the streams of this log have read from their files. */
+    /** The read cache of this log's streams. */
     public ReadCache readCache() {
         return readCache;
     }
 
-    /** What the streams of this log hold in memory only. */
+    /** The data that this log's streams hold only in memory. */
     public UnwrittenTails tails() {
         return tails;
     }
@@ -87,7 +87,7 @@ public final class LaneLog implements LogListener {
         return failure == null;
     }
 
-    /** Why the log takes nothing more until a restart, or null. Thread-safe. */
+    /** Why the log rejects writes until a restart, or null. Thread-safe. */
     public @Nullable String failure() {
         return failure;
     }
@@ -99,7 +99,7 @@ public final class LaneLog implements LogListener {
         commits().durable(log.durablePosition()); // requests for older state do not wait
     }
 
-    /** Has the streams take turns at the log, and only the publishers of the busy ones pause when it does not keep up. */
+    /** Schedules the streams' writes in turns, so that only the publishers of busy streams pause when the log falls behind. */
     public void divide(LogScheduler among) {
         shares = among;
     }
@@ -109,7 +109,7 @@ public final class LaneLog implements LogListener {
         return shares;
     }
 
-    /** Closes the log; {@code whenClosed} runs on the lane, at once if the log is not open. */
+    /** Closes the log; {@code whenClosed} runs on the lane, immediately if the log is not open. */
     public void close(Runnable whenClosed) {
         SharedLog own = current.get();
         if (own == null) {

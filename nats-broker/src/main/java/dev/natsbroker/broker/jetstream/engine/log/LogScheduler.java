@@ -5,19 +5,19 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Divides a replicated log among its streams. Entries are committed in their order, so that a stream waits for all that others have logged before
- * it: while the log is shared, what does not fit into the next block waits in the backlog of its {@linkplain StreamQuantum stream}, and the backlogs
- * take turns by bytes (deficit round robin). Owned by the lane, except where noted.
+ * Shares a replicated log fairly among its streams. Entries commit in order, so a stream waits for everything that others logged before it.
+ * While the log is shared, messages that do not fit into the next block therefore wait in the backlog of their {@linkplain StreamQuantum
+ * stream}, and the backlogs are served by deficit round robin. Owned by the lane, except where noted.
  */
 public final class LogScheduler {
-    /** For one batch of the lane. Messages that are refused or only staged fill no block, and must not hold the lane either. */
+    /** The byte budget for one batch of the lane. Messages that are rejected or only staged fill no block, but must not block the lane either. */
     private static final int STEP_BYTES = 512 << 10;
 
     private final Lane lane;
     private final LogWindow window;
     private final BacklogSpace space;
 
-    /** The streams that have a backlog; it is the turn of the first. */
+    /** The streams that have a backlog; the first is served next. */
     private final Deque<StreamQuantum> waiting = new ArrayDeque<>();
 
     private final Runnable fillBlock = this::fillBlock;
@@ -30,7 +30,7 @@ public final class LogScheduler {
         this.space = space;
     }
 
-    /** The share of one more stream. */
+    /** Creates the share of a new stream. */
     public StreamQuantum newShare() {
         return new StreamQuantum(this, window, space);
     }
@@ -40,12 +40,12 @@ public final class LogScheduler {
         return waiting.isEmpty() && (!window.isShared() || !window.isBlockFull());
     }
 
-    /** A stream that has the log to itself may use all that can be uncommitted, which a long line needs. */
+    /** A stream that has the log to itself may use the whole uncommitted window, which a high-latency link needs. */
     private boolean admitsBacklog() {
         return !waiting.isEmpty() && !(window.isShared() ? window.isBlockFull() : window.isOverloaded());
     }
 
-    /** A stream has got a backlog. */
+    /** Called when a stream gets a backlog. */
     void enqueue(StreamQuantum share) {
         waiting.add(share);
     }
@@ -88,7 +88,7 @@ public final class LogScheduler {
         return size;
     }
 
-    /** The log ends, and its streams have stopped: they refuse what still waits. */
+    /** Called when the log closes, after its streams have stopped: they reject the messages that still wait. */
     public void close() {
         while (!waiting.isEmpty()) {
             serveFirst();

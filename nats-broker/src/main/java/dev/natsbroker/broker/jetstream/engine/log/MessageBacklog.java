@@ -7,8 +7,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Copies of the messages that wait for a stream's turn, first in, first out. They lie one after the other in chunks that the lane uses again, so
- * that nothing is allocated for a message. Owned by the lane.
+ * A FIFO queue of copies of the messages that wait for a stream's turn. They are stored back to back in chunks that the lane reuses, so
+ * that nothing is allocated per message. Owned by the lane.
  *
  * <pre>
  *   message | lengths of subject, reply, headers, body i32 | subject | reply | body |
@@ -53,7 +53,7 @@ final class MessageBacklog {
         resize(sizeOf(message));
     }
 
-    /** Gives the first message to its receiver. It has left the backlog then, also if the receiver throws. */
+    /** Delivers the first message to its receiver. The message is removed even if the receiver throws. */
     void deliverFirst() {
         read(lengths.clear().array(), LENGTHS_BYTES);
         int subject = lengths.getInt();

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One stream's part of a replicated log; see {@link LogScheduler}. Owned by the lane, except for the sinks. */
+/** One stream's share of a replicated log; see {@link LogScheduler}. Owned by the lane, except for the sinks. */
 public final class StreamQuantum {
-    /** What a stream logs in one turn, and what it may add to a full block if it has no backlog. */
+    /** The bytes that a stream logs per turn, and may add to a full block if it has no backlog. */
     static final int TURN_BYTES = 16 << 10;
 
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -26,7 +26,7 @@ public final class StreamQuantum {
     private final MessageBacklog backlog;
     private final Runnable delivery;
 
-    /** What is left of its turn. A large message leaves a debt, for which the stream passes later turns. */
+    /** The bytes left in this turn. A large message leaves a deficit, for which the stream skips later turns. */
     private long credit = TURN_BYTES;
 
     private long fullBlock = -1;
@@ -118,7 +118,7 @@ public final class StreamQuantum {
             return receiver.foresee(message);
         }
 
-        /** The way to this gate. It pauses this stream's publishers, and no others, while the log does not keep up with them. */
+        /** The sink that feeds this gate. It pauses only this stream's publishers while the log falls behind them. */
         public MessageSink sinkIn(LaneIntake intake) {
             return new StallingSink((DeferredSink) intake.sinkOf(this));
         }

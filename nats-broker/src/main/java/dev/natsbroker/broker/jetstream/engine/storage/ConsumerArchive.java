@@ -12,7 +12,7 @@ import tools.jackson.core.JsonGenerator;
  * A consumer in an archive of its stream.
  *
  * @param config its configuration
- * @param state how far it has come
+ * @param state its delivery and ack state
  */
 public record ConsumerArchive(ConsumerConfig config, ConsumerStateJson state) implements JsonWritable {
     private static final JsonFields<ConsumerArchive, Draft> FIELDS = JsonFields.<ConsumerArchive, Draft>of(
@@ -22,9 +22,9 @@ public record ConsumerArchive(ConsumerConfig config, ConsumerStateJson state) im
             .build();
 
     /**
-     * Reads one.
+     * Parses an archived consumer.
      *
-     * @throws dev.natsbroker.broker.json.GoJsonException if it is none
+     * @throws dev.natsbroker.broker.json.GoJsonException if the JSON is invalid
      */
     public static ConsumerArchive fromBytes(byte[] json) {
         Draft draft = GoJsonReader.read(json, GoJsonReader.Unknown.IGNORE, FIELDS, new Draft());

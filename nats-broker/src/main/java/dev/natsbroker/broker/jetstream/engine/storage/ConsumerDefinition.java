@@ -11,10 +11,10 @@ import java.time.Instant;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * What is stored of a consumer besides its state, as JSON.
+ * A consumer's stored metadata, as JSON.
  *
  * @param name its name, also if the configuration has none
- * @param created when it was made
+ * @param created when it was created
  * @param config its configuration
  */
 public record ConsumerDefinition(String name, Instant created, ConsumerConfig config) implements JsonWritable {
@@ -32,14 +32,14 @@ public record ConsumerDefinition(String name, Instant created, ConsumerConfig co
     /**
      * Reads what {@link #toBytes} has written.
      *
-     * @throws dev.natsbroker.broker.json.GoJsonException if it is none
+     * @throws dev.natsbroker.broker.json.GoJsonException if the JSON is invalid
      */
     public static ConsumerDefinition fromBytes(byte[] bytes) {
         Draft draft = GoJsonReader.read(bytes, GoJsonReader.Unknown.IGNORE, FIELDS, new Draft());
         return new ConsumerDefinition(draft.name, draft.created, draft.config);
     }
 
-    /** The bytes to keep. */
+    /** The bytes to store. */
     public byte[] toBytes() {
         return GoJson.compact(this);
     }

@@ -15,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream in files.
+ * The storage of a file stream.
  *
  * @param lane the stream's lane
  * @param log the log that the store writes to
@@ -87,7 +87,7 @@ public record FileStorage(LaneResources lane, LaneLog log, FileStreamStore store
 
     @Override
     public ConsumerStore consumerStore(ConsumerDefinition definition, DurableState state) {
-        // The next leader continues all consumers but those of mirrors and sources, which ask for a new one.
+        // The next leader resumes all consumers except those of mirrors and sources, which request new ones.
         return (isReplicated()
                         ? definition.config().direct()
                         : definition.config().memoryStorage())

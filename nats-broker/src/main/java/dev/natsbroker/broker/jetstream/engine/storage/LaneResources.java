@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Everything that the streams of a lane share: the way in, the way out, and the logs. Memory streams need no log, and a server without file
- * streams never opens one. Owned by the lane, except for {@link #streams}.
+ * The resources that the streams of a lane share: the intake, the publishers and the logs. Memory streams need no log, and a server without
+ * file streams never opens one. Owned by the lane, except for {@link #streams}.
  */
 public final class LaneResources implements JournalExecutor {
     private final int number;
@@ -26,9 +26,9 @@ public final class LaneResources implements JournalExecutor {
     private final List<LaneLog> logs = new ArrayList<>();
 
     /**
-     * Starts with the log of this server's disk.
+     * Starts with the local journal.
      *
-     * @param shared what memory streams share
+     * @param shared the services for memory streams
      * @param local the log of file streams that are stored on this server only
      */
     public LaneResources(int number, StreamServices shared, LaneLog local, AccountPublishers publishers) {
@@ -78,7 +78,7 @@ public final class LaneResources implements JournalExecutor {
         return shared.intake();
     }
 
-    /** What streams without a log share. */
+    /** The services for streams without a log. */
     public StreamServices shared() {
         return shared;
     }
@@ -94,7 +94,7 @@ public final class LaneResources implements JournalExecutor {
         logs.add(log);
     }
 
-    /** Removes a log that was added, after giving the answers that wait for it. */
+    /** Removes an added log, after sending the responses that wait for it. */
     public void remove(LaneLog log) {
         log.commits().settle();
         logs.remove(log);
@@ -108,7 +108,7 @@ public final class LaneResources implements JournalExecutor {
         return outbound;
     }
 
-    /** How many streams live here; for placing new ones. Thread-safe. */
+    /** The number of streams on this lane, for placing new ones. Thread-safe. */
     public AtomicInteger streams() {
         return streams;
     }

@@ -7,7 +7,7 @@ import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.runtime.ServerLog;
 
-/** A stream in memory: nothing of it outlives the server. */
+/** The storage of a memory stream, which does not survive a restart. */
 public final class MemoryStorage implements StreamStorage {
 
     private final LaneResources lane;

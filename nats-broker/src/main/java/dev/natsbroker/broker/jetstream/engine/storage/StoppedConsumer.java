@@ -14,14 +14,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer that does not run.
+ * A stopped consumer.
  *
- * @param definition what it is
- * @param state how far it has come
+ * @param definition its definition
+ * @param state its delivery and ack state
  * @param store where it logs its changes
  */
 public record StoppedConsumer(ConsumerDefinition definition, ConsumerState state, ConsumerStore store) {
-    /** What a replica knows of it. Only the leader has pull requests, and counts what is left to deliver. Called on the stream's lane. */
+    /** The consumer info as a replica knows it. Only the leader has pull requests and counts pending messages. Called on the stream's lane. */
     public ConsumerInfo info(String stream, ClusterInfo servers, Instant now) {
         ConsumerConfig config = definition.config();
         Instant pauseUntil = config.pauseUntil();

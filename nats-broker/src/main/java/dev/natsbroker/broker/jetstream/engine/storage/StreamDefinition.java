@@ -11,10 +11,10 @@ import java.time.Instant;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * What is stored of a stream besides its messages, as JSON.
+ * A stream's stored metadata, as JSON.
  *
  * @param account the name of its account
- * @param created when it was made
+ * @param created when it was created
  * @param config its configuration
  * @param assignment under which name a cluster knows this copy of the stream; empty if none does
  */
@@ -35,7 +35,7 @@ public record StreamDefinition(String account, Instant created, StreamConfig con
     /**
      * Reads what {@link #toBytes} has written.
      *
-     * @throws dev.natsbroker.broker.json.GoJsonException if it is none
+     * @throws dev.natsbroker.broker.json.GoJsonException if the JSON is invalid
      */
     public static StreamDefinition fromBytes(byte[] bytes) {
         Draft draft = GoJsonReader.read(bytes, GoJsonReader.Unknown.IGNORE, FIELDS, new Draft());
@@ -47,7 +47,7 @@ public record StreamDefinition(String account, Instant created, StreamConfig con
         return new StreamDefinition(account, created, changed, assignment);
     }
 
-    /** The bytes to keep. */
+    /** The bytes to store. */
     public byte[] toBytes() {
         return GoJson.compact(this);
     }

@@ -10,24 +10,24 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where a stream lives: its store, and the lane and log it shares with others. Called on that lane, except for {@link #lane}. */
+/** The storage of a stream: its store, and the lane and log that it shares with other streams. Called on that lane, except for {@link #lane}. */
 public interface StreamStorage {
     /** The stream's lane. */
     LaneResources lane();
 
-    /** What the stream shares with others. */
+    /** The services that the stream shares with others. */
     StreamServices shared();
 
     /** The messages. */
     StreamStore store();
 
-    /** Puts what concerns the store of a new or recovered stream's configuration in force; the stream is used from now on. */
+    /** Applies the store settings of a new or recovered stream's configuration; the stream is in use from now on. */
     void begin(StreamConfig config);
 
-    /** What was saved last. */
+    /** The definition that was saved last. */
     StreamDefinition definition();
 
-    /** Whether other servers hold the same. */
+    /** Whether other servers hold replicas. */
     default boolean isReplicated() {
         return false;
     }
@@ -47,18 +47,18 @@ public interface StreamStorage {
         return 0;
     }
 
-    /** The consumers that the store keeps. */
+    /** The consumers that the store persists. */
     default List<StoppedConsumer> consumers() {
         return List.of();
     }
 
-    /** Logs a changed definition of the stream and puts what concerns the store in force. */
+    /** Logs a changed stream definition and applies its store settings. */
     void save(StreamDefinition definition);
 
-    /** Makes the store of a new consumer. */
+    /** Creates the store of a new consumer. */
     ConsumerStore consumerStore(ConsumerDefinition definition, DurableState state);
 
-    /** Releases memory if nobody uses the stream, and reports damage. Called every few seconds. */
+    /** Releases memory if the stream is idle, and reports damage. Called every few seconds. */
     void tick(String account, ServerLog log);
 
     /** Deletes everything that is stored. */
