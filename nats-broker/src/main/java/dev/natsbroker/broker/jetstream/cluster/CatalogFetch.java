@@ -10,12 +10,12 @@ import dev.natsbroker.broker.replication.GroupStatus;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Gets the catalog from another server when this one has missed a rescue and does not follow the meta group, usually because it was removed. It would
- * go on serving replicas that the cluster has given up. Owned by the control lane.
+ * Fetches the catalog from another server when this server has missed a rescue and does not follow the meta group, usually because it was
+ * removed. Otherwise it would keep serving replicas that the cluster has abandoned. Owned by the control lane.
  */
 final class CatalogFetch {
 
-    /** Asks for the catalog of the epoch with an id. */
+    /** Requests the catalog of the epoch with the given id. */
     private static final Call<Long, CatalogChange> CATALOG = new Call<>("catalog", Long.class, CatalogChange.class);
 
     private final ClusterContext cluster;

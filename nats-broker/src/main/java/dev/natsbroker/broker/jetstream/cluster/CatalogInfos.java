@@ -46,7 +46,7 @@ public final class CatalogInfos {
                 || origin != null && origin.external() == null && origin.name().equals(name);
     }
 
-    /** The info of a stream whose servers are all offline: nobody knows what it holds. */
+    /** The info of a stream whose servers are all offline, so that its state is unknown. */
     public StreamInfo ofOffline(StreamRecord stream) {
         Assignment assignment = stream.assignment();
         ClusterInfo servers = new ClusterInfo(

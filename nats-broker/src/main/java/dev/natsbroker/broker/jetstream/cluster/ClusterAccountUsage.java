@@ -38,7 +38,7 @@ final class ClusterAccountUsage {
         this.groups = groups;
     }
 
-    /** What the streams that this server leads hold. Their sizes are read without asking their lanes: a moment's delay does not matter. */
+    /** The usage of the streams that this server leads. Sizes are read without going through their lanes: slightly stale values are acceptable. */
     List<Usage> count() {
         List<Usage> all = new ArrayList<>();
         for (JetStreamAccount account : cluster.engine().accounts()) {
@@ -51,7 +51,7 @@ final class ClusterAccountUsage {
                 }
             }
             if (byReplicas.isEmpty() && account.core().connections() > 0) {
-                all.add(new Usage(account.name(), 1, 0, 0, 0)); // so that the meta leader gets to know the account
+                all.add(new Usage(account.name(), 1, 0, 0, 0)); // so that the meta leader learns of the account
             }
             all.addAll(byReplicas.values());
             AccountTotals totals = account.resources().totals();
@@ -79,7 +79,7 @@ final class ClusterAccountUsage {
         }
     }
 
-    /** Gives each account what is left of its limits; called right after this server's count has entered the roster. */
+    /** Gives each account its remaining limits; called right after this server's usage was recorded in the live peers. */
     void share() {
         Map<String, List<Usage>> byAccount =
                 cluster.livePeers().usage().stream().collect(Collectors.groupingBy(Usage::account));
@@ -141,7 +141,7 @@ final class ClusterAccountUsage {
         cluster.engine().usage().assignReserved(bytes.getOrDefault(true, 0L), bytes.getOrDefault(false, 0L));
     }
 
-    /** The two stores of a stream that moves in place share their files; the one that it has left is about to be dropped. */
+    /** The two stores of a stream that moves in place share their files; the old one is about to be dropped. */
     private boolean takesSpace(StreamReplica copy) {
         StreamRecord stream = cluster.catalog().find(StreamOwner.keyOf(copy));
         long number = cluster.numberOf(copy);
@@ -150,7 +150,7 @@ final class ClusterAccountUsage {
                 || number > stream.assignment().copy() && !stream.movesInPlace();
     }
 
-    /** Streams that run count for the server by themselves. */
+    /** Running streams add to the server's usage themselves. */
     private void countFollowed() {
         Map<Boolean, Long> bytes = groups.joined().values().stream()
                 .flatMap(group -> group.streams().copies().stream())

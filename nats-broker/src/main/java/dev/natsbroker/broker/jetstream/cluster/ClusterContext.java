@@ -26,15 +26,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the parts of a server that belongs to a cluster share. Used on the control lane, where its futures complete.
+ * The state shared by the components of a clustered server. Used on the control lane, where its futures complete.
  *
  * @param engine the streams that this server leads
  * @param hosting lanes and stores
- * @param parts what the cluster stands on
- * @param bootstrapRecord the cluster
+ * @param parts the cluster's dependencies
+ * @param bootstrapRecord identifies the cluster
  * @param replicas what the replicas share
- * @param catalog what the cluster has
- * @param livePeers who is online
+ * @param catalog the cluster's servers, groups and streams
+ * @param livePeers the servers that are online
  */
 record ClusterContext(
         JetStream engine,
@@ -65,22 +65,22 @@ record ClusterContext(
         return new Retries(clusterClock(), control());
     }
 
-    /** Holds the folders of the groups. */
+    /** Holds the directories of the groups. */
     Path directory() {
         return hosting.directory().resolve(bootstrapRecord.id());
     }
 
-    /** What a store notes as its {@link StreamDefinition#assignment}. */
+    /** The value that a store records as its {@link StreamDefinition#assignment}. */
     String assignment(Assignment assignment) {
         return bootstrapRecord.id() + '/' + assignment.copy();
     }
 
-    /** What a store at a site is made with. */
+    /** The definition with which the store for an assignment is created. */
     StreamDefinition definitionOf(StreamRecord stream, Assignment assignment) {
         return new StreamDefinition(stream.account(), stream.created(), stream.config(), assignment(assignment));
     }
 
-    /** The same by the number of the copy; fails with 10008 if the catalog is too old to tell. Any thread may ask. */
+    /** The definition for a copy number; fails with 10008 if the catalog is too old to know it. Callable from any thread. */
     StreamDefinition definitionOf(long copy) {
         if (catalog.revision() < copy) {
             throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
@@ -92,7 +92,7 @@ record ClusterContext(
                 }
             }
         }
-        // The stream was deleted or has moved. Its store has to be there until the group's leader has logged that.
+        // The stream was deleted or has moved. Its store must exist until the group's leader has logged that.
         StreamConfig config = StreamConfig.builder().name("deleted-" + copy).build();
         return new StreamDefinition(
                 "", Instant.EPOCH, config, assignment(new Assignment(copy, Assignment.NO_GROUP, List.of())));

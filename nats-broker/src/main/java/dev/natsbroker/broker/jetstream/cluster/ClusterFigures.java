@@ -9,18 +9,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server's part in its JetStream cluster, as monitoring shows it.
+ * The state of a server in its JetStream cluster, for monitoring.
  *
  * @param cluster the name of the server's cluster
- * @param meta the meta group; null until the server has found its cluster
+ * @param meta the meta group; null until the server has joined its cluster
  * @param groups the other groups that it belongs to
  * @param metaProblem why it is not current with the meta group, or null
  * @param loweredQuorum how many servers may continue the meta group during a rescue; else 0
  * @param streamProblems what is wrong with the streams that it should hold
- * @param catchingUp those of them of which it lacks something, by account and name
+ * @param catchingUp the streams whose local replica is incomplete, by account and name
  * @param elections how often it has become the leader of a group of streams
  * @param commits how many of its blocks were committed
- * @param commitNanos how long they took in all
+ * @param commitNanos their total commit time
  */
 public record ClusterFigures(
         String cluster,
@@ -36,7 +36,7 @@ public record ClusterFigures(
 
     static final String NO_META_LEADER = "JetStream has not established contact with a meta leader";
 
-    /** Of a server that has not found its cluster yet, or cannot tell. */
+    /** For a server that has not joined a cluster yet, or whose state is unknown. */
     public static final ClusterFigures UNFOUNDED =
             new ClusterFigures("", null, List.of(), NO_META_LEADER, 0, Map.of(), List.of(), 0, 0, 0);
 
@@ -59,9 +59,9 @@ public record ClusterFigures(
      * @param name its name in infos
      * @param leader the server that serves it, empty if none does
      * @param isLeader whether that is this server
-     * @param leaderSince since when it is; null if it is not
+     * @param leaderSince when this server became the leader; null if it is not the leader
      * @param status this server's replica
-     * @param replicas the other servers; only the leader knows how far they are
+     * @param replicas the other servers; only the leader knows their progress
      * @param streams how many streams it holds
      */
     public record Group(

@@ -40,7 +40,7 @@ record ClusterInfos(ClusterContext cluster) {
         return new ClusterInfo(clusterName(), "", cluster.self(), null, false, "", List.of(), desired(key));
     }
 
-    /** @param since when this server became the leader; null if it is none */
+    /** @param since when this server became the leader; null if it is not the leader */
     ClusterInfo ofGroup(StreamKey key, GroupMembership membership, @Nullable Instant since) {
         String leader = since != null
                 ? cluster.self()
@@ -88,7 +88,10 @@ record ClusterInfos(ClusterContext cluster) {
         return self == null ? "" : self.profile().cluster();
     }
 
-    /** The other servers by name, as this one sees them; without a leader, this one too. A removed one is left out before its streams have moved. */
+    /**
+     * The other servers by name, as seen from this server, which is included if there is no leader. A removed one is omitted before its
+     * streams have moved.
+     */
     List<PeerInfo> replicas(Collection<String> servers, String leader, GroupStatus status) {
         return servers.stream()
                 .filter(server -> leader.isEmpty() || !server.equals(cluster.self()))
@@ -117,7 +120,7 @@ record ClusterInfos(ClusterContext cluster) {
                         false);
             }
         }
-        // Only the leader knows how far the followers are.
+        // Only the leader knows the followers' progress.
         long silentNanos =
                 server.equals(cluster.self()) ? 0 : cluster.livePeers().silentNanos(server);
         return new PeerInfo(server, server.equals(leader), !isOnline, silentNanos, 0, ShortHash.of(server), false);

@@ -26,7 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** A server that has found its cluster: puts the parts together, and passes on what happens. Owned by the control lane. */
+/** A server that has joined its cluster: wires the components and dispatches events to them. Owned by the control lane. */
 public final class ClusterMember implements MetaGroup.Listener {
 
     private static final Call<String, Long> STARTED = new Call<>("started", String.class, Long.class);
@@ -55,7 +55,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     private boolean isRemoved;
     private boolean isClosed;
 
-    /** @param heartbeat tells the others soon what this server leads */
+    /** @param heartbeat schedules a heartbeat that announces what this server leads */
     ClusterMember(ClusterContext cluster, StoreIdentity identity, Runnable heartbeat) {
         this.cluster = cluster;
         this.heartbeat = heartbeat;
@@ -123,12 +123,12 @@ public final class ClusterMember implements MetaGroup.Listener {
         });
     }
 
-    /** What the meta leader decides with. */
+    /** The context for the meta leader's decisions. */
     public MetaContext meta() {
         return meta;
     }
 
-    /** Enters and removes servers. */
+    /** Adds and removes servers. */
     public MetaMaintenance maintenance() {
         return maintenance;
     }
@@ -138,7 +138,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         return metaRescue;
     }
 
-    /** The same for the group of a stream. */
+    /** Continues the group of a stream without a majority. */
     public StreamRescue streamRescue() {
         return streamRescue;
     }
@@ -149,32 +149,32 @@ public final class ClusterMember implements MetaGroup.Listener {
         return known.isEmpty() ? cluster.bootstrapRecord().initialMembers().keySet() : known;
     }
 
-    /** Hands over what this server leads. */
+    /** Transfers this server's leaderships. */
     public LeadershipTransfer leadership() {
         return leadership;
     }
 
-    /** Gives single streams other leaders. */
+    /** Handles step-downs of single streams. */
     public StreamStepDowns stepDowns() {
         return stepDowns;
     }
 
-    /** Finds out about streams wherever they run. */
+    /** Queries streams on whichever server runs them. */
     public StreamQueries queries() {
         return queries;
     }
 
-    /** Finds out who has sent a request. */
+    /** Identifies the client that sent a request. */
     public RequestClients clients() {
         return clients;
     }
 
-    /** Shows what is known of streams without asking their servers. */
+    /** Builds stream infos from the catalog, without querying the streams' servers. */
     public CatalogInfos catalogInfos() {
         return new CatalogInfos(cluster);
     }
 
-    /** Leaves a stream that this server has restored to the cluster, which adopts it. */
+    /** Hands a stream that this server has restored to the cluster for adoption. */
     public CompletableFuture<Void> adopt(StreamEntry restored) {
         return cluster.onControl(cluster.hosting().takeOver(restored)).thenAccept(copy -> {
             streamOwners.local().add(copy);
@@ -218,19 +218,19 @@ public final class ClusterMember implements MetaGroup.Listener {
         reconciler.review(List.of(key));
     }
 
-    /** Homes or accounts have changed. */
+    /** Called when stream owners or accounts have changed. */
     void reviewStreams() {
         reconciler.reviewAll();
         groups.offers().review();
         heartbeat.run();
     }
 
-    /** This server's own heartbeat has entered the roster: a short term of its own ends a time without a leader, too. */
+    /** Called when this server's own heartbeat was recorded: even a short term of its own ends a leaderless period. */
     void noteLeaders() {
         groups.noteLeaders();
     }
 
-    /** The heartbeat of another server has entered the roster. */
+    /** Called when another server's heartbeat was recorded. */
     void heard() {
         maintenance.enterServers();
         groups.noteLeaders();
@@ -320,7 +320,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         heartbeat.run();
     }
 
-    /** Hands over what this server leads, writes checkpoints and closes the logs. */
+    /** Transfers this server's leaderships, writes checkpoints and closes the logs. */
     CompletableFuture<?> close() {
         isClosed = true;
         reconciler.stop();

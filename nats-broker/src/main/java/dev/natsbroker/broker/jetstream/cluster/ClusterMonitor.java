@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers what monitoring shows of the cluster. Used on the control lane. */
+/** Collects the cluster's state for monitoring. Used on the control lane. */
 record ClusterMonitor(
         ClusterContext cluster, MetaRescue meta, Groups groups, StreamOwners streamOwners, Reconciler reconciler) {
 
@@ -138,7 +138,7 @@ record ClusterMonitor(
         return group.status().isCurrent(cluster.self()) ? null : "the replica is catching up";
     }
 
-    /** The streams that this server follows, of those that are wanted. */
+    /** The streams that this server follows and that match the filter. */
     CompletableFuture<List<FollowedStream>> followed(Predicate<StreamKey> wanted) {
         Queue<FollowedStream> found = new ConcurrentLinkedQueue<>();
         List<CompletableFuture<?>> asking = new ArrayList<>();

@@ -30,8 +30,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server's way into its JetStream cluster and out of it. It exchanges heartbeats with the others, founds the cluster with them or joins theirs,
- * and is a {@link ClusterMember} from then on. Owned by the control lane, except where noted.
+ * Joins and leaves the JetStream cluster. Exchanges heartbeats with the other servers, bootstraps a cluster with them or joins theirs, and is
+ * a {@link ClusterMember} from then on. Owned by the control lane, except where noted.
  */
 public final class ClusterNode {
 
@@ -39,7 +39,7 @@ public final class ClusterNode {
     private static final Duration BOOTSTRAP_TICK = Duration.ofMillis(50);
     private static final Duration TICK = Duration.ofMillis(500);
     private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
-    /** Usage that has not changed is repeated after so many ticks, for servers that have missed it. */
+    /** Unchanged usage is resent after this many ticks, for servers that missed it. */
     private static final int USAGE_TICKS = 10;
 
     private final JetStream engine;
@@ -61,7 +61,7 @@ public final class ClusterNode {
     private long ticks;
 
     /**
-     * Takes over the streams of {@code engine}, before any account is enabled. Waits for the device; any thread may call it.
+     * Takes over the streams of {@code engine}, before any account is enabled. Blocks on disk I/O; any thread may call it.
      *
      * @throws IOException if the store belongs to another server, or cannot be written
      */
@@ -78,7 +78,7 @@ public final class ClusterNode {
         this.clocks = new PeerClocks(setup.clock(), parts.clusterClock(), setup.log());
     }
 
-    /** Begins to look for the others. */
+    /** Starts discovering the other servers. */
     public void start() {
         setup.log().info("Starting JetStream cluster");
         listening =
@@ -91,7 +91,7 @@ public final class ClusterNode {
         tick();
     }
 
-    /** This server in its cluster; null until it has found one. */
+    /** This server as a cluster member; null until it has joined. */
     public @Nullable ClusterMember member() {
         return member;
     }
@@ -101,17 +101,17 @@ public final class ClusterNode {
         return identity.bootstrapRecord() != null;
     }
 
-    /** Whether that is the cluster of this server's hub. Thread-safe. */
+    /** Whether the store belongs to the cluster of this server's hub. Thread-safe. */
     public boolean isExtension() {
         return identity.isExtension();
     }
 
-    /** Repeats and waits on the time between servers. */
+    /** Retries and waits, using the cluster clock. */
     public Retries attempts() {
         return new Retries(parts.clusterClock(), setup.control());
     }
 
-    /** What monitoring shows. Thread-safe. */
+    /** The state for monitoring. Thread-safe. */
     public CompletableFuture<ClusterFigures> figures() {
         return setup.control()
                 .ask(() -> member == null
@@ -119,17 +119,17 @@ public final class ClusterNode {
                         : member.survey().figures(conflict()));
     }
 
-    /** Why this server answers no requests, because another cluster gets them as well; null if there is none. */
+    /** Why this server rejects requests that another cluster also receives; null if there is no conflict. */
     public @Nullable String conflict() {
         return others.conflict(livePeers);
     }
 
-    /** Whether that other cluster answers them. */
+    /** Whether the conflicting cluster answers the requests. */
     public boolean isAnsweredByOthers() {
         return others.answerRequests();
     }
 
-    /** The streams of which this server has a replica that does not lead. Thread-safe. */
+    /** The streams of which this server has a follower replica. Thread-safe. */
     public CompletableFuture<List<FollowedStream>> followed(Predicate<StreamKey> wanted) {
         return setup.control()
                 .ask(() -> member == null
@@ -138,7 +138,7 @@ public final class ClusterNode {
                 .thenCompose(infos -> infos);
     }
 
-    /** Accounts have got or lost JetStream: their streams start or stop. */
+    /** Called when accounts have gained or lost JetStream, to start or stop their streams. */
     public void accountsChanged() {
         if (member != null) {
             report(member, false);
@@ -209,7 +209,7 @@ public final class ClusterNode {
         if (member != null) {
             member.noteLeaders();
         }
-        // The servers of a hub found their cluster without those of its leaf nodes.
+        // The servers of a hub bootstrap their cluster without their leaf nodes.
         if (own.bootstrapRecord() != null || !around.awaitsHub()) {
             parts.network().broadcast(TOPIC, Codec.encode(own));
         }
@@ -296,7 +296,7 @@ public final class ClusterNode {
         }
     }
 
-    /** A new server has no part in the earlier ones. */
+    /** A new server takes no part in earlier epochs. */
     private MetaEpoch latestEpoch() {
         return livePeers.online().values().stream()
                 .map(other -> other.recovery().epoch())
@@ -317,7 +317,7 @@ public final class ClusterNode {
                 + " are connected: check the routes and gateways, and that all servers have the same system account and domain";
     }
 
-    /** It is not if a server next to this one has it as its own. */
+    /** A cluster is not the hub's if a neighboring server has it as its own. */
     private boolean isOfHub(BootstrapRecord bootstrapRecord, Topology around) {
         return livePeers.online().values().stream()
                 .noneMatch(other -> bootstrapRecord.equals(other.bootstrapRecord())
@@ -361,7 +361,7 @@ public final class ClusterNode {
         }
     }
 
-    /** Hands over what this server leads, now and whenever it is elected again. It stays a follower. */
+    /** Transfers this server's leaderships, now and whenever it is elected again. The server remains a follower. */
     public void leave() {
         presence = Heartbeat.Presence.LEAVING;
         beat(null);

@@ -12,15 +12,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server's part in a cluster stands on. Simulations put their own here.
+ * The dependencies of a clustered server. Simulations substitute their own.
  *
  * @param network reaches the other servers
  * @param consensus opens replicated logs
- * @param clusterClock the time between servers
- * @param checkpointBytes after so much of a log its replica writes a checkpoint
- * @param topology what the routes and gateways tell now
+ * @param clusterClock the clock for timeouts between servers
+ * @param checkpointBytes the log bytes after which a replica writes a checkpoint
+ * @param topology the current state of routes and gateways
  * @param tags the server's tags now
- * @param resolver is asked for an account that the cluster uses and this server does not know
+ * @param resolver looks up an account that the cluster uses and this server does not know
  * @param advisories publishes an advisory in an account, or in the system account for null; called on the control lane
  */
 public record ClusterParts(
@@ -33,10 +33,10 @@ public record ClusterParts(
         Consumer<String> resolver,
         Advisories advisories) {
 
-    /** A deposed leader reads so much of its log again in less than a second. */
+    /** A deposed leader replays this much of its log in less than a second. */
     public static final long CHECKPOINT_BYTES = 64L << 20;
 
-    /** The way to those who listen to advisories. */
+    /** Publishes advisories. */
     @FunctionalInterface
     public interface Advisories {
         /** Publishes in the account with this name, or in the system account for null. */

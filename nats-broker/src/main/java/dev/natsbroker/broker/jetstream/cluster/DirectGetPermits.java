@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Tells this server's replicas which of their streams the catalog allows direct gets of. Owned by the control lane. */
+/** Notifies this server's replicas of the streams for which the catalog allows direct gets. Owned by the control lane. */
 final class DirectGetPermits {
 
     private record Offered(FollowerReads reads, long copy, JetStreamAccount account) {}
@@ -29,7 +29,7 @@ final class DirectGetPermits {
         change.streams().forEach(stream -> update(stream.key()));
     }
 
-    /** Accounts may have come, gone or been replaced. */
+    /** Called when accounts may have been added, removed or replaced. */
     void review() {
         cluster.catalog().streams().stream()
                 .filter(stream -> !Objects.equals(wanted(stream), offered.get(stream.key())))

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** This server's membership in one group: opens the replica until that succeeds, and closes it. Owned by the control lane. */
+/** This server's membership in one group: opens the replica, with retries, and closes it. Owned by the control lane. */
 final class GroupMembership {
 
     private static final Duration RETRY = Duration.ofSeconds(5);
@@ -68,7 +68,7 @@ final class GroupMembership {
                 && status().log().voters().size() <= group.servers().size() / 2;
     }
 
-    /** Opens the replica when the one that it continues is closed. */
+    /** Opens the replica once its predecessor is closed. */
     void openAfter(CompletableFuture<?> earlierClosed) {
         opening =
                 cluster.onControl(earlierClosed.exceptionally(failure -> null)).thenCompose(closed -> tryToOpen());
@@ -120,12 +120,12 @@ final class GroupMembership {
         }
     }
 
-    /** What a server has said last of its replica. Thread-safe. */
+    /** The progress that a server last reported for its replica. Thread-safe. */
     ReplicaProgress progressOn(String server) {
         return cluster.livePeers().progressOf(server, replica.group());
     }
 
-    /** Whether none of the streams lacks anything there. */
+    /** Whether all streams are complete on that server. */
     boolean isCompleteOn(String server) {
         return progressOn(server).incomplete().isEmpty();
     }
@@ -146,7 +146,7 @@ final class GroupMembership {
                 .toList();
     }
 
-    /** Tells the followers of the present commit without the usual delay. */
+    /** Sends the current commit index to the followers without the usual delay. */
     void tellCommitted() {
         group.servers().stream()
                 .filter(server -> !server.equals(cluster.self()))

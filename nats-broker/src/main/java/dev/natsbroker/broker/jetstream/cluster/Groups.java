@@ -26,10 +26,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** This server's replicas of the groups that the catalog names it in. Owned by the control lane, except where noted. */
+/** This server's replicas of the groups that the catalog assigns to it. Owned by the control lane, except where noted. */
 final class Groups {
 
-    /** With less space than this streams refuse messages: deleting one needs space in the logs. */
+    /** Below this much free space, streams reject messages, because deleting a stream needs space in the logs. */
     private static final long SPACE_BYTES_MIN = 64L << 20;
 
     /** A group that this server belongs to. */
@@ -141,7 +141,7 @@ final class Groups {
         return cluster.directory().resolve(Long.toString(group));
     }
 
-    /** By their ids; any thread may ask. */
+    /** By their ids; callable from any thread. */
     Map<Long, Joined> joined() {
         return joined;
     }

@@ -13,9 +13,12 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** What the old group does in a {@linkplain Move#inPlace move in place}: its leader stops the stream, and each replica exports it. Owned by the control lane. */
+/**
+ * The old group's part of a {@linkplain Move#inPlace move in place}: its leader stops the stream, and each replica exports it. Owned by the
+ * control lane.
+ */
 final class InPlaceSource {
-    /** @param position what {@link #FREEZE} has answered */
+    /** @param position the response to {@link #FREEZE} */
     record ExportRequest(MoveDecisions.Stage stage, long position) {}
 
     static final Call<MoveDecisions.Stage, Long> FREEZE =
@@ -40,7 +43,7 @@ final class InPlaceSource {
         cluster.answer(EXPORT, this::export);
     }
 
-    /** The move may be cancelled before the stream has stopped. */
+    /** The move may be canceled before the stream has stopped. */
     private CompletableFuture<Long> freeze(MoveDecisions.Stage stage) {
         StreamRecord stream = requireAt(stage);
         return streamOwners.of(stream.assignment()) instanceof ReplicatedStreamOwner streamOwner
@@ -58,7 +61,7 @@ final class InPlaceSource {
         Assignment target = Objects.requireNonNull(stream.move()).target();
         Groups.Joined from = groups.joined().get(stream.assignment().group());
         Groups.Joined to = groups.joined().get(target.group());
-        // A replica that is not open may be about to get the folder of the one that it continues.
+        // A replica that is not open may be about to take over its predecessor's directory.
         if (from == null || to == null || !to.membership().isOpen()) {
             return Retries.unavailable();
         }

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the leader of the new group does in a {@linkplain Move#inPlace move in place}. It logs the import only when a majority has exported, so
- * that any leader which finds the store may end the move. Used on the control lane.
+ * The part of the new group's leader in a {@linkplain Move#inPlace move in place}. It logs the import only when a majority has exported, so
+ * that any leader which finds the store may complete the move. Used on the control lane.
  */
 record InPlaceTarget(ClusterContext cluster, StreamOwners streamOwners) {
     static final Call<MoveDecisions.Stage, Long> UNFREEZE =
@@ -28,12 +28,12 @@ record InPlaceTarget(ClusterContext cluster, StreamOwners streamOwners) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
-    /** How long the majority waits for the others. One that comes later has to fetch the whole stream. */
+    /** How long the majority waits for the other servers. A server that is later has to fetch the whole stream. */
     private static final Duration STRAGGLER_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration CATALOG_TIMEOUT = Duration.ofMillis(500);
 
-    /** Begins the next step of a stream's move; null if this server has nothing to do for it. */
+    /** Starts the next step of a stream's move; null if this server has nothing to do for it. */
     @Nullable
     CompletableFuture<?> next(StreamRecord stream) {
         Assignment target = Objects.requireNonNull(stream.move()).target();
@@ -60,7 +60,7 @@ record InPlaceTarget(ClusterContext cluster, StreamOwners streamOwners) {
                 .exceptionallyCompose(failure -> giveUp(stage, Retries.causeOf(failure)));
     }
 
-    /** Completes when this server and a majority have exported, and the others have, too, or have had their time. */
+    /** Completes when this server and a majority have exported, and the others have exported or timed out. */
     private CompletableFuture<?> export(List<String> servers, InPlaceSource.ExportRequest request) {
         Map<String, CompletableFuture<Boolean>> exports = new LinkedHashMap<>();
         for (String server : servers) {
@@ -95,7 +95,7 @@ record InPlaceTarget(ClusterContext cluster, StreamOwners streamOwners) {
         return enough;
     }
 
-    /** Repeats a request for as long as the move lasts. */
+    /** Retries a request for as long as the move lasts. */
     private <T> CompletableFuture<T> repeat(MoveDecisions.Stage stage, Supplier<CompletableFuture<T>> request) {
         return cluster.attempts()
                 .repeat(
@@ -117,13 +117,13 @@ record InPlaceTarget(ClusterContext cluster, StreamOwners streamOwners) {
         return decide(UNFREEZE, stage);
     }
 
-    /** Once the import is committed. */
+    /** Called once the import is committed. */
     private CompletableFuture<?> arrive(MoveDecisions.Stage stage, StreamOwners.Held held) {
         return cluster.onControl(held.committed(cluster.catalog().revision()))
                 .thenCompose(committed -> decide(MoveTarget.ADVANCE, stage));
     }
 
-    /** A refusal says that the move has ended in another way, which the catalog is about to show. */
+    /** A rejection means that the move has ended in another way, which the catalog is about to show. */
     private CompletableFuture<Void> decide(Call<MoveDecisions.Stage, Long> decision, MoveDecisions.Stage stage) {
         return cluster.askMetaLeader(decision, stage)
                 .handle((revision, failure) -> cluster.attempts().await(CATALOG_TIMEOUT, () -> !isAt(stage)))

@@ -11,15 +11,13 @@ import java.time.Duration;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Decides by the state of a replica and its leader how the replica answers direct gets, and reports a lost quorum. Owned by the control lane.
- */
+/** Chooses a replica's direct get mode from its own and its leader's state, and reports a lost quorum. Owned by the control lane. */
 final class LeaderWatch {
 
     /** Longer than an election takes. */
     private static final Duration READS_AFTER = Duration.ofSeconds(2);
 
-    /** A server that was paused has heard no leader either, but has not looked for one. */
+    /** A server that was paused has not heard from a leader either, but has had no chance to. */
     private static final int READS_AFTER_REVIEWS = 2;
 
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
@@ -97,7 +95,7 @@ final class LeaderWatch {
         return streams.reads().review(wanted);
     }
 
-    /** Answers no more direct gets; completes when the last ones are passed on. */
+    /** Stops serving direct gets; completes when the remaining ones are forwarded. */
     CompletableFuture<Void> close() {
         isClosed = true;
         return cluster.onControl(read(FollowerReads.Mode.OFF));

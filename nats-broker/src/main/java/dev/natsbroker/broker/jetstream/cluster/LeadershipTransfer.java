@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Hands what this server leads to others. Owned by the control lane. */
+/** Transfers this server's leaderships to other servers. Owned by the control lane. */
 public final class LeadershipTransfer {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -44,19 +44,19 @@ public final class LeadershipTransfer {
         this.onChange = onChange;
     }
 
-    /** Has another server lead a group with all its streams. Completes when that server serves them. */
+    /** Transfers the leadership of a group with all its streams. Completes when that server serves them. */
     CompletableFuture<Boolean> stepDown(ReplicatedStreamOwner streamOwner, String server) {
         return transferLeadership(streamOwner, server).thenCompose(done -> awaitSuccessor(streamOwner.membership()));
     }
 
-    /** The same for the meta group. */
+    /** Transfers the leadership of the meta group. */
     public CompletableFuture<Boolean> stepDownMeta(@Nullable Placement wanted) {
         return refused(metaMembership.transferLeadership(
                         successors(metaMembership, wanted).get(0)))
                 .thenCompose(done -> awaitSuccessor(metaMembership));
     }
 
-    /** Hands over everything for which there is a successor. Never fails. */
+    /** Transfers every leadership for which there is a successor. Never fails. */
     CompletableFuture<?> resignAll() {
         if (resigning.isDone()) {
             List<CompletableFuture<Void>> all = new ArrayList<>();
@@ -79,7 +79,10 @@ public final class LeadershipTransfer {
         return resigning;
     }
 
-    /** A leaf node may win an election, since it may have the only complete log, but hands over: its connection is the first to fail. */
+    /**
+     * A leaf node may win an election, since it may have the only complete log, but then transfers the leadership: its connection is the first
+     * to fail.
+     */
     void leaveMetaToHub() {
         if (meta.isLeader() && resigning.isDone() && isExtension(cluster.self())) {
             metaSuccessors().stream()
@@ -89,7 +92,10 @@ public final class LeadershipTransfer {
         }
     }
 
-    /** Streams wait while their leader repairs them. That usually takes a moment; if it has taken from one review to the next, a complete replica leads. */
+    /**
+     * Streams wait while their leader repairs them. That usually takes a moment; if it lasts from one review to the next, a complete replica
+     * takes over.
+     */
     void leaveToCompleteReplicas() {
         Set<ReplicatedStreamOwner> before = incomplete;
         incomplete = streamOwners.led().values().stream()
@@ -135,12 +141,12 @@ public final class LeadershipTransfer {
         });
     }
 
-    /** The servers that can take over a group and are as {@code wanted}, the best one first; fails if there is none. */
+    /** The servers that can take over a group and match {@code wanted}, the best one first; fails if there is none. */
     List<String> successors(GroupMembership membership, @Nullable Placement wanted) {
         return choose(membership, membership == metaMembership ? metaSuccessors() : membership.successors(), wanted);
     }
 
-    /** The same for the stream with one store, in no order: what its neighbours lack there does not matter. */
+    /** The servers that can take over a single stream, in any order; other streams of the group may be incomplete there. */
     List<String> successorsOfStream(GroupMembership membership, long store, @Nullable Placement wanted) {
         Set<String> members = cluster.catalog().serverNames(false);
         List<String> able = membership.status().log().followers().stream()

@@ -5,7 +5,7 @@ import dev.natsbroker.broker.replication.GroupStatus;
 import java.time.Duration;
 import java.util.TreeSet;
 
-/** Tells the operator what to do while the meta group has no leader. Owned by the control lane. */
+/** Logs advice for the operator while the meta group has no leader. Owned by the control lane. */
 final class MetaLeaderWatch {
 
     private static final Duration REPORT_AFTER = Duration.ofSeconds(10);

@@ -16,12 +16,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Continues the meta group without a majority, from the best replica that is left: by itself if the other one of two voters has lost its log, and
- * otherwise when an operator has lowered the quorum. Owned by the control lane.
+ * Continues the meta group without a majority, from the best replica that is left: automatically if the other of two voters has lost its log,
+ * and otherwise when an operator has lowered the quorum. Owned by the control lane.
  */
 public final class MetaRescue {
 
-    /** As with nats-server. */
+    /** As in nats-server. */
     private static final Duration LOWERED_FOR = Duration.ofMinutes(5);
 
     private final ClusterContext cluster;
@@ -29,14 +29,14 @@ public final class MetaRescue {
     private final MetaGroup state;
     private final GroupMembership membership;
     private final Runnable heartbeat;
-    /** 0 while it is not lowered. */
+    /** 0 unless the quorum is lowered. */
     private int loweredQuorum;
 
     private long loweredAt;
     private boolean isExamining;
     private boolean isClosed;
 
-    /** @param heartbeat tells the others soon of a new epoch */
+    /** @param heartbeat schedules a heartbeat that announces a new epoch */
     MetaRescue(ClusterContext cluster, StoreIdentity identity, MetaGroup state, Runnable heartbeat) {
         this.cluster = cluster;
         this.identity = identity;
@@ -46,7 +46,7 @@ public final class MetaRescue {
                 new GroupMembership(cluster, identity, groupOf(identity.epoch()), replicaOf(identity.epoch()));
     }
 
-    /** This server's membership in the meta group of the present epoch. */
+    /** This server's membership in the meta group of the current epoch. */
     GroupMembership membership() {
         return membership;
     }
@@ -74,9 +74,9 @@ public final class MetaRescue {
     }
 
     /**
-     * Lets so many of the voters continue without the others, as soon as they are connected.
+     * Lets {@code quorum} voters continue without the others, as soon as they are connected.
      *
-     * @return the quorum before
+     * @return the previous quorum
      * @throws JetStreamException 10224 if that cannot or need not be done
      */
     public int lowerQuorum(long quorum) {
@@ -120,7 +120,7 @@ public final class MetaRescue {
         if (own.isEmpty()) {
             return "raft: log is empty";
         }
-        // One that has lost its vote with its log, or was about to be admitted, may be all that is left.
+        // A server that lost its vote with its log, or was about to be admitted, may be the only one left.
         if (!own.isVoter() && cluster.catalog().serverNames(true).contains(cluster.self())) {
             return "raft: not a voting member";
         }
@@ -189,7 +189,7 @@ public final class MetaRescue {
         }
     }
 
-    /** Goes over to an epoch if it is later than this server's. */
+    /** Switches to an epoch if it is later than this server's. */
     void follow(MetaEpoch epoch) {
         Continuation how = epoch.continuation();
         if (how == null || isClosed || !epoch.isAfter(identity.epoch())) {

@@ -10,7 +10,7 @@ import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Gives the pages of a moving stream that this server leads to its target. Owned by the control lane. */
+/** Serves the pages of a moving stream that this server leads to the move's target. Owned by the control lane. */
 final class MoveSource {
 
     /** @param from the sequence that the page begins at */
@@ -35,8 +35,8 @@ final class MoveSource {
     }
 
     /**
-     * The first page of a frozen stream stops it. The answer waits until the revision that has frozen it is in the log, so that no later leader
-     * starts it again.
+     * The first page of a frozen stream stops it. The response waits until the revision that has frozen it is in the log, so that no later
+     * leader starts it again.
      */
     private <T> CompletableFuture<T> read(MoveDecisions.Stage stage, Function<StreamReplica, T> page) {
         if (!stage.equals(MoveDecisions.Stage.of(cluster.catalog().find(stage.key())))) {

@@ -20,9 +20,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Fetches the streams that move to homes of this server. A pass copies the messages, then what has left meanwhile, and asks the meta leader for the
- * next stage: the first pass ends with the stream frozen, the second one with the stream here. Any leader can continue after any other. Owned by
- * the control lane.
+ * Fetches the streams that move to a stream owner on this server. A pass copies the messages, then the deletions that happened meanwhile, and
+ * requests the next stage from the meta leader: the first pass ends with the stream frozen, the second with the stream here. Any leader can
+ * resume the work of any other. Owned by the control lane.
  */
 final class MoveTarget {
 
@@ -66,7 +66,7 @@ final class MoveTarget {
                 .thenRunAsync(() -> ended(key), cluster.control());
     }
 
-    /** A move that an update has caused was announced with that. */
+    /** A move caused by an update was already announced with the update. */
     private void announceArrival(StreamRecord before) {
         Move move = Objects.requireNonNull(before.move());
         StreamRecord now = cluster.catalog().find(before.key());
@@ -114,7 +114,7 @@ final class MoveTarget {
                     .thenAccept(isKnown -> {});
         }
 
-        /** The next page travels while one is committed here. */
+        /** The next page is fetched while the current one is committed. */
         private CompletableFuture<Boolean> messages(CompletableFuture<byte[]> asked) {
             return asked.thenCompose(page -> {
                 long next = MessagePage.nextSequence(page);

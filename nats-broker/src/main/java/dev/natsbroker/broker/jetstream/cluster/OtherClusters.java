@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The servers within reach that belong to another JetStream cluster. They get the same requests, so that this server has to refuse them, unless
- * the others are mere strays: without a meta leader, and without a claim to a server here. Owned by the control lane.
+ * The reachable servers that belong to another JetStream cluster. They receive the same requests, so this server must reject requests, unless
+ * those servers are only strays: they have no meta leader and claim no server of this cluster. Owned by the control lane.
  */
 final class OtherClusters {
 
@@ -51,13 +51,13 @@ final class OtherClusters {
         strangers.heard(server, heartbeat);
     }
 
-    /** Whether one of them has the name of one of these servers, which has then founded or joined another cluster with an empty store. */
+    /** Whether a foreign server has the name of one of these members, which has then bootstrapped or joined another cluster with an empty store. */
     boolean includesAnyOf(Supplier<Set<String>> members) {
         Set<String> online = strangers.online().keySet();
         return !online.isEmpty() && !Collections.disjoint(online, members.get());
     }
 
-    /** Whether another cluster answers the requests that this server refuses. */
+    /** Whether another cluster answers the requests that this server rejects. */
     boolean answerRequests() {
         return strangers.online().values().stream()
                 .anyMatch(other -> leadsMeta(other) && !other.recovery().refusesRequests());
@@ -67,7 +67,7 @@ final class OtherClusters {
         return heartbeat.leads().containsKey(MetaGroup.ID);
     }
 
-    /** Why this server must not answer requests, with what to do; null if it may. */
+    /** Why this server must not answer requests, with the remedy; null if it may. */
     @Nullable
     String conflict(LivePeers own) {
         SortedMap<String, Heartbeat> online = strangers.online();

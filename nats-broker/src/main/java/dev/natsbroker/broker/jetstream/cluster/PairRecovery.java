@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Continues groups of two from one replica, which holds all that was acknowledged: when the other one has lost its log, or is away while a stream
- * has to leave. The new group has the same servers, and its streams run only when both vote again, so that no stream loses a message or a replica
- * by what another one asks for. The meta leader does this; owned by the control lane.
+ * Continues a group of two from one replica, which holds everything that was acknowledged, when the other replica has lost its log or is
+ * offline while a stream has to move. The new group has the same servers, and its streams run only when both vote again, so that no stream
+ * loses a message or a replica because of a request for another stream. Runs on the meta leader; owned by the control lane.
  */
 final class PairRecovery {
 

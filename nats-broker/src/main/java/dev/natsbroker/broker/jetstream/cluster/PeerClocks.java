@@ -12,7 +12,7 @@ import java.util.Map;
 final class PeerClocks {
 
     private static final Duration TOLERANCE = Duration.ofSeconds(10);
-    /** A heartbeat that was held up looks like a clock that is behind, until the next ones arrive. */
+    /** A delayed heartbeat looks like a clock that is behind, until the next ones arrive. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration WARNING_INTERVAL = Duration.ofHours(1);

@@ -27,7 +27,7 @@ record PredecessorReplica(ClusterContext cluster, StoreIdentity identity, GroupR
         return how.survivor().equals(cluster.self()) && how.store().equals(identity.store());
     }
 
-    /** Does that, unless it is done. Called in the background, while neither replica is open. */
+    /** Takes the replica over, unless that is already done. Called in the background, while neither replica is open. */
     void takeOver() throws IOException {
         Continuation how = group.continuation();
         if (how == null || !isTakenOver()) {
@@ -43,7 +43,7 @@ record PredecessorReplica(ClusterContext cluster, StoreIdentity identity, GroupR
                 .run(roleIn(how), !isMeta && identity.hasTakenPart(group));
     }
 
-    /** The store may have noted an even later epoch by now. */
+    /** The store may have recorded an even later epoch by now. */
     private long epochAfter(long earlier) {
         List<Long> history = identity.epoch().history();
         return history.get(history.indexOf(earlier) + 1);

@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Makes this server's streams follow the catalog. Whatever happens only marks streams as due; each then takes one {@linkplain StreamSteps step}
- * after the other until there is none left. Owned by the control lane.
+ * Reconciles this server's streams with the catalog. Events only mark streams as due; each stream then takes one {@linkplain StreamSteps step}
+ * at a time until none is left. Owned by the control lane.
  */
 final class Reconciler {
 
@@ -36,7 +36,7 @@ final class Reconciler {
     private final Set<StreamKey> broken = new HashSet<>();
     private boolean isStopped;
 
-    /** @param onServing is notified when a home has begun to serve its streams */
+    /** @param onServing is notified when a stream owner has begun to serve its streams */
     Reconciler(ClusterContext cluster, StreamOwners streamOwners, Runnable onServing) {
         this.cluster = cluster;
         this.streamOwners = streamOwners;
@@ -44,7 +44,7 @@ final class Reconciler {
         this.onServing = onServing;
     }
 
-    /** Looks at these streams, and at all streams of homes that can act for the first time. */
+    /** Reconciles these streams, and all streams of owners that can act for the first time. */
     void review(Collection<StreamKey> keys) {
         due.addAll(keys);
         for (StreamOwner streamOwner : streamOwners.acting()) {
@@ -56,7 +56,7 @@ final class Reconciler {
         proceed();
     }
 
-    /** Looks at all streams. */
+    /** Reconciles all streams. */
     void reviewAll() {
         review(List.of());
         streamOwners.acting().forEach(streamOwner -> review(streamOwner.survey(cluster.catalog())));
@@ -67,12 +67,12 @@ final class Reconciler {
         return !due.contains(key) && !stepping.contains(key) && !failures.containsKey(key);
     }
 
-    /** Why streams are not as they should be; any thread may ask. */
+    /** Why streams could not be reconciled; thread-safe. */
     Map<StreamKey, String> failures() {
         return Map.copyOf(failures);
     }
 
-    /** Whether a stream cannot be set up for a reason that will not pass by itself. */
+    /** Whether the setup of a stream has failed permanently. */
     boolean isBroken(StreamKey key) {
         return broken.contains(key);
     }
@@ -85,7 +85,7 @@ final class Reconciler {
         while (!isStopped && !due.isEmpty() && stepping.size() < STEPS_AT_ONCE) {
             StreamKey key = due.iterator().next();
             due.remove(key);
-            if (!stepping.contains(key)) { // else it is looked at when its step ends
+            if (!stepping.contains(key)) { // otherwise it is checked when its step ends
                 step(key);
             }
         }

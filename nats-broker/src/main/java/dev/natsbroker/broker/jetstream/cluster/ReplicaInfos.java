@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Shows streams of which this server has a replica that does not lead. Thread-safe. */
+/** Builds the infos of streams of which this server has a follower replica. Thread-safe. */
 record ReplicaInfos(ClusterContext cluster, Groups groups) {
 
     /** Null if this server has no such replica. */

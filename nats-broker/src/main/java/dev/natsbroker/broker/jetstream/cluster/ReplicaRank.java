@@ -11,19 +11,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a replica is worth for continuing its group without a majority.
+ * How suitable a replica is for continuing its group without a majority.
  *
  * @param server the server that has it
  * @param store the id of that server's store
  * @param group the name of its group, which tells the epochs of the meta group apart
- * @param voters who votes, as its log says
+ * @param voters the voters according to its log
  * @param isLed whether it knows a leader
  * @param isOnHold whether it leads, and the streams wait for more members
  * @param isLoaded whether its state can be read
  * @param isComplete whether none of its streams lacks anything
  * @param last the end of its log
- * @param committed up to where it knows its log to be committed
- * @param applied up to where its state has the effects of the log
+ * @param committed its commit index
+ * @param applied its applied index
  */
 record ReplicaRank(
         String server,
@@ -38,7 +38,7 @@ record ReplicaRank(
         long committed,
         long applied) {
 
-    /** Asks for that of the group with an id. */
+    /** Requests the rank of a server's replica of the group with the given id. */
     static final Call<Long, ReplicaRank> CALL = new Call<>("standing", Long.class, ReplicaRank.class);
 
     /** The best one is the greatest: a voter with the latest log, as in an election. All servers agree on it. */
@@ -65,7 +65,10 @@ record ReplicaRank(
                 status.applied());
     }
 
-    /** Those of the servers that are online. Fails unless all of them answer: nobody may be passed over who is only slow, or of an older version. */
+    /**
+     * Collects the ranks of the online servers. Fails unless all of them respond: a server must not be skipped just because it is slow or runs
+     * an older version.
+     */
     static CompletableFuture<List<ReplicaRank>> gather(ClusterContext cluster, long group, Collection<String> servers) {
         List<CompletableFuture<ReplicaRank>> answers = servers.stream()
                 .filter(cluster.livePeers()::isOnline)
@@ -81,15 +84,15 @@ record ReplicaRank(
     }
 
     /**
-     * Whether it waits to be admitted, because its disk or its log was lost. It may have entries: a leader begins to admit it before it notices that
-     * it has no majority. A log that only fails for the moment shows nothing but what is committed, and will vote again.
+     * Whether it waits to be admitted, because its disk or its log was lost. It may have entries: a leader begins to admit it before it
+     * notices that it has no majority. A log that fails only temporarily reports only committed entries, and will vote again.
      */
     boolean hasLostLog() {
         boolean isFailing = voters.isEmpty() && last.index() < 0 && committed >= 0;
         return !isVoter() && !isFailing;
     }
 
-    /** The first entry of a log only names the founders. */
+    /** The first entry of a log only names the initial members. */
     boolean isEmpty() {
         return last.index() < 1 && applied < 1;
     }
@@ -104,17 +107,17 @@ record ReplicaRank(
         return !other.server.equals(server) && !other.isEmpty() && (!isComplete || other.applied > reach());
     }
 
-    /** With up to two voters, no entry is committed without this one. What its streams lack, they fetch from the other as usual. */
+    /** With up to two voters, no entry is committed without this one. Its streams fetch missing data from the other replica as usual. */
     boolean hasAllCommitted() {
         return isVoter() && voters.size() <= 2 && isLoaded;
     }
 
-    /** Whether none of these has applied more than this one's log holds. If one has, this one is from an old copy of its disk. */
+    /** Whether none of the replicas has applied more than this replica's log holds. Otherwise this replica comes from an old copy of its disk. */
     boolean covers(List<ReplicaRank> all) {
         return all.stream().allMatch(other -> other.applied <= reach());
     }
 
-    /** Whether enough of these vote for an election. */
+    /** Whether the replicas include enough voters for an election. */
     boolean hasMajorityAmong(List<ReplicaRank> all) {
         return isVoter()
                 && all.stream()

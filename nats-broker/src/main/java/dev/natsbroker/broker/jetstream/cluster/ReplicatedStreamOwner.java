@@ -22,7 +22,7 @@ final class ReplicatedStreamOwner extends StreamOwner {
     private boolean isResting;
     private boolean isOnHold;
 
-    /** Shared by all who ask before it begins. */
+    /** Shared by all callers that arrive before it starts. */
     private @Nullable CompletableFuture<Boolean> nextConfirmation;
 
     ReplicatedStreamOwner(ClusterContext cluster, GroupMembership membership, GroupLeader lead) {
@@ -47,8 +47,8 @@ final class ReplicatedStreamOwner extends StreamOwner {
     }
 
     /**
-     * Lets the streams take what is on its way to them, stops them, and makes another server the leader once all that they have done is committed.
-     * Joins a hand-over that has begun.
+     * Drains the streams' in-flight requests, stops the streams, and transfers the leadership once all their changes are committed. Joins a
+     * transfer that is already in progress.
      *
      * @param onChange is notified when the streams are not served any more, and if they have to be served again
      */
@@ -63,7 +63,7 @@ final class ReplicatedStreamOwner extends StreamOwner {
                     })
                     .thenCompose(rested -> membership.transferLeadership(server))
                     .whenComplete((done, failure) -> {
-                        isResting = failure == null; // the news that the term has ended may come later
+                        isResting = failure == null; // the notification that the term has ended may come later
                         onChange.run();
                     });
         }

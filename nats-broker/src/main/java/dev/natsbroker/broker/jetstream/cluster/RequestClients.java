@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Finds out who has sent a request to the API. Only the server that the client is connected to knows, and often another one answers and publishes
- * the advisory. Owned by the control lane.
+ * Identifies the client that sent an API request. Only the client's own server knows it, but often another server responds and publishes the
+ * advisory. Owned by the control lane.
  */
 public final class RequestClients {
-    /** The answer is the JSON of the client, or empty. */
+    /** The response is the JSON of the client, or empty. */
     private static final Call<String, String> CLIENT = new Call<>("client", String.class, String.class);
 
     private static final int KEPT_MAX = 4_096;
@@ -35,7 +35,7 @@ public final class RequestClients {
         return new ClusterInfos(cluster).clusterName();
     }
 
-    /** A client of this server has sent the request that all servers know by this key. */
+    /** Records that a local client sent the request with this cluster-wide key. */
     public void keep(String request, ClientInfo client) {
         recent.put(request, client);
         if (recent.size() > KEPT_MAX) {
@@ -43,7 +43,7 @@ public final class RequestClients {
         }
     }
 
-    /** Asks the other servers; completes on the control lane, with {@code otherwise} if none of them knows. */
+    /** Queries the other servers; completes on the control lane, with {@code otherwise} if none of them knows. */
     public CompletableFuture<ClientInfo> find(String request, ClientInfo otherwise) {
         CompletableFuture<ClientInfo> found = new CompletableFuture<>();
         CompletableFuture<?>[] asking = cluster.livePeers().online().keySet().stream()

@@ -11,14 +11,14 @@ record RequestDrain(ClusterContext cluster) {
     /** A server that hangs must not use up the two retries of 250 ms that clients make. */
     private static final Duration TIMEOUT = Duration.ofMillis(250);
 
-    /** Accounts have other connections than the echo, and leaf nodes are further away. */
+    /** Accounts use other connections than the echo request, and leaf nodes are further away. */
     private static final Duration MARGIN = Duration.ofMillis(50);
 
     void start() {
         cluster.answer(ECHO, CompletableFuture::completedFuture);
     }
 
-    /** Never fails: the refusal of an older server has made the same round trip. */
+    /** Never fails: an older server's rejection has made the same round trip. */
     CompletableFuture<Void> await() {
         CompletableFuture<?> echoes = CompletableFuture.allOf(cluster.livePeers().online().keySet().stream()
                 .map(server -> cluster.ask(server, ECHO, true).exceptionally(failure -> false))

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 record RescueInventory(List<RescueReport.Kept> streams, List<LeftOver> leftOver) {
 
-    /** Asks for that of the group with an id. */
+    /** Requests the inventory of the group with the given id. */
     static final Call<Long, RescueInventory> CALL = new Call<>("inventory", Long.class, RescueInventory.class);
 
     /** @param copy its number */
     record LeftOver(StreamKey key, long copy) {}
 
-    /** That of this server's replica. Called on the control lane. */
+    /** The inventory of this server's replica. Called on the control lane. */
     static CompletableFuture<RescueInventory> of(ClusterContext cluster, Groups.Joined group) {
         Map<Long, Long> missing = group.streams().progress().incomplete();
         List<CompletableFuture<RescueReport.Kept>> kept = cluster.catalog().streams().stream()
@@ -79,7 +79,10 @@ record RescueInventory(List<RescueReport.Kept> streams, List<LeftOver> leftOver)
         return isRescued || stream.assignment().leaderIn(cluster.livePeers()) == null;
     }
 
-    /** This one with what was missing {@code before}: a replica that nobody can repair gives that up at once, and lacks nothing then. */
+    /**
+     * A copy with the missing counts from {@code before}: a replica that cannot be repaired abandons missing messages immediately, and then
+     * reports none.
+     */
     RescueInventory lacking(RescueInventory before) {
         Map<StreamKey, Long> missing = before.streams.stream()
                 .collect(Collectors.toMap(

@@ -18,8 +18,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file that says whose store this is. Without it the server is a new one under an old name, and has to be admitted to its groups again.
- * Thread-safe; changes wait for the device.
+ * The file that records which server owns this store. Without it the server is a new one under an old name, and must be admitted to its groups
+ * again. Thread-safe; changes block on disk I/O.
  */
 final class StoreIdentity {
 
@@ -27,11 +27,11 @@ final class StoreIdentity {
      * What the file holds.
      *
      * @param server the name of the server
-     * @param store made by chance at the first start
+     * @param store a random id, generated at the first start
      * @param bootstrapRecord the cluster, once there is one
      * @param groups the groups in which it has taken part: if the log of one is missing, it was lost
      * @param isExtension whether it has joined the cluster of its hub, as a leaf node
-     * @param epoch that of its meta group; null stands for the first
+     * @param epoch the epoch of its meta group; null for the first
      */
     private record Contents(
             String server,
@@ -42,7 +42,7 @@ final class StoreIdentity {
             @Nullable MetaEpoch epoch) {}
 
     private final RecordFile<Contents> file;
-    /** Groups are opened side by side, and each is added to the one file. */
+    /** Groups are opened concurrently, and each is added to the one file. */
     private final ReentrantLock writing = new ReentrantLock();
 
     private volatile Contents contents;
@@ -97,7 +97,7 @@ final class StoreIdentity {
         return contents.groups.contains(group.id());
     }
 
-    /** Whether this very store is among the founders of a group, and has never promised anything there. */
+    /** Whether this store is an initial member of a group, and has never promised anything in it. */
     boolean isBootstrapping(GroupRecord group) {
         return contents.store.equals(group.initialMembers().get(contents.server))
                 && !contents.groups.contains(group.id());

@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings streams into the catalog that the cluster has not placed: those that this server had when it stood alone, and restored ones. Owned by the
- * control lane.
+ * Adds streams that the cluster has not placed to the catalog: those from this server's time as a standalone server, and restored ones. Owned
+ * by the control lane.
  */
 final class StreamAdoption {
 

@@ -19,13 +19,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where this server keeps streams and may change them: its local journals, or a group that it leads. Owned by the control lane; futures complete
- * on any lane.
+ * A place where this server stores streams and may change them: its local journals, or a group that it leads. Owned by the control lane;
+ * futures complete on any lane.
  */
 abstract sealed class StreamOwner permits LocalStreamOwner, ReplicatedStreamOwner {
 
     private final Map<StreamKey, List<StreamReplica>> copies = new LinkedHashMap<>();
-    /** The streams that were not looked at yet; null before the first look. */
+    /** The streams not reconciled yet; null before the first survey. */
     private @Nullable Set<StreamKey> unseen;
 
     StreamOwner(List<StreamReplica> present) {
@@ -65,12 +65,12 @@ abstract sealed class StreamOwner permits LocalStreamOwner, ReplicatedStreamOwne
         return keys;
     }
 
-    /** Notes that a stream was looked at; returns whether it was the last one. */
+    /** Marks a stream as reconciled; returns whether it was the last one. */
     final boolean seen(StreamKey key) {
         return unseen != null && unseen.remove(key) && unseen.isEmpty();
     }
 
-    /** Whether all streams that the first survey has found were looked at. */
+    /** Whether all streams of the first survey were reconciled. */
     final boolean isServing() {
         return unseen != null && unseen.isEmpty();
     }
@@ -80,24 +80,24 @@ abstract sealed class StreamOwner permits LocalStreamOwner, ReplicatedStreamOwne
         return false;
     }
 
-    /** Whether this is the place that a site names. */
+    /** Whether an assignment refers to this owner. */
     abstract boolean holds(Assignment assignment);
 
     /** Whether this revision of the catalog may be acted on. An older one could bring back a stream that has moved or was deleted. */
     abstract boolean accepts(long revision);
 
-    /** Makes an empty copy. */
+    /** Creates an empty copy. */
     abstract CompletableFuture<StreamReplica> create(long revision, long number, StreamDefinition definition);
 
     /** Deletes a copy; see {@link StreamReplica#close}. */
     abstract CompletableFuture<Boolean> drop(long revision, long number, StreamReplica copy, boolean isDeleted);
 
-    /** Begins {@code work} as something that this revision asks for. */
+    /** Starts {@code work} on behalf of this catalog revision. */
     abstract <T> CompletableFuture<T> act(long revision, Supplier<CompletableFuture<T>> work);
 
     /** Completes once it is sure that no other server has taken over. */
     abstract CompletableFuture<Boolean> confirm();
 
-    /** Who holds the streams; any thread may ask. */
+    /** The servers that hold the streams; thread-safe. */
     abstract ClusterInfo describe(StreamKey key);
 }

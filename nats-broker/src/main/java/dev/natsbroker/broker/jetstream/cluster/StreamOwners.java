@@ -14,10 +14,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The places where this server may change streams now. Owned by the control lane. */
+/** The stream owners through which this server may currently change streams. Owned by the control lane. */
 final class StreamOwners {
 
-    /** A copy, and where it is. */
+    /** A copy and its owner. */
     record Held(StreamOwner streamOwner, StreamReplica copy) {
 
         /** Completes on any lane once all that the copy holds is committed, and no other leader can have acted on this revision before. */
@@ -26,7 +26,7 @@ final class StreamOwners {
         }
     }
 
-    /** For so long after a hand-over the other servers may not have heard of it. */
+    /** For this long after a leadership transfer, other servers may not know of it yet. */
     private static final Duration NEWS_TIME = Duration.ofSeconds(1);
 
     private final ClusterContext cluster;
@@ -48,19 +48,19 @@ final class StreamOwners {
         return led;
     }
 
-    /** Remembers a hand-over of a group until a moment after its end. */
+    /** Tracks a group's leadership transfer until shortly after it ends. */
     void trackTransfer(long group, CompletableFuture<?> transfer) {
         handedOver.add(group);
         transfer.whenComplete((done, failure) -> cluster.clusterClock()
                 .after(NEWS_TIME, cluster.control(), () -> handedOver.remove(Long.valueOf(group))));
     }
 
-    /** Whether this server is handing a group over, or has just done so. */
+    /** Whether this server is transferring a group's leadership, or has just done so. */
     boolean hasHandedOver(long group) {
         return handedOver.contains(group);
     }
 
-    /** Those that may act on the catalog as this server knows it. */
+    /** The owners that may act on this server's catalog revision. */
     List<StreamOwner> acting() {
         List<StreamOwner> all = new ArrayList<>(led.values());
         all.add(local);
@@ -68,7 +68,7 @@ final class StreamOwners {
         return all;
     }
 
-    /** The one of them that a site names, or null. */
+    /** The acting owner that an assignment refers to, or null. */
     @Nullable
     StreamOwner of(Assignment assignment) {
         StreamOwner streamOwner = assignment.isReplicated() ? led.get(assignment.group()) : local;
@@ -79,7 +79,7 @@ final class StreamOwners {
                 : null;
     }
 
-    /** The copy that a site names, if it is in one of them. */
+    /** The copy that an assignment refers to, if an acting owner has it. */
     @Nullable
     Held find(StreamKey key, Assignment assignment) {
         StreamOwner streamOwner = of(assignment);
@@ -93,7 +93,7 @@ final class StreamOwners {
         return null;
     }
 
-    /** The copy that counts; fails with 10008 if this server does not lead it. */
+    /** The authoritative copy; fails with 10008 if this server does not lead it. */
     Held require(StreamKey key) {
         StreamRecord stream = cluster.catalog().find(key);
         Held held = stream == null ? null : find(key, stream.assignment());

@@ -25,13 +25,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out about streams on the servers that lead them, and answers the same for this server. Owned by the control lane. */
+/** Queries streams on their leaders, and answers such queries for this server. Owned by the control lane. */
 public final class StreamQueries {
 
     /**
-     * Asks for infos.
+     * A request for stream infos.
      *
-     * @param revision what the catalog of the other server has to know
+     * @param revision the minimum catalog revision that the other server must have
      * @param version the version of the server that configurations show in their metadata; empty for none
      */
     private record InfoRequest(List<StreamKey> streams, long revision, String version) {}
@@ -88,7 +88,7 @@ public final class StreamQueries {
         return streamOwners.running(key) != null;
     }
 
-    /** Whether this server has stopped the stream to hand it over, so that others may still take it for the leader. */
+    /** Whether this server has stopped the stream for a leadership transfer, so that others may still consider it the leader. */
     public boolean restsHere(StreamRecord stream) {
         ReplicatedStreamOwner streamOwner =
                 streamOwners.led().get(stream.assignment().group());
@@ -102,7 +102,7 @@ public final class StreamQueries {
         return cluster.onControl(streamOwners.require(key).streamOwner().confirm());
     }
 
-    /** The info of a stream as JSON, once it runs as the catalog says. A move gets a moment to end. */
+    /** The info of a stream as JSON, once it runs as the catalog says. Waits briefly for a move to end. */
     public CompletableFuture<String> info(StreamKey key, String version) {
         return cluster.attempts()
                 .await(SHORT_TIMEOUT, () -> MoveDecisions.Stage.of(catalog.find(key)) == null)
@@ -115,7 +115,7 @@ public final class StreamQueries {
                                                 .orElseGet(Retries::unavailable))));
     }
 
-    /** The infos of streams of one account as JSON, by their names; those that nobody serves are missing. */
+    /** The infos of streams of one account as JSON, by their names; streams that no server serves are omitted. */
     public CompletableFuture<Map<String, String>> infos(List<StreamRecord> streams) {
         Map<String, List<StreamKey>> byLeader = new TreeMap<>();
         for (StreamRecord stream : streams) {
@@ -130,7 +130,7 @@ public final class StreamQueries {
         return CompletableFuture.allOf(asking.toArray(CompletableFuture[]::new)).handle((done, failure) -> all);
     }
 
-    /** The same for a list, which waits a moment for streams that change their leader: clients take a missing one for deleted. */
+    /** The infos for a stream list; waits briefly for streams that change leaders, because clients treat a missing stream as deleted. */
     public CompletableFuture<Map<String, String>> listed(List<StreamRecord> streams) {
         Map<String, String> all = new HashMap<>();
         Predicate<StreamRecord> isAwaited =
@@ -149,7 +149,7 @@ public final class StreamQueries {
                 .exceptionally(failure -> all);
     }
 
-    /** Those of these streams that their server cannot set up, by name, with the reason. */
+    /** The streams that their server cannot set up, by name, with the reason. */
     public CompletableFuture<Map<String, String>> offline(List<StreamRecord> streams) {
         Map<String, String> reasons = new TreeMap<>();
         List<CompletableFuture<?>> asking = new ArrayList<>();
@@ -206,7 +206,7 @@ public final class StreamQueries {
         return new ReplicaInfos(cluster, groups).of(stream);
     }
 
-    /** Fails if the consumers of a stream do not allow a new configuration, or if nobody can tell. */
+    /** Fails if the consumers of a stream do not allow a new configuration, or if that cannot be determined. */
     public CompletableFuture<Boolean> check(StreamRecord stream, StreamConfig config) {
         if (!stream.assignment().isReplicated() && leaderOf(stream) == null) {
             throw JetStreamError.STREAM_OFFLINE.toException();
@@ -226,7 +226,7 @@ public final class StreamQueries {
                 });
     }
 
-    /** Fails if a stream has no such consumer, or if nobody can tell: consumers are not in the catalog. */
+    /** Fails if a stream has no such consumer, or if that cannot be determined: consumers are not in the catalog. */
     public CompletableFuture<Boolean> requireConsumer(StreamKey key, String name) {
         return cluster.attempts()
                 .await(SHORT_TIMEOUT, () -> catalog.find(key) == null || leaderOf(catalog.require(key)) != null)
@@ -244,14 +244,14 @@ public final class StreamQueries {
                 });
     }
 
-    /** A client of this server asks for a stream: in a super-cluster the meta leader has to learn where that is. */
+    /** Reports that a local client has requested a stream: in a super-cluster the meta leader needs to know the client's cluster. */
     public void tellOrigin(StreamKey key) {
         if (isSuperCluster()) {
             cluster.askMetaLeader(ORIGIN, new Origin(key, new ClusterInfos(cluster).clusterName()));
         }
     }
 
-    /** The cluster in which a client has asked for a stream; this server's if none tells. */
+    /** The cluster in which a client requested a stream; this server's cluster if none was reported. */
     public CompletableFuture<String> originOf(StreamKey key) {
         String own = new ClusterInfos(cluster).clusterName();
         return isSuperCluster()

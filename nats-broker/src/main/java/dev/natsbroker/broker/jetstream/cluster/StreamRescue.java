@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Continues the group of a stream from its best replica, when an operator says that the majority is gone for good. Used on the control lane. */
+/** Continues the group of a stream from its best replica, when an operator says that the majority is permanently lost. Used on the control lane. */
 public final class StreamRescue {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
@@ -37,10 +37,10 @@ public final class StreamRescue {
     }
 
     /**
-     * Asked of the meta leader.
+     * Rescues a stream; called on the meta leader.
      *
      * @param server whose replica is to continue; empty for the best one
-     * @param isDryRun whether only to tell what would happen
+     * @param isDryRun whether only to report what would happen
      * @return fails with 10224 if the stream needs no rescue, or none is possible
      */
     public CompletableFuture<RescueReport> rescue(StreamKey key, String server, boolean isDryRun) {
@@ -103,7 +103,7 @@ public final class StreamRescue {
         return JetStreamError.CLUSTER_RESCUE.toException(reason);
     }
 
-    /** The end of the survivor's log counts only when it leads. If that takes long, the answer tells what it had before. */
+    /** The end of the survivor's log counts only once it leads. If that takes long, the response reports its earlier inventory. */
     private CompletableFuture<RescueInventory> carryOut(
             GroupRecord group, ReplicaRank survivor, boolean hasAll, RescueInventory before) {
         Set<String> servers = new TreeSet<>(group.servers());

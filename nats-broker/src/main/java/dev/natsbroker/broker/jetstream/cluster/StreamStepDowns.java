@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives one stream that this server leads another leader, and leaves its neighbours alone: it {@linkplain Move#inPlace moves in place} to a sibling
- * group that the successor leads. Owned by the control lane.
+ * Transfers the leadership of a single stream without affecting the other streams of its group: the stream {@linkplain Move#inPlace moves in
+ * place} to a sibling group that the successor leads. Owned by the control lane.
  */
 public final class StreamStepDowns {
     private record TransferRequest(long group, String server) {}
@@ -151,7 +151,7 @@ public final class StreamStepDowns {
         return cluster.attempts().await(CATALOG_TIMEOUT, () -> cluster.catalog().revision() >= revision);
     }
 
-    /** The stream first serves what is on its way to it. Once withdrawn it has to stop, also if it then starts here again. */
+    /** The stream first serves its in-flight requests. Once withdrawn it has to stop, also if it then starts here again. */
     private CompletableFuture<Boolean> begin(StepDownDecisions.Request request) {
         StreamReplica copy = streamOwners.require(request.key()).copy();
         return cluster.onControl(copy.change(copy::withdraw))

@@ -16,7 +16,7 @@ import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the next thing that this server has to do so that a stream is as the catalog says. Owned by the control lane. */
+/** Determines this server's next step to bring a stream in line with the catalog. Owned by the control lane. */
 final class StreamSteps {
 
     private final ClusterContext cluster;
@@ -33,7 +33,7 @@ final class StreamSteps {
         this.arrivals = new MoveTarget(cluster, streamOwners);
     }
 
-    /** Begins the next step; null if there is nothing to do. */
+    /** Starts the next step; null if there is nothing to do. */
     @Nullable
     CompletableFuture<?> next(StreamKey key) {
         StreamRecord stream = catalog.find(key);
@@ -95,7 +95,7 @@ final class StreamSteps {
     private @Nullable CompletableFuture<?> run(StreamOwners.Held held, StreamRecord stream) {
         JetStreamAccount account = cluster.engine().account(stream.account());
         StreamEntry entry = held.copy().entry();
-        if (entry != null && entry.account() != account) { // it has lost JetStream, and may have got it back since
+        if (entry != null && entry.account() != account) { // the account has lost JetStream, and may have regained it since
             return held.copy().change(held.copy()::stop);
         }
         if (account == null || stream.frozenAt() != 0) {
@@ -104,10 +104,10 @@ final class StreamSteps {
         if (entry == null
                 && (held.streamOwner().isOnHold()
                         || catalog.revision() < cluster.livePeers().rescuedAt(cluster.bootstrapRecord()))) {
-            return null; // in the second case, this copy may be one that the cluster has given up
+            return null; // in the second case, this copy may be one that the cluster has abandoned
         }
         if (entry == null) {
-            // An older stream of this name may still run in another home.
+            // An older stream of this name may still run under another stream owner.
             return account.find(stream.config().name()) == null
                     ? startOnceCommitted(held, account, stream)
                     : Retries.unavailable();
@@ -121,8 +121,8 @@ final class StreamSteps {
     }
 
     /**
-     * A stream takes all that its store holds at its start for committed, which its last run in this term may have left open. And a leader that does not
-     * know yet that it is deposed may have only the beginning of a stream whose move its successor has ended.
+     * A starting stream treats everything in its store as committed, but its last run in this term may have left uncommitted changes. Also, a
+     * leader that does not yet know it is deposed may have only the beginning of a stream whose move its successor has completed.
      */
     private CompletableFuture<?> startOnceCommitted(
             StreamOwners.Held held, JetStreamAccount account, StreamRecord stream) {

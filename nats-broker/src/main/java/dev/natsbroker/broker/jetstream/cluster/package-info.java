@@ -1,4 +1,7 @@
-/** One server's part in a JetStream cluster: it finds the others, holds what the catalog gives it, and serves what it leads. */
+/**
+ * One server's part in a JetStream cluster: it discovers the other servers, stores the streams that the catalog assigns to it, and serves
+ * those that it leads.
+ */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.cluster;

@@ -15,16 +15,16 @@ import java.util.Arrays;
  */
 final class Block {
 
-    /** A store with that number begins; the bytes are the definition of its stream. */
+    /** Creates the store with that number; the bytes are the definition of its stream. */
     static final byte CREATE = -1;
-    /** The store with that number ends. */
+    /** Drops the store with that number. */
     static final byte DROP = -2;
     /** The leader acts on the revision of the catalog with that number: no later leader may act on an older one. */
     static final byte FENCE = -3;
-    /** Changes nothing: its commit shows the leader that it still is one. */
+    /** A no-op whose commit confirms the leadership. */
     static final byte PROBE = -4;
 
-    /** A store with that number begins with what each replica has exported from another group; the bytes are a {@link StoreImports.Entry}. */
+    /** Creates the store with that number from what each replica has exported from another group; the bytes are a {@link StoreImports.Entry}. */
     static final byte IMPORT = -5;
 
     static final int HEADER_BYTES = 8;
@@ -48,7 +48,7 @@ final class Block {
         return true;
     }
 
-    /** The position after the present entry; at first that before the block. */
+    /** The position after the current entry; initially the position before the block. */
     long position() {
         return bytes.getLong(0) + end - HEADER_BYTES;
     }

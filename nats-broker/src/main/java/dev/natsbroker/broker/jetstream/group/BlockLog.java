@@ -15,12 +15,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a group as its stores see it. On the leader it gathers their effects into {@linkplain Block blocks}: while one is on its way, the
- * next one grows. A block ends only between two tasks of the lane, so that what belongs together is committed together. Owned by the lane.
+ * The log of a group as its stores see it. On the leader it batches their effects into {@linkplain Block blocks}: while one is in flight, the
+ * next one grows. A block ends only between two tasks of the lane, so that related effects commit atomically. Owned by the lane.
  */
 final class BlockLog implements SharedLog, LogWindow {
 
-    /** What the log notifies its group of. */
+    /** Receives the log's notifications for its group. */
     interface Listener {
 
         /** Everything up to {@code position} is committed. */
@@ -40,13 +40,16 @@ final class BlockLog implements SharedLog, LogWindow {
 
     private static final int UNCONFIRMED_BLOCKS_MAX = 3;
     private static final long UNCONFIRMED_BYTES_MAX = 8 << 20;
-    /** Consumers deliver for so long after a block was proposed that is confirmed: a leader that cannot log deliveries must not make many. */
+    /**
+     * Consumers may deliver for this long after the proposal of a block that was then confirmed: a leader that cannot log deliveries must not
+     * make many.
+     */
     private static final Duration LEASE = Duration.ofMillis(250);
 
-    /** How long deliveries and acknowledgements that nobody waits for are gathered. */
+    /** How long deliveries and acknowledgements that no client waits for are batched. */
     private static final Duration UNAWAITED_DELAY = Duration.ofMillis(10);
 
-    /** For so long after a stream has written, the others leave room for its next message. */
+    /** For this long after a stream has written, the other streams leave capacity for its next message. */
     private static final Duration SHARED_TIME = Duration.ofSeconds(10);
 
     private final ClusterClock clusterClock;
@@ -87,13 +90,13 @@ final class BlockLog implements SharedLog, LogWindow {
         confirmed(to);
     }
 
-    /** Takes entries during a term; null ends that. */
+    /** Accepts entries during a term; null ends the term. */
     void lead(@Nullable LeaderTerm present) {
         term = present;
         leaseEndNanos = clusterClock.nanoTime();
     }
 
-    /** Takes nothing more, and never proposes what was gathered. Thread-safe. */
+    /** Accepts no more entries, and discards those not yet proposed. Thread-safe. */
     void abandon() {
         hasFailed = true;
     }
@@ -142,7 +145,7 @@ final class BlockLog implements SharedLog, LogWindow {
         }
     }
 
-    /** Sends what was gathered on its way. */
+    /** Proposes the current block. */
     void propose() {
         int bytes = gathered.position() - Block.HEADER_BYTES;
         if (bytes == 0 || term == null || hasFailed) {
@@ -163,7 +166,7 @@ final class BlockLog implements SharedLog, LogWindow {
         });
     }
 
-    /** Once for each block, so that no clock is read for a message. */
+    /** Runs once per block, to avoid reading the clock for each message. */
     private void reviewWriters(long now) {
         if (hasWriterChanged) {
             hasWriterChanged = false;
@@ -189,8 +192,8 @@ final class BlockLog implements SharedLog, LogWindow {
     }
 
     /**
-     * Where all commits take longer than a lease, consumers still deliver, as far as the log promises that no other server leads. One commit that
-     * a pause has held up extends nothing.
+     * If all commits take longer than the lease, consumers still deliver for as long as the log guarantees that no other server leads. A
+     * single commit that a pause has delayed extends nothing.
      */
     private void renewLease(long proposedAt, LeaderTerm proposer) {
         long took = clusterClock.nanoTime() - proposedAt;

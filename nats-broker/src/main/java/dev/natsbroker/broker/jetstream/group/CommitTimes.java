@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.group;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** How long the blocks that this server has proposed took to be committed. Thread-safe. */
+/** The commit latency of the blocks that this server has proposed. Thread-safe. */
 public final class CommitTimes {
 
     private final LongAdder count = new LongAdder();
@@ -18,7 +18,7 @@ public final class CommitTimes {
         return count.sum();
     }
 
-    /** The time of all of them. */
+    /** The total commit time. */
     public long totalNanos() {
         return totalNanos.sum();
     }

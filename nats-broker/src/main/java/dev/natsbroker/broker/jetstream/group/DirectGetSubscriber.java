@@ -8,16 +8,16 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * A follower as a member of the queue group for the direct gets of one stream, with the requests that it holds. It joins once, and leaves at the
- * first request that it cannot answer. Owned by the group's lane.
+ * A follower's membership in the queue group for one stream's direct gets, with its pending requests. It joins once, and leaves at the first
+ * request that it cannot answer. Owned by the group's lane.
  */
 final class DirectGetSubscriber implements ReadBarrier.Waiting {
 
     private enum Phase {
-        /** Waits at the barrier as a request would: who cannot pass it must not attract requests. */
+        /** Waits at the read barrier like a request: a follower that cannot pass it must not attract requests. */
         JOINING,
         JOINED,
-        /** Other servers send no more requests, but some may be on their way. */
+        /** Other servers send no more requests, but some may be in flight. */
         LEAVING,
         GONE
     }
@@ -30,7 +30,7 @@ final class DirectGetSubscriber implements ReadBarrier.Waiting {
     private final Deque<HeldGet> held = new ArrayDeque<>(2);
     private Phase phase = Phase.JOINING;
 
-    /** How many requests were held and are not any more. A request's ticket is its number, from 1; joining has ticket 0. */
+    /** The number of requests that are no longer pending. A request's ticket is its number, from 1; joining has ticket 0. */
     private long taken;
 
     DirectGetSubscriber(
@@ -102,7 +102,7 @@ final class DirectGetSubscriber implements ReadBarrier.Waiting {
     void review() {
         Stream running = copy.stream();
         if (running != null && running.answersDirectGetsOf(target.name())) {
-            close(); // the stream takes what is on its way
+            close(); // the stream receives the in-flight requests
         } else if (running != null || !reader.isActive()) {
             leave();
         }
@@ -127,7 +127,7 @@ final class DirectGetSubscriber implements ReadBarrier.Waiting {
         }
     }
 
-    /** Requests are passed on only now, when they cannot come back to this member. */
+    /** Requests are forwarded only now, when they cannot come back to this member. */
     void close() {
         phase = Phase.GONE;
         reader.close();

@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
-/** Removes the exports for a group that nobody will import. Owned by the group's lane. */
+/** Removes a group's exports that will never be imported. Owned by the group's lane. */
 final class ExportCleanup {
     private final ReplicaContext context;
     private final Executor lane;
@@ -17,7 +17,7 @@ final class ExportCleanup {
     private final LongPredicate isPresent;
     private final LongPredicate isBeingWritten;
 
-    /** They go at the next review: the log may still import a store that it is about to drop. */
+    /** Removed at the next review: the log may still import a store that it is about to drop. */
     private Set<Long> obsolete = Set.of();
 
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
@@ -41,7 +41,7 @@ final class ExportCleanup {
         this.isBeingWritten = isBeingWritten;
     }
 
-    /** Called every few seconds; what fails is tried again then. */
+    /** Called every few seconds; failed removals are retried then. */
     void review() {
         if (running.isDone()) {
             running = context.read(lane, imports::numbers)

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams of a group whose direct gets this server answers without leading them, and what their {@linkplain DirectGetSubscriber members} share. Owned
- * by the group's lane; the public methods are thread-safe.
+ * The streams of a group whose direct gets this server serves as a follower, and the state that their {@linkplain DirectGetSubscriber
+ * subscribers} share. Owned by the group's lane; the public methods are thread-safe.
  */
 public final class FollowerReads {
 
@@ -27,7 +27,7 @@ public final class FollowerReads {
         OFF,
         /** Those for which the leader has confirmed that the replica is recent enough. */
         CONFIRMED,
-        /** All, with what it knows to be committed: there is no leader. */
+        /** All, from the state that the replica knows to be committed: there is no leader. */
         ALONE
     }
 
@@ -41,7 +41,7 @@ public final class FollowerReads {
     private final Map<Long, Offer> offers = new LinkedHashMap<>();
     private final Map<ReadIndex.Target, DirectGetSubscriber> members = new LinkedHashMap<>();
 
-    /** Those who have withdrawn since the last drain began. */
+    /** The subscribers that have withdrawn since the last drain began. */
     private final List<DirectGetSubscriber> leaving = new ArrayList<>();
 
     private CompletableFuture<Void> drained = CompletableFuture.completedFuture(null);
@@ -59,7 +59,7 @@ public final class FollowerReads {
         this.drain = drain;
     }
 
-    /** The store with number {@code copy} is the one that counts for a stream, which has this configuration now. */
+    /** Offers direct gets from the store numbered {@code copy}, the authoritative one of a stream with this current configuration. */
     public void offer(long copy, JetStreamAccount account, StreamConfig config) {
         List<ReadIndex.Target> targets = new ArrayList<>(1);
         if (config.allowDirect()) {
@@ -71,7 +71,7 @@ public final class FollowerReads {
         lane.execute(() -> dismiss(offers.put(copy, new Offer(account, config, targets)), targets));
     }
 
-    /** Ends what {@link #offer} has begun. */
+    /** Reverses {@link #offer}. */
     public void retract(long copy) {
         lane.execute(() -> dismiss(offers.remove(copy), List.of()));
     }
@@ -90,7 +90,7 @@ public final class FollowerReads {
     /**
      * Joins and leaves queue groups as {@code wanted} says.
      *
-     * @return completes when those who leave have passed on their requests
+     * @return completes when the leaving subscribers have forwarded their requests
      */
     public CompletableFuture<Void> review(Mode wanted) {
         return lane.ask(() -> {
@@ -129,12 +129,12 @@ public final class FollowerReads {
         }
     }
 
-    /** A store that throws has told its replica, and must not end the work for other requests. */
+    /** A store that throws has already notified its replica, and must not abort the other requests. */
     void answer(HeldGet request) {
         lane.runSafely(request::answer);
     }
 
-    /** Returns whether there is room to hold a request. */
+    /** Returns whether there is capacity to queue a request. */
     boolean reserve(HeldGet request) {
         boolean fits = heldBytes + request.memoryBytes() <= HELD_BYTES_MAX;
         heldBytes += fits ? request.memoryBytes() : 0;
@@ -145,7 +145,7 @@ public final class FollowerReads {
         heldBytes -= request.memoryBytes();
     }
 
-    /** One drain at a time, for all who have withdrawn before it: thousands may leave together. */
+    /** One drain at a time, shared by all subscribers that withdrew before it: thousands may leave together. */
     void closeWhenDrained(DirectGetSubscriber member) {
         leaving.add(member);
         if (leaving.size() == 1) {

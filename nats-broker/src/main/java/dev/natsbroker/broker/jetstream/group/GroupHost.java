@@ -5,18 +5,18 @@ import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** What a group needs of the server that it lives on. Called on the group's lane, except where noted. */
+/** A group's callbacks into its server. Called on the group's lane, except where noted. */
 public interface GroupHost {
-    /** This server leads the group. */
+    /** Called when this server has become the group's leader. */
     void leading(GroupLeader lead);
 
-    /** It leads no more, and the streams have stopped. */
+    /** Called when this server has lost the leadership and the streams have stopped. */
     void deposed();
 
     /** A stream has stopped because it is damaged, or can run again because it is repaired. */
     void review(StreamReplica copy);
 
-    /** Subscriptions were withdrawn: completes, on any thread, when what other servers have sent to them has arrived. */
+    /** Completes, on any thread, when the in-flight messages from other servers to withdrawn subscriptions have arrived. */
     CompletableFuture<Void> drain();
 
     /** The names of the group's servers, this one included. */
@@ -31,7 +31,7 @@ public interface GroupHost {
     /**
      * The stream that the catalog has under the number of a store. Called in the background.
      *
-     * @throws dev.natsbroker.broker.jetstream.model.JetStreamException 10008 if this server's catalog is too old to tell
+     * @throws dev.natsbroker.broker.jetstream.model.JetStreamException 10008 if this server's catalog is too old to know it
      */
     StreamDefinition definitionOf(long number);
 }

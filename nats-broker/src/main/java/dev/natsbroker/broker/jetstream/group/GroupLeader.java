@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** What the leader of a group can do during one term. Thread-safe; after the term everything fails with 10008. */
+/** The operations of a group's leader during one term. Thread-safe; after the term everything fails with 10008. */
 public final class GroupLeader {
 
     private final Lane lane;
@@ -38,14 +38,14 @@ public final class GroupLeader {
         return fence;
     }
 
-    /** The streams that the term has begun with; called once. */
+    /** The streams that existed at the start of the term; called once. */
     public List<StreamReplica> takeCopies() {
         List<StreamReplica> taken = List.copyOf(copies);
         copies.clear();
         return taken;
     }
 
-    /** Runs {@code work} on the lane, as something that this revision of the catalog asks for. */
+    /** Runs {@code work} on the lane, on behalf of this catalog revision. */
     public <T> CompletableFuture<T> act(long revision, Supplier<CompletableFuture<T>> work) {
         return lane.ask(() -> {
                     if (hasEnded || stores.log().hasFailed()) {
@@ -59,12 +59,12 @@ public final class GroupLeader {
                 .thenCompose(result -> result);
     }
 
-    /** Makes an empty store. */
+    /** Creates an empty store. */
     public CompletableFuture<StreamReplica> create(long revision, long number, StreamDefinition definition) {
         return act(revision, () -> stores.create(number, definition));
     }
 
-    /** Begins a store with what a majority of the servers has {@linkplain StoreExports exported}, this one included. */
+    /** Creates a store from what a majority of the servers has {@linkplain StoreExports exported}, this one included. */
     public CompletableFuture<StreamReplica> importStore(long revision, long number) {
         return act(revision, () -> stores.importStore(number));
     }
@@ -83,7 +83,7 @@ public final class GroupLeader {
         });
     }
 
-    /** Ends a store; see {@link StreamReplica#close}. */
+    /** Drops a store; see {@link StreamReplica#close}. */
     public CompletableFuture<Boolean> drop(long revision, long number, boolean isDeleted) {
         return act(revision, () -> {
             stores.drop(number, isDeleted);
@@ -107,7 +107,7 @@ public final class GroupLeader {
         });
     }
 
-    /** Stops all streams; completes when everything that they have done is committed. */
+    /** Stops all streams; completes when all their changes are committed. */
     public CompletableFuture<Boolean> rest() {
         return act(0, () -> {
             stores.copies().forEach(StreamReplica::stop);

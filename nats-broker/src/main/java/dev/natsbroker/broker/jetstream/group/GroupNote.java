@@ -11,12 +11,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the manifest of a group holds besides the folders.
+ * The contents of a group's manifest besides the directories.
  *
- * @param position up to where the stores have the entries of the log
+ * @param position the log position up to which the stores have the entries
  * @param fence see {@link Block#FENCE}
- * @param stores what each store consists of, by its number
- * @param targets what the stores consist of on another replica, as far as they have changed in a part of the log that this one skips
+ * @param stores the inventory of each store, by number
+ * @param targets the inventories on another replica, of the stores that changed in a part of the log that this replica skips
  */
 record GroupNote(long position, long fence, Map<Long, Inventory> stores, Map<Long, Inventory> targets) {
     private static final GroupNote EMPTY = new GroupNote(0, 0, Map.of(), Map.of());
@@ -30,7 +30,7 @@ record GroupNote(long position, long fence, Map<Long, Inventory> stores, Map<Lon
         return manifest.note().length == 0 ? EMPTY : Codec.decode(ByteBuffer.wrap(manifest.note()), GroupNote.class);
     }
 
-    /** What each store holds at this position, once it is complete. */
+    /** The inventory of each store at this position, once it is complete. */
     SortedMap<Long, Inventory> latest() {
         SortedMap<Long, Inventory> latest = new TreeMap<>(stores);
         latest.putAll(targets);
@@ -43,7 +43,7 @@ record GroupNote(long position, long fence, Map<Long, Inventory> stores, Map<Lon
     }
 
     /**
-     * The note with which the stores of {@code own} go on from this one.
+     * The note with which the stores of {@code own} continue from this note.
      *
      * @param own null if it is lost
      */

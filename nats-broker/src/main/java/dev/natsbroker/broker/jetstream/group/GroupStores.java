@@ -44,7 +44,7 @@ final class GroupStores implements BlockLog.Listener {
 
     private static final byte[] NOTHING = {};
 
-    /** A start deletes and creates again each store that its checkpoint lacks, which takes far longer than its few bytes of log suggest. */
+    /** Recovery deletes and recreates each store that its checkpoint lacks, which takes far longer than the few bytes of log suggest. */
     private static final int NEW_STORES_MAX = 100;
 
     private final ReplicaContext context;
@@ -63,7 +63,7 @@ final class GroupStores implements BlockLog.Listener {
     private final Set<CompletableFuture<?>> creating = new HashSet<>();
     private long fence;
     private int newStores;
-    /** A checkpoint that was cut short has left stores that hold the log up to here. */
+    /** An interrupted checkpoint has left stores that hold the log up to here. */
     private long highestStored;
 
     /** Stays set if a store throws, until the stores are unloaded. */
@@ -141,12 +141,12 @@ final class GroupStores implements BlockLog.Listener {
         return repairs;
     }
 
-    /** Up to where the stores hold the log, some of them after a checkpoint that was cut short. */
+    /** The log position that the stores have reached; after an interrupted checkpoint, only some of them. */
     long position() {
         return Math.max(log.position(), highestStored);
     }
 
-    /** Whether the stores show one state of the log, and that is committed up to {@code position} at least. */
+    /** Whether the stores reflect a consistent log state that is committed at least up to {@code position}. */
     boolean hasApplied(long position) {
         return isOpen
                 && !log.hasFailed()
@@ -155,7 +155,7 @@ final class GroupStores implements BlockLog.Listener {
                 && log.durablePosition() >= position;
     }
 
-    /** Whether a store can tell another replica, which has applied the log up to {@code position}, what it has. */
+    /** Whether a store can serve its contents to another replica that has applied the log up to {@code position}. */
     boolean canAnswer(long number, long position) {
         Member member = members.get(number);
         return hasApplied(position) && (member == null || !member.copy.isInMidChange());
@@ -188,7 +188,7 @@ final class GroupStores implements BlockLog.Listener {
         return member == null ? null : member.copy;
     }
 
-    /** Applies committed blocks; the stores that they create are made first, off the lane. */
+    /** Applies committed blocks; the stores that they create are prepared first, off the lane. */
     CompletableFuture<Void> apply(List<ByteBuffer> blocks) {
         Map<Long, byte[]> created = new TreeMap<>();
         Map<Long, byte[]> imported = new TreeMap<>();
@@ -246,7 +246,7 @@ final class GroupStores implements BlockLog.Listener {
         log.append(fence, Block.FENCE, NOTHING, 0, 0);
     }
 
-    /** Makes and logs an empty store. */
+    /** Creates and logs an empty store. */
     CompletableFuture<StreamReplica> create(long number, StreamDefinition definition) {
         byte[] meta = definition.toBytes();
         CompletableFuture<StreamReplica> made = context.read(lane, () -> folders.create(Map.of(number, meta)))
@@ -287,7 +287,7 @@ final class GroupStores implements BlockLog.Listener {
         });
     }
 
-    /** Ends a store and logs that. */
+    /** Drops a store and logs that. */
     void drop(long number, boolean isDeleted) {
         remove(number, isDeleted);
         log.append(number, Block.DROP, NOTHING, 0, 0);
@@ -312,7 +312,7 @@ final class GroupStores implements BlockLog.Listener {
         return attached.commits().future(position, true);
     }
 
-    /** Whether the stores show one state of the log, and that is committed. */
+    /** Whether the stores reflect a consistent, committed log state. */
     boolean isReadable() {
         return hasApplied(log.position());
     }
@@ -364,7 +364,7 @@ final class GroupStores implements BlockLog.Listener {
                 });
     }
 
-    /** Does for the stores that no stream runs on what the stream would: they release memory and forget old message ids. */
+    /** Maintains the stores of streams that do not run here: releases memory and evicts old message ids. */
     void tidy(long epochNanos) {
         cleanup.review();
         for (Member member : members.values()) {
@@ -375,7 +375,7 @@ final class GroupStores implements BlockLog.Listener {
         }
     }
 
-    /** An id goes when both this server's clock and the leader's say so: either may be wrong. */
+    /** An id is evicted only when both this server's clock and the leader's agree: either may be wrong. */
     private static void forgetOldIds(Member member, long epochNanos) {
         DedupeTable ids = member.store.ids();
         if (ids.size() > 1) {
@@ -387,7 +387,7 @@ final class GroupStores implements BlockLog.Listener {
         }
     }
 
-    /** Stops all streams at once; whoever waits for a commit is asked to try again. */
+    /** Stops all streams immediately; requests that wait for a commit fail with an error that asks for a retry. */
     void abandon() {
         log.abandon();
         attached.commits().fail(JetStreamError.CLUSTER_NOT_AVAILABLE.toError());
@@ -412,7 +412,7 @@ final class GroupStores implements BlockLog.Listener {
         attached.commits().durable(position);
     }
 
-    /** Only that stream stops, unless it has logged the half of something: then nothing that is gathered may be committed. */
+    /** Only that stream stops, unless it has logged a partial change: then none of the batched entries may be committed. */
     @Override
     public void damaged(long asset, boolean isInGroup) {
         if (isInGroup) {

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How much is asked of one server at a time. Pages share the line with heartbeats, logs and clients' messages, which wait behind them: so pages grow
- * only while they come hardly later than the quickest answer has. Owned by the group's lane.
+ * Adapts the size of the pages requested from one server. Pages share the link with heartbeats, logs and client messages, which queue behind
+ * them, so pages grow only while their latency stays close to the fastest response so far. Owned by the group's lane.
  */
 final class PageSize {
     private static final int BYTES_MIN = 32 << 10;

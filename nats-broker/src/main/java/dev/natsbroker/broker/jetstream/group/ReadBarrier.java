@@ -18,9 +18,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets readers wait until this replica has all that was acknowledged before they came. One question to the leader is on its way at a time; those
- * who come meanwhile share the next one, because the answer to an earlier one may be older than they are. Without readers it does nothing. Owned
- * by the group's lane.
+ * Makes readers wait until this replica has everything that was acknowledged before they arrived. Only one read index request is in flight at
+ * a time; readers that arrive meanwhile share the next one, because the response to an earlier request may predate them. Idle without readers.
+ * Owned by the group's lane.
  */
 final class ReadBarrier {
 
@@ -30,23 +30,23 @@ final class ReadBarrier {
     /** A replica that takes longer to apply what is committed is not current. */
     private static final Duration LAG_MAX = Duration.ofMillis(250);
 
-    /** After this a question counts as lost. */
+    /** The timeout after which a read index request counts as lost. */
     private static final Duration SILENCE_MAX = Duration.ofMillis(750);
 
     private static final Duration TICK = Duration.ofMillis(20);
 
-    /** Is notified once each time it waits. */
+    /** A reader; notified once for each wait. */
     interface Waiting {
 
         ReadIndex.Target target();
 
-        /** Whether to ask again if the leader cannot tell now. */
+        /** Whether to retry if the leader cannot respond yet. */
         boolean insists();
 
-        /** The replica has come far enough for the wait with this ticket, and so for all earlier ones. */
+        /** The replica has applied enough for the wait with this ticket, and so for all earlier ones. */
         void passed(long ticket);
 
-        /** The leader says no or nothing, or the replica lags. */
+        /** The leader has declined or not responded, or the replica lags. */
         void failed(long ticket);
     }
 
@@ -88,7 +88,7 @@ final class ReadBarrier {
         this.applied = applied;
     }
 
-    /** Has {@code reader} told in a later task of the lane. */
+    /** Notifies {@code reader} in a later task of the lane. */
     void await(Waiting reader, long ticket) {
         unasked.add(new Wait(reader, ticket, clusterClock.nanoTime()));
         if (asked == null && !willAsk) {
@@ -145,7 +145,7 @@ final class ReadBarrier {
         release();
     }
 
-    /** With the next reader or tick. They go to the front, where the oldest are. */
+    /** Retries with the next reader or tick. The waits go to the front, where the oldest are. */
     private void askAgain(List<Wait> waits) {
         for (int i = waits.size() - 1; i >= 0; i--) {
             Wait wait = waits.get(i);
@@ -161,7 +161,7 @@ final class ReadBarrier {
         return clusterClock.hasPassed(WAIT_MAX, wait.sinceNanos);
     }
 
-    /** Lets those pass for whom the replica has applied enough. */
+    /** Releases the readers for which the replica has applied enough. */
     void release() {
         while (!confirmed.isEmpty() && confirmed.element().position <= applied.getAsLong()) {
             confirmed.remove().waits.forEach(wait -> wait.reader.passed(wait.ticket));

@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What a leader tells a follower that wants to answer direct gets. A position alone would not do: a stream that has moved takes messages in
- * another log, and the follower's catalog may not know that yet.
+ * The leader's response to a follower that wants to serve direct gets. A position alone is not enough: a stream that has moved stores messages
+ * in another log, and the follower's catalog may not know that yet.
  *
- * @param position a follower that has applied the log up to here has all that was acknowledged before it asked
- * @param verdicts one for each target of the question
+ * @param position a follower that has applied the log up to here has all that was acknowledged before its request
+ * @param verdicts one for each target of the request
  */
 record ReadIndex(long position, List<Verdict> verdicts) {
 
     static final Call<Question, ReadIndex> CALL = new Call<>("read-index", Question.class, ReadIndex.class);
 
     /**
-     * What direct gets are sent to.
+     * The target of direct gets.
      *
      * @param copy the number of the store that answers
      * @param name the stream that they name, which for a mirror may be its origin
@@ -38,7 +38,7 @@ record ReadIndex(long position, List<Verdict> verdicts) {
         LATER
     }
 
-    /** The leader's answer; called on its lane. */
+    /** The leader's response; called on its lane. */
     static CompletableFuture<ReadIndex> of(GroupStores stores, ReplicatedLog log, Question question) {
         List<Verdict> verdicts = new ArrayList<>();
         long awaited = 0;
@@ -62,8 +62,8 @@ record ReadIndex(long position, List<Verdict> verdicts) {
     }
 
     /**
-     * Nobody waits for the commit of an expiry, so that a follower would show the message for a while. New messages take it along at once;
-     * waiting for these would make each get as slow as a publish.
+     * Nothing waits for the commit of an expiry, so a follower would otherwise show the message for a while. New messages get it committed
+     * immediately; waiting for those would make each get as slow as a publish.
      */
     private static long positionToAwait(Stream stream) {
         return stream.committed() < stream.store().lastSequence()

@@ -15,16 +15,16 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Fetches pages of what a store lacks from other replicas of its group, and answers them. Owned by the group's lane. */
+/** Fetches pages of a store's missing data from other replicas of its group, and serves their requests for pages. Owned by the group's lane. */
 final class RepairPages {
     /**
-     * Asks for a page of a store.
+     * A request for a page of a store.
      *
      * @param position the other replica has to have applied the log up to here
      */
     record Question(long store, long position, RepairRequest request) {}
 
-    /** Pages that follow each other, and how many bytes they took on the line. */
+    /** Consecutive pages, and their size on the wire. */
     record Batch(List<RepairPage> pages, long bytes) {
         RepairPage last() {
             return pages.get(pages.size() - 1);
@@ -52,7 +52,7 @@ final class RepairPages {
         this.call = CALL.about(group);
     }
 
-    /** The answer of this replica, once all that it tells of is committed. */
+    /** This replica's response, once all the data in it is committed. */
     static CompletableFuture<byte[]> answer(GroupStores stores, Retries attempts, Question question) {
         return attempts.await(LAG_MAX, () -> stores.canAnswer(question.store, question.position))
                 .thenCompose(hasWaited -> {
@@ -76,7 +76,7 @@ final class RepairPages {
         return sizes.computeIfAbsent(server, any -> new PageSize());
     }
 
-    /** Fails only if not even the first page comes. */
+    /** Fails only if the first page cannot be fetched. */
     CompletableFuture<Batch> fetch(String server, Question first) {
         return fetch(
                 server,

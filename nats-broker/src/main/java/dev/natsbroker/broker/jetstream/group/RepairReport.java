@@ -11,11 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the operator what the streams of a group lack, and how their repair goes on. Owned by the group's lane, except where noted. */
+/** Logs what the streams of a group are missing, and the progress of their repair. Owned by the group's lane, except where noted. */
 final class RepairReport {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 
-    /** A server that has just started takes the others for offline until it has their heartbeats. */
+    /** A server that has just started considers the others offline until it has their heartbeats. */
     private static final Duration QUIET_AT_START = Duration.ofSeconds(3);
 
     /** A group may have thousands of streams that wait for the same reason. */
@@ -37,7 +37,7 @@ final class RepairReport {
         this.loadedAt = context.clusterClock().nanoTime();
     }
 
-    /** Why a store is not complete, or null. Any thread may ask. */
+    /** Why a store is not complete, or null. Callable from any thread. */
     @Nullable
     String problemOf(long number) {
         return problems.get(number);
@@ -61,7 +61,7 @@ final class RepairReport {
                 + member.copy().name() + "': ";
     }
 
-    /** A store lacks something, and has just got so many bytes. */
+    /** Called when an incomplete store has received {@code bytes}. */
     void progress(GroupStores.Member member, long bytes) {
         if (problems.isEmpty()) {
             reportedAt = context.clusterClock().nanoTime();
@@ -95,7 +95,7 @@ final class RepairReport {
                         + " look at 'lost' in its info and at its consumers, and restore it from a backup");
     }
 
-    /** A store is complete, or has gone. */
+    /** Called when a store is complete or was dropped. */
     void ended(long number) {
         untold.remove(number);
         obstacles.remove(number);

@@ -11,33 +11,34 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One try to make a store complete: each other server of the group is asked, in turn, for all that is missing still. Owned by the group's lane.
+ * One attempt to repair a store: requests everything that is still missing from each other server of the group in turn. Owned by the group's
+ * lane.
  */
 final class RepairRound {
     private final StoreRepair repair;
     private final long revision;
     private final Deque<String> servers;
 
-    /** Why not all servers could be asked to the end. */
+    /** Why some servers could not be queried completely. */
     private final Set<String> obstacles = new TreeSet<>();
 
     private RepairPart part = RepairPart.DESCRIPTION;
     private long from = 1;
 
-    /** @param servers in the order in which they are asked */
+    /** @param servers in the order in which they are queried */
     RepairRound(StoreRepair repair, List<String> servers) {
         this.repair = repair;
         this.revision = repair.revision();
         this.servers = new ArrayDeque<>(servers);
     }
 
-    /** The server to ask now; null at the end of the round. */
+    /** The server to query now; null at the end of the round. */
     @Nullable
     String server() {
         return servers.peek();
     }
 
-    /** What to ask it; null if it was asked everything, and then it is the next server's turn. */
+    /** The next request for the current server; null if there is none left, and then it is the next server's turn. */
     @Nullable
     RepairRequest request(int bytesMax) {
         RepairRequest request = repair.request(part, from, bytesMax);
@@ -52,13 +53,13 @@ final class RepairRound {
         from = end + 1;
     }
 
-    /** Passes over the present server for now. */
+    /** Skips the current server for this round. */
     void skip(String reason) {
         obstacles.add("server '" + servers.element() + "', which " + reason);
         next();
     }
 
-    /** Ends the round for a reason that lies with this server. */
+    /** Ends the round because of a local problem. */
     void stop(String awaited) {
         obstacles.add(awaited);
         servers.clear();
@@ -70,12 +71,12 @@ final class RepairRound {
         from = 1;
     }
 
-    /** Whether the round has found or lost anything. Then those who were asked before that have to be asked again. */
+    /** Whether the round has found or lost anything. If so, the servers queried earlier must be queried again. */
     boolean hasChanged() {
         return repair.revision() != revision;
     }
 
-    /** What the store waits for; empty if all servers were asked. */
+    /** What the store waits for; empty if all servers were queried. */
     String awaited() {
         return String.join(", and for ", obstacles);
     }

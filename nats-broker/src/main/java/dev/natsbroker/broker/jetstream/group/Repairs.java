@@ -25,15 +25,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the stores of a group complete that are damaged or have skipped a part of the log. They take turns, a batch at a time, so that a small one
- * does not wait for a large one. Nothing is given up before every server has answered that it lacks the same. Owned by the group's lane, except
- * where noted.
+ * Repairs the stores of a group that are damaged or have skipped part of the log. They take turns, a batch at a time, so that a small store
+ * does not wait for a large one. Data is declared lost only after every server has reported that it lacks it too. Owned by the group's lane,
+ * except where noted.
  */
 final class Repairs {
     private static final int STORES_AT_ONCE = 4;
     private static final Duration RETRY = Duration.ofMillis(500);
 
-    /** A page waits for so long until this replica has applied the log as far as its source had. */
+    /** How long a page waits for this replica to apply the log as far as the page's source had. */
     private static final Duration LAG_MAX = Duration.ofSeconds(10);
 
     private record Turn(GroupStores.Member member, RepairRound round) {}
@@ -70,7 +70,7 @@ final class Repairs {
         return incomplete.isEmpty();
     }
 
-    /** How many messages each incomplete store lacks, by their numbers. Any thread may ask. */
+    /** How many messages each incomplete store lacks, by their numbers. Callable from any thread. */
     Map<Long, Long> missingMessages() {
         return incomplete.values().stream()
                 .collect(Collectors.toMap(
@@ -84,7 +84,7 @@ final class Repairs {
         return report.problemOf(number);
     }
 
-    /** Begins to repair a store if it lacks anything. Its stream must not run meanwhile. */
+    /** Starts to repair a store if it lacks anything. Its stream must not run meanwhile. */
     void review(GroupStores.Member member) {
         report.findings(member);
         if (!member.store().isComplete() && incomplete.put(member.number(), member) == null) {
@@ -109,7 +109,7 @@ final class Repairs {
         return CompletableFuture.allOf(writing.toArray(CompletableFuture[]::new));
     }
 
-    /** Complete replicas first, and of these the followers: the leader has enough to do. */
+    /** Complete replicas first, and among them the followers, to spare the leader. */
     private void beginRound(GroupStores.Member member) {
         LivePeers livePeers = context.livePeers();
         String leader = replica.status().log().leader();
@@ -167,7 +167,7 @@ final class Repairs {
         }
     }
 
-    /** A checkpoint deletes the files that the repair has made needless so far. */
+    /** A checkpoint deletes the files that the repair has made obsolete so far. */
     private void awaitSpace(RepairRound round) {
         round.stop("space on this server's disk: purge or delete what is not needed, or make the disk larger");
         replica.requestCheckpoint();
@@ -189,7 +189,7 @@ final class Repairs {
 
     private CompletableFuture<Void> fetch(String server, Turn turn, RepairRequest request) {
         if (request.part() == RepairPart.MESSAGES && stores.log().isFull()) {
-            awaitSpace(turn.round); // what is left is kept for the logs
+            awaitSpace(turn.round); // the remaining space is reserved for the logs
             return CompletableFuture.completedFuture(null);
         }
         return pages.fetch(server, new RepairPages.Question(turn.member.number(), stores.position(), request))
@@ -228,7 +228,7 @@ final class Repairs {
         });
     }
 
-    /** A store that was changed by half must not be written to a checkpoint. */
+    /** A partly changed store must not be written to a checkpoint. */
     private void install(StoreRepair.Work work) {
         try {
             work.done();

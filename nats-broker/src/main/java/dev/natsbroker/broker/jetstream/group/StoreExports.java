@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Exports the stores of frozen streams to other groups of this server. Owned by the group's lane; {@link #export} is thread-safe. */
 public final class StoreExports {
     /**
-     * An export that is asked for.
+     * A request for an export.
      *
      * @param source the number of the store
      * @param position the stream has not changed after this position of the log
@@ -68,7 +68,7 @@ public final class StoreExports {
             return Retries.unavailable();
         }
         StoreImports.Entry entry = capture(export, StreamDefinition.fromBytes(store.meta()), order);
-        // Stores that are loaded again cut their newest segments back, perhaps while these were being copied.
+        // Reloaded stores truncate their newest segments, possibly while these were being copied.
         return context.write(lane, () -> imports.write(order.target, export, entry))
                 .thenCompose(written -> stores.get() == loaded
                         ? context.write(lane, () -> imports.publish(order.target))

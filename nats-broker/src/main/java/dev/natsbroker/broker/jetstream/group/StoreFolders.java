@@ -19,23 +19,23 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * The folders of a group's stores, each named by the number of its store. Waits for the device.
+ * The directories of a group's stores, each named by the number of its store. Blocks on disk I/O.
  *
- * @param context what the stores stand on
- * @param directory holds the folders
+ * @param context the stores' dependencies
+ * @param directory holds the directories
  */
 record StoreFolders(FileStoreContext context, Path directory) {
 
-    /** For each group, and all groups load at once. Dozens of threads starve the JIT compiler, so that a start runs interpreted for long. */
+    /** Per group, and all groups load concurrently. Dozens of threads starve the JIT compiler, so that startup runs interpreted for a long time. */
     private static final int OPENING_THREADS = 2;
 
-    /** A store with what it says of its stream, which takes too long to read for a lane that opens thousands. */
+    /** A store with its parsed stream definition: parsing is too slow for a lane that opens thousands. */
     record Opened(FileStreamStore store, StreamDefinition definition) {}
 
     /**
-     * Opens stores side by side, and passes each to {@code found}, on any thread.
+     * Opens stores in parallel, and passes each to {@code found}, on any thread.
      *
-     * @param definitions names the stream of a store whose folder does not tell it
+     * @param definitions supplies the definition of a store whose directory lacks it
      */
     void open(GroupNote note, LongFunction<StreamDefinition> definitions, Consumer<Opened> found) throws IOException {
         List<SideBySide.Work> works = new ArrayList<>();
@@ -80,7 +80,7 @@ record StoreFolders(FileStoreContext context, Path directory) {
         return open(number, note, any -> logged.stream());
     }
 
-    /** Makes empty stores side by side, from the definitions by their numbers. */
+    /** Creates empty stores in parallel, from the definitions by store number. */
     List<Opened> create(Map<Long, byte[]> definitions) throws IOException {
         Queue<Opened> made = new ConcurrentLinkedQueue<>();
         List<SideBySide.Work> works = new ArrayList<>();

@@ -16,15 +16,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The stores that other groups of this server have exported for this one. Each waits in a folder until the log imports it. Its methods wait for the
- * device.
- */
+/** The stores that other groups of this server have exported for this one. Each waits in a directory until the log imports it. Blocks on disk I/O. */
 record StoreImports(ImportedFolders folders) {
     private static final String UNFINISHED = ".tmp";
 
     /**
-     * What the log says of a store, for a replica that has no export of it.
+     * The log's description of a store, for a replica that has no export of it.
      *
      * @param definition its stream
      * @param inventory what it holds
@@ -47,7 +44,7 @@ record StoreImports(ImportedFolders folders) {
         return new RecordFile<>(folders.disk(), folder.resolve(ImportedFolders.MARKER), Entry.class);
     }
 
-    /** Writes an export, which counts after {@link #publish}. */
+    /** Writes an export, which takes effect with {@link #publish}. */
     void write(long number, StoreExport export, Entry entry) throws IOException {
         Path unfinished = folder(number, UNFINISHED);
         Folders.make(folders.disk(), folders.waiting());
@@ -70,7 +67,7 @@ record StoreImports(ImportedFolders folders) {
         }
     }
 
-    /** Moves an export among the stores of the group; returns what it consists of, or null if there is none or that is unknown. */
+    /** Moves an export into the group's stores; returns its description, or null if there is no export or its contents are unknown. */
     @Nullable
     Entry take(long number) throws IOException {
         folders.take(Long.toString(number));

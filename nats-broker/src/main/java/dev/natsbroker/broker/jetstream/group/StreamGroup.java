@@ -30,8 +30,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This server's replica of a group of streams. The leader runs them as a single server does, and answers when their effects are committed; the
- * followers apply these effects to their stores as a recovery does. Owned by its lane, except where noted.
+ * This server's replica of a group of streams. The leader runs them as a standalone server does, and responds when their effects are
+ * committed; the followers apply these effects to their stores as a recovery does. Owned by its lane, except where noted.
  */
 public final class StreamGroup implements ReplicaState {
 
@@ -83,7 +83,7 @@ public final class StreamGroup implements ReplicaState {
         return reads;
     }
 
-    /** Gives stores to other groups of this server. Thread-safe. */
+    /** Exports stores to other groups of this server. Thread-safe. */
     public StoreExports exports() {
         return exports;
     }
@@ -105,7 +105,7 @@ public final class StreamGroup implements ReplicaState {
         return lead == null ? Retries.unavailable() : ReadIndex.of(loaded(), replica.log(), question);
     }
 
-    /** What keeps the streams in step with the log. Thread-safe. */
+    /** The replica that keeps the streams in sync with the log. Thread-safe. */
     public Replica replica() {
         return replica;
     }
@@ -116,13 +116,13 @@ public final class StreamGroup implements ReplicaState {
         return loaded == null ? List.of() : loaded.copies();
     }
 
-    /** One of them by its number, or null. Thread-safe. */
+    /** The stream with this store number, or null. Thread-safe. */
     public @Nullable StreamReplica copy(long number) {
         GroupStores loaded = stores;
         return loaded == null ? null : loaded.copy(number);
     }
 
-    /** What the other servers are told of this replica. Thread-safe. */
+    /** The progress reported to the other servers. Thread-safe. */
     public ReplicaProgress progress() {
         GroupStores loaded = stores;
         return new ReplicaProgress(
@@ -136,7 +136,7 @@ public final class StreamGroup implements ReplicaState {
         return loaded == null ? null : loaded.repairs().problemOf(number);
     }
 
-    /** Has the streams refuse messages, so that there stays space to log deletions. Thread-safe. */
+    /** Makes the streams reject messages, to leave space for logging deletions. Thread-safe. */
     public void full(boolean isFull) {
         GroupStores loaded = stores;
         if (loaded != null) {
@@ -195,7 +195,7 @@ public final class StreamGroup implements ReplicaState {
         return loaded != null && loaded.isComplete();
     }
 
-    /** {@inheritDoc} A replica that is catching up acknowledges entries of streams that it cannot serve yet, so that it does not count here. */
+    /** {@inheritDoc} A replica that is catching up acknowledges entries of streams that it cannot serve yet, so it does not count here. */
     @Override
     public boolean mayForget(long index) {
         long complete = host.servers().stream()
@@ -249,7 +249,7 @@ public final class StreamGroup implements ReplicaState {
         return loaded == null ? CompletableFuture.completedFuture(null) : loaded.close();
     }
 
-    /** The log of stores that are only read. */
+    /** The log of read-only stores. */
     private static final class Inspection implements CommandLog {
 
         @Override

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a stream is stored.
  *
- * @param copy names what is stored there: the revision of the catalog that has placed it
+ * @param copy identifies the stored copy: the catalog revision that placed it
  * @param group the id of the group, or {@link #NO_GROUP} for a stream with one replica
  * @param servers the names of the servers that hold it, sorted
  */
 public record Assignment(long copy, long group, List<String> servers) {
 
-    /** In the place of a group: the local journal of a server. */
+    /** The group id of a stream in a server's local journal. */
     public static final long NO_GROUP = 0;
 
     /** Whether a group holds it. */
@@ -21,7 +21,7 @@ public record Assignment(long copy, long group, List<String> servers) {
         return group != NO_GROUP;
     }
 
-    /** Whether none of its servers is heard. */
+    /** Whether all of its servers are offline. */
     public boolean isOfflineIn(LivePeers livePeers) {
         return servers.stream().noneMatch(livePeers::isOnline);
     }

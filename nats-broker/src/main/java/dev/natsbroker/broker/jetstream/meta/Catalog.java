@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which servers, groups and streams a cluster has, as far as this server knows. It holds only what is committed, and never goes back. Changed on
- * the control lane; any thread may read.
+ * This server's view of the cluster's servers, groups and streams. It holds only what is committed, and never rolls back. Changed on the
+ * control lane; any thread may read.
  */
 public final class Catalog {
 
@@ -72,7 +72,7 @@ public final class Catalog {
         return hasLost(group) || rescues.stream().anyMatch(rescue -> rescue.group() == group);
     }
 
-    /** The name of the cluster that a site lies in. */
+    /** The name of the cluster that an assignment is in. */
     public String clusterOf(Assignment assignment) {
         ServerRecord first = servers.get(assignment.servers().get(0));
         return first == null ? "" : first.profile().cluster();
@@ -111,7 +111,7 @@ public final class Catalog {
         return entriesOf(account).values().stream().map(Entry::stream).toList();
     }
 
-    /** The configurations of an account's streams, which follow the changes of this catalog. */
+    /** A live view of the configurations of an account's streams. */
     public AccountStreams configsOf(String account) {
         return new AccountStreams() {
             @Override
@@ -140,22 +140,22 @@ public final class Catalog {
         return accounts.getOrDefault(account, Map.of());
     }
 
-    /** Whether a stream lies in a group, or moves there. Called on the control lane. */
+    /** Whether a stream is assigned to a group, or is moving there. Called on the control lane. */
     public boolean isUsed(GroupRecord group) {
         return loads.streamsIn(group) > 0;
     }
 
-    /** How many streams lie in a group, or move there. Called on the control lane. */
+    /** How many streams are assigned to a group, or are moving there. Called on the control lane. */
     int streamsIn(GroupRecord group) {
         return loads.streamsIn(group);
     }
 
-    /** Whether a stream lies on a server, or moves there. Called on the control lane. */
+    /** Whether a stream is assigned to a server, or is moving there. Called on the control lane. */
     public boolean isUsed(ServerRecord server) {
         return loads.streamsOn(server) > 0;
     }
 
-    /** What all streams but one take. */
+    /** The server loads, excluding one stream. */
     ServerLoads loadsWithout(StreamKey key) {
         return loads.without(find(key));
     }
@@ -190,7 +190,7 @@ public final class Catalog {
         revision = change.revision();
     }
 
-    /** The step from nothing to this. */
+    /** The change from an empty catalog to this one. */
     CatalogChange snapshot() {
         return new CatalogChange(
                 revision,
@@ -202,7 +202,7 @@ public final class Catalog {
                 rescues);
     }
 
-    /** The step from this to a later snapshot. */
+    /** The change from this catalog to a later snapshot. */
     CatalogChange stepTo(CatalogChange snapshot) {
         Set<StreamKey> staying =
                 snapshot.streams().stream().map(StreamRecord::key).collect(Collectors.toSet());

@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * One step of the catalog, as the meta group logs it; its checkpoint is the step from nothing to everything. Filled by who decides it.
+ * One change of the catalog, as the meta group logs it; a checkpoint is the change from an empty catalog to the full one. Filled by the
+ * decision that makes it.
  *
- * @param revision the catalog's after this step
+ * @param revision the catalog's revision after this change
  * @param servers new and changed servers
  * @param groups new groups
  * @param streams new and changed streams
- * @param removedGroups the ids of groups that end
+ * @param removedGroups the ids of removed groups
  * @param removedStreams streams that are deleted
  * @param rescues new rescues
  */
@@ -29,7 +30,7 @@ public record CatalogChange(
         rescues = Objects.requireNonNullElse(rescues, List.of());
     }
 
-    /** Whether it names all that the catalog has: after a rescue of the meta group, servers may have catalogs that differ. */
+    /** Whether it lists the entire catalog: after a rescue of the meta group, the servers' catalogs may differ. */
     boolean isWhole() {
         return rescues.stream().anyMatch(rescue -> rescue.group() == MetaGroup.ID);
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A group in the catalog. Its servers never change: a stream that needs others moves to another group.
  *
- * @param id the revision of the catalog that has made it
+ * @param id the revision of the catalog that created it
  * @param initialMembers the names of its servers, with the ids that their stores had then
  * @param firstLeader the server that leads it at first
  * @param continuation how it continues a group that has lost its majority; null if it has begun empty

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What a program for version 0.1.0 can read of {@code JetStreamView.engine()}, under the name that the engine had then.
+ * The part of {@code JetStreamView.engine()} that programs written for version 0.1.0 can read, under the engine's name in that version.
  *
  * @deprecated use {@code JetStreamProblems.describe}, the meters or the page {@code /jsz}
  */
@@ -13,7 +13,7 @@ import java.util.List;
 public abstract class JetStream {
     protected JetStream() {}
 
-    /** The options in force. */
+    /** The current options. */
     public abstract JetStreamOptions options();
 
     /** Accounts that have stored streams but are not enabled. */
@@ -22,7 +22,7 @@ public abstract class JetStream {
     /** Whether the journal of a lane has failed. */
     public abstract boolean hasFailed();
 
-    /** What the journals of lanes have failed with; empty while all is well. */
+    /** The failures of the lanes' journals; empty if there are none. */
     public abstract List<String> failures();
 
     /** The number of lanes. */

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.meta;
 
 /**
- * Stands between JetStream and the rest of the broker, under its name of version 0.1.0.
+ * Intercepts messages between JetStream and the rest of the broker, under its name in version 0.1.0.
  *
  * @deprecated use {@code NatsFaults} of {@code nats-broker-test}
  */

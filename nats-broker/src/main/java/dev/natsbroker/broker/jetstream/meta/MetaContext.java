@@ -10,11 +10,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What decisions of the meta leader are made of. Used on the control lane.
+ * The inputs of the meta leader's decisions. Used on the control lane.
  *
- * @param catalog what was decided so far
+ * @param catalog the decisions so far
  * @param group commits decisions
- * @param livePeers who is online
+ * @param livePeers the servers that are online
  * @param clock the broker's clock
  * @param uniqueTag the prefix of the tag that the servers of a stream must not share, or null
  */
@@ -25,7 +25,7 @@ public record MetaContext(
         BrokerClock clock,
         @Nullable String uniqueTag) {
 
-    /** Finds the site of a new stream, in {@code cluster} if it fits there. */
+    /** A placer for a new stream, in {@code cluster} if it fits there. */
     StreamPlacer placer(String account, StreamConfig config, String cluster) {
         return placer(account, config, new PlacementRequest(cluster, true, List.of(), Set.of()));
     }
@@ -34,17 +34,20 @@ public record MetaContext(
         return new StreamPlacer(catalog, livePeers, uniqueTag, account, config, request);
     }
 
-    /** Finds another site in the stream's cluster: its messages go to another one only if somebody asks for a move. */
+    /** A placer for another assignment in the stream's cluster: messages go to another cluster only on an explicit move request. */
     StreamPlacer placerInCluster(StreamRecord stream, StreamConfig config, Set<String> avoid) {
         return placer(stream.account(), config, requestOf(stream, clusterOf(stream), false, avoid));
     }
 
-    /** Finds another site in any cluster, in {@code cluster} if the stream fits there. */
+    /** A placer for another assignment in any cluster, preferring {@code cluster}. */
     StreamPlacer placerAnywhere(StreamRecord stream, StreamConfig config, String cluster, Set<String> avoid) {
         return placer(stream.account(), config, requestOf(stream, cluster, true, avoid));
     }
 
-    /** Finds servers with these tags in the place of those to avoid; in another cluster, for all replicas, if the stream's own has none. */
+    /**
+     * A placer that replaces the servers to avoid by servers with these tags; if the stream's cluster has none, all replicas go to another
+     * cluster.
+     */
     StreamPlacer placerWithTags(StreamRecord stream, List<String> tags, Set<String> avoid) {
         return placer(
                 stream.account(),
@@ -58,7 +61,7 @@ public record MetaContext(
         return catalog.clusterOf(move == null ? stream.assignment() : move.target());
     }
 
-    /** As many of its servers as may stay are kept, its leader first. */
+    /** Keeps as many of the stream's servers as possible, its leader first. */
     private PlacementRequest requestOf(StreamRecord stream, String cluster, boolean triesOthers, Set<String> avoid) {
         String leader = stream.assignment().leaderIn(livePeers);
         List<String> keep = stream.assignment().servers().stream()
@@ -69,7 +72,7 @@ public record MetaContext(
         return new PlacementRequest(cluster, triesOthers, keep, avoided);
     }
 
-    /** The stream on its way to what {@code placer} finds, instead of where it was going. */
+    /** The stream with a move to the assignment that {@code placer} finds, replacing any earlier move. */
     StreamRecord moving(StreamRecord stream, StreamPlacer placer, CatalogChange change) {
         Move before = stream.move();
         return stream.moving(

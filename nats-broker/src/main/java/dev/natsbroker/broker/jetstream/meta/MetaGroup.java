@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /** The catalog as the state of a replicated log. Its leader decides one change at a time. Owned by the control lane. */
 public final class MetaGroup implements ReplicaState {
 
-    /** Stands for the meta group among the ids of groups. */
+    /** The group id of the meta group. */
     public static final long ID = -1;
 
-    /** More than the servers that were given up can have decided unseen. */
+    /** More revisions than the abandoned servers can have committed unseen. */
     private static final long SKIPPED_REVISIONS = 1_000_000_000;
 
     /** Is notified on the control lane. */
@@ -30,7 +30,7 @@ public final class MetaGroup implements ReplicaState {
         /** The catalog has changed. */
         void changed(CatalogChange change);
 
-        /** This server has become the meta leader, or is so no more. */
+        /** This server has gained or lost the meta leadership. */
         void roleChanged();
     }
 
@@ -48,17 +48,17 @@ public final class MetaGroup implements ReplicaState {
         this.listener = listener;
     }
 
-    /** The log that follows is that of this epoch. */
+    /** Switches to the log of this epoch. */
     public void enter(MetaEpoch epoch) {
         lossyEpoch = epoch.lastLossy();
     }
 
-    /** The term in which this server leads, or null; any thread may ask. */
+    /** The term in which this server leads, or null; callable from any thread. */
     public @Nullable LeaderTerm term() {
         return term;
     }
 
-    /** Whether this server leads; any thread may ask. */
+    /** Whether this server leads; callable from any thread. */
     public boolean isLeader() {
         return term != null;
     }
@@ -92,7 +92,7 @@ public final class MetaGroup implements ReplicaState {
         return lossyEpoch != 0 && catalog.rescues().stream().noneMatch(rescue -> rescue.epoch() == lossyEpoch);
     }
 
-    /** The first change of an epoch that may have lost some: its revision is beyond all fences and numbers that those have left on any disk. */
+    /** The first change of an epoch that may have lost changes: its revision exceeds all fences and numbers that those have left on any disk. */
     private CatalogChange rescue() {
         CatalogChange all = catalog.snapshot();
         long revision = all.revision() + SKIPPED_REVISIONS;
@@ -110,12 +110,12 @@ public final class MetaGroup implements ReplicaState {
         });
     }
 
-    /** All that the catalog has, for {@link #learn} on another server. */
+    /** The entire catalog, for {@link #learn} on another server. */
     public CatalogChange snapshot() {
         return catalog.snapshot();
     }
 
-    /** Takes a later catalog that has not come by the log. A leader has the latest one. */
+    /** Adopts a later catalog that did not arrive through the log. A leader has the latest one. */
     public void learn(CatalogChange snapshot) {
         if (!isLeader()) {
             take(catalog.stepTo(snapshot));
@@ -126,7 +126,7 @@ public final class MetaGroup implements ReplicaState {
         return Codec.decode(bytes, CatalogChange.class);
     }
 
-    /** A replica that is loaded again repeats what the catalog has. */
+    /** A reloaded replica replays changes that the catalog already has. */
     private void take(CatalogChange change) {
         if (change.revision() > catalog.revision()) {
             CatalogChange step = change.isWhole() ? catalog.stepTo(change) : change;

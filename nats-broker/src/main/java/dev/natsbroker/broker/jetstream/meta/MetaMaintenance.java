@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * What the meta leader sees to without being asked: it enters servers, moves streams that lack replicas, thaws streams whose move is stuck, and
- * ends groups that nobody uses. Owned by the control lane.
+ * The meta leader's background work: it adds servers, moves streams that lack replicas, unfreezes streams whose move is stuck, and removes
+ * unused groups. Owned by the control lane.
  */
 public final class MetaMaintenance {
 
@@ -35,7 +35,7 @@ public final class MetaMaintenance {
     private CompletableFuture<?> lastMove = CompletableFuture.completedFuture(null);
     private int turn;
 
-    /** The upkeep of the cluster with this charter. */
+    /** Creates the maintenance for the cluster with this bootstrap record. */
     public MetaMaintenance(MetaContext meta, BootstrapRecord bootstrapRecord, ClusterClock clusterClock) {
         this.meta = meta;
         this.moves = new MoveDecisions(meta);
@@ -43,11 +43,12 @@ public final class MetaMaintenance {
         this.clusterClock = clusterClock;
     }
 
-    /** Enters the servers that are new, or have changed. */
+    /** Adds new servers to the catalog, and updates changed ones. */
     public void enterServers() {
         if (meta.group().isLeader() && entering.isDone() && !newServers().isEmpty()) {
             entering = meta.group().decide(change -> {
-                // All are named again: a server that comes from version 0.2.0 has stored them without the newer fields.
+                // All servers are listed again: a server that comes from version 0.2.0 has stored them without the
+                // newer fields.
                 change.servers().addAll(meta.catalog().servers().values());
                 change.servers().addAll(newServers());
             });
@@ -80,7 +81,7 @@ public final class MetaMaintenance {
         });
     }
 
-    /** Looks at all streams and groups; called about once a second. */
+    /** Checks all streams and groups; called about once a second. */
     public void review() {
         if (meta.group().isLeader()) {
             List<StreamRecord> streams = meta.catalog().streams();
@@ -90,7 +91,7 @@ public final class MetaMaintenance {
         }
     }
 
-    /** In turns: those for which there are no servers must not keep the others waiting. */
+    /** Round-robin, so that streams for which there are no servers do not starve the others. */
     private void moveMisplaced(List<StreamRecord> streams) {
         Set<String> removed = meta.catalog().serverNames(true);
         List<StreamRecord> misplaced =
@@ -145,7 +146,7 @@ public final class MetaMaintenance {
                 .collect(Collectors.toSet());
     }
 
-    /** Those of {@code present} that every review has found for at least {@code limit}. */
+    /** The elements of {@code present} that every review has found for at least {@code limit}. */
     private <T> List<T> overdue(Map<T, Long> since, Set<T> present, Duration limit) {
         since.keySet().retainAll(present);
         return present.stream()

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class MoveDecisions {
 
     /**
-     * A move as somebody has seen it. A request about it is refused if the move is not in that state any more.
+     * The stage of a move as a requester has seen it. A request about it is rejected if the move is not in that state any more.
      *
      * @param key the stream
      * @param copy the number of the copy that it goes to
@@ -22,7 +22,7 @@ public final class MoveDecisions {
      */
     public record Stage(StreamKey key, long copy, long frozenAt) {
 
-        /** The present stage of a stream's move; null if there is none. */
+        /** The current stage of a stream's move; null if there is none. */
         public static @Nullable Stage of(@Nullable StreamRecord stream) {
             Move move = stream == null ? null : stream.move();
             return stream == null || move == null
@@ -41,7 +41,7 @@ public final class MoveDecisions {
     }
 
     /**
-     * Moves a stream to servers of its cluster that fit its configuration, unless it is on such.
+     * Moves a stream to servers of its cluster that fit its configuration, unless its current servers do.
      *
      * @param avoid servers that it has to leave
      */
@@ -50,7 +50,7 @@ public final class MoveDecisions {
     }
 
     /**
-     * Moves a stream off a server, to another cluster if its own has no place.
+     * Moves a stream off a server, to another cluster if its own has no suitable server.
      *
      * @param tags what the new servers must have besides the stream's own placement
      */
@@ -115,8 +115,8 @@ public final class MoveDecisions {
     }
 
     /**
-     * A server has started. Its streams with one replica may have come back with less than their targets have copied, as memory streams do, and
-     * would give those sequences to other messages: their moves begin again.
+     * Handles the start of a server. Its streams with one replica may have come back with less than their targets have copied, as memory
+     * streams do, and would reuse those sequences for other messages: their moves restart.
      *
      * @return a revision that the server's earlier runs have not seen
      */
@@ -138,7 +138,7 @@ public final class MoveDecisions {
         change.streams().add(stream.moving(new Move(empty, 0, move.since(), move.origin())));
     }
 
-    /** The target has all that it can have at this stage: a running stream is frozen, a frozen one continues at the target. */
+    /** Advances a move whose target has fetched everything for this stage: a running stream is frozen, a frozen one continues at the target. */
     public CompletableFuture<Long> advance(Stage stage) {
         return meta.group().decide(change -> {
             StreamRecord stream = requireAt(stage);
@@ -161,7 +161,7 @@ public final class MoveDecisions {
         });
     }
 
-    /** Leaves a stream where it is, with the replicas and the placement that it had. */
+    /** Cancels a move, restoring the stream's previous replicas and placement. */
     public CompletableFuture<Long> cancel(StreamKey key) {
         return meta.group().decide(change -> {
             StreamRecord stream = catalog.require(key);

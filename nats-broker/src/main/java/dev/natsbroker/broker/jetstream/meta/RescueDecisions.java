@@ -8,15 +8,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
 /**
- * Replaces a group that has no majority by one that continues it. The catalog makes sure that only one replica is continued, and tells servers that
- * return that theirs has ended. Used by the meta leader, on the control lane; see {@link MetaGroup#decide}.
+ * Replaces a group that has no majority by one that continues it. The catalog makes sure that only one replica is continued, and informs
+ * returning servers that their group has ended. Used by the meta leader, on the control lane; see {@link MetaGroup#decide}.
  *
- * @param meta what the decisions are made of
+ * @param meta the inputs of the decisions
  */
 public record RescueDecisions(MetaContext meta) {
 
     /**
-     * Decides that.
+     * Replaces a group by its continuation.
      *
      * @param servers those of the new group, whose streams run when a majority of them votes
      * @param kept see {@link Rescue#kept}
@@ -43,8 +43,8 @@ public record RescueDecisions(MetaContext meta) {
     }
 
     /**
-     * Fails with 10224 if a server of version 0.2.0 is in the way: as a member it would delete its replica instead of handing it to the new group,
-     * and as any other server it would pass on a catalog that does not say what has to be kept.
+     * Fails with 10224 if a server of version 0.2.0 prevents the rescue: as a member it would delete its replica instead of handing it to the
+     * new group, and as any other server it would pass on a catalog that does not say what has to be kept.
      */
     public void requireSupport(Set<String> servers, boolean isLossless) {
         for (ServerRecord server : meta.catalog().servers().values()) {
@@ -58,8 +58,8 @@ public record RescueDecisions(MetaContext meta) {
     }
 
     /**
-     * A loss cancels a move: its target may have messages whose sequences the stream will give to others. A move in place is always cancelled,
-     * because it needs the servers that are missing.
+     * A loss cancels a move: its target may have messages whose sequences the stream will reuse. A move in place is always canceled, because
+     * it needs the servers that are missing.
      */
     private static StreamRecord continued(StreamRecord stream, Continuation how, GroupRecord next) {
         UnaryOperator<Assignment> renamed = assignment -> assignment.group() == how.earlier()

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the streams of the catalog take of servers and groups. Owned by the control lane. */
+/** The load that the catalog's streams put on servers and groups. Owned by the control lane. */
 final class ServerLoads {
 
     private record Space(String server, StorageType storage) {}
@@ -16,7 +16,7 @@ final class ServerLoads {
     private final Map<Space, Long> reserved = new HashMap<>();
     private final Map<Long, Integer> ofGroups = new HashMap<>();
 
-    /** Counts a stream in the place of another; either may be missing. */
+    /** Replaces the load of one stream by that of another; either may be null. */
     void replace(@Nullable StreamRecord before, @Nullable StreamRecord after) {
         if (before != null) {
             count(before, -1);

@@ -6,7 +6,7 @@ import dev.natsbroker.broker.jetstream.peer.ServerProfile;
  * A server in the catalog.
  *
  * @param name its name
- * @param profile what it has said of itself last
+ * @param profile the profile that it last reported
  * @param removed whether an operator has removed it; it can come back with an empty store
  */
 public record ServerRecord(String name, ServerProfile profile, boolean removed) {}

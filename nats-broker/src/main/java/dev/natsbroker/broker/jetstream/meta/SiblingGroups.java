@@ -16,17 +16,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups that have the same servers as the group of a stream. A stream gets another leader by moving to one of them, so that its neighbours keep
- * theirs. Used on the control lane.
+ * The groups that have the same servers as the group of a stream. A stream gets another leader by moving to one of them, so that the other
+ * streams of its group keep theirs. Used on the control lane.
  *
- * @param catalog what the cluster has
- * @param livePeers who leads
+ * @param catalog the cluster's catalog
+ * @param livePeers knows the leaders
  * @param stream a stream with replicas
  */
 public record SiblingGroups(Catalog catalog, LivePeers livePeers, StreamRecord stream) {
     /**
-     * Whether the stream can move in place. The catalog tells the version of a server that is down. Of the others it may be wrong: what this server
-     * stored while it ran version 0.2.0 lacks that field.
+     * Whether the stream can move in place. The catalog supplies the version of a server that is down. For the other servers it may be wrong:
+     * what this server stored while it ran version 0.2.0 lacks that field.
      */
     public boolean areReachable() {
         Map<String, Heartbeat> online = livePeers.online();
@@ -40,13 +40,13 @@ public record SiblingGroups(Catalog catalog, LivePeers livePeers, StreamRecord s
                 });
     }
 
-    /** Whether no other stream lies in its group. */
+    /** Whether the stream is the only one in its group. */
     public boolean isAlone() {
         GroupRecord own = catalog.groups().get(stream.assignment().group());
         return own != null && catalog.streamsIn(own) == 1;
     }
 
-    /** The one with the fewest streams that a server leads, or null. */
+    /** The group with the fewest streams among those that a server leads, or null. */
     public @Nullable GroupRecord ledBy(String server) {
         return all().filter(group -> server.equals(livePeers.leaderOf(group.id())))
                 .findFirst()
@@ -54,10 +54,10 @@ public record SiblingGroups(Catalog catalog, LivePeers livePeers, StreamRecord s
     }
 
     /**
-     * The successor that leads the fewest streams of these groups, unless it would have to take other streams along. Equal ones take turns, so that
+     * The successor that leads the fewest streams of these groups, unless it would have to take other streams along. Ties rotate, so that
      * repeated step-downs reach every server.
      *
-     * @param chosen the successors of the step-downs that are under way: many at once must not all choose the same
+     * @param chosen the successors of the step-downs that are in progress: concurrent ones must not all choose the same
      */
     public String bestOf(List<String> successors, Collection<String> chosen) {
         boolean hasFreeGroup = unused() != null || mayGrow();
@@ -76,7 +76,7 @@ public record SiblingGroups(Catalog catalog, LivePeers livePeers, StreamRecord s
                 .sum();
     }
 
-    /** One without streams that has a leader or can elect one, or null. */
+    /** A group without streams that has a leader or can elect one, or null. */
     public @Nullable GroupRecord unused() {
         return all().filter(group -> !catalog.isUsed(group) && canElect(group))
                 .min(Comparator.comparing(group -> livePeers.leaderOf(group.id()) == null))
@@ -87,14 +87,14 @@ public record SiblingGroups(Catalog catalog, LivePeers livePeers, StreamRecord s
         return livePeers.leaderOf(group.id()) != null || group.initialMembers().equals(presentStores());
     }
 
-    /** Elections may leave all groups with one server again and again: without a bound each would add groups. */
+    /** Elections may repeatedly leave one server leading all groups; without a bound, groups would be added each time. */
     public boolean mayGrow() {
         return all().count() < 2L * stream.assignment().servers().size();
     }
 
     /**
-     * The group to hand over as a whole when no further one may be made: one whose leader keeps another, with the fewest streams of other accounts.
-     * It may be the stream's own.
+     * The group whose leadership is transferred as a whole when no more groups may be created: one whose leader also leads another, with the
+     * fewest streams of other accounts. It may be the stream's own.
      */
     public @Nullable GroupRecord spare() {
         Map<Long, Long> foreign = catalog.streams().stream()
@@ -123,7 +123,7 @@ public record SiblingGroups(Catalog catalog, LivePeers livePeers, StreamRecord s
         return stores;
     }
 
-    /** Those with the fewest streams first. */
+    /** The groups, those with the fewest streams first. */
     Stream<GroupRecord> all() {
         return withOwn().filter(group -> group.id() != stream.assignment().group());
     }

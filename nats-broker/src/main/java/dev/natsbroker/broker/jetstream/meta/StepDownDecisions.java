@@ -4,21 +4,22 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Gives single streams other leaders, by way of {@link SiblingGroups}. Used by the meta leader, on the control lane; see {@link MetaGroup#decide}.
+ * Changes the leaders of single streams, using {@link SiblingGroups}. Used by the meta leader, on the control lane; see
+ * {@link MetaGroup#decide}.
  *
- * @param meta what the decisions are made of
+ * @param meta the inputs of the decisions
  */
 public record StepDownDecisions(MetaContext meta) {
     /**
      * A stream that another server is to lead.
      *
      * @param key the stream
-     * @param copy the number of its present copy: the request is refused if it has moved meanwhile
+     * @param copy the number of its current copy: the request is rejected if it has moved meanwhile
      * @param server the next leader
      */
     public record Request(StreamKey key, long copy, String server) {}
 
-    /** Makes a sibling for the server to lead, unless there is one without streams, or there are enough. */
+    /** Creates a sibling group for the server to lead, unless there is an empty one or there are enough. */
     public CompletableFuture<Long> addGroup(Request request) {
         return meta.group().decide(change -> {
             SiblingGroups siblings = siblingsOf(request);
@@ -28,7 +29,7 @@ public record StepDownDecisions(MetaContext meta) {
         });
     }
 
-    /** Begins a move in place to a sibling that the server leads. */
+    /** Starts a move in place to a sibling that the server leads. */
     public CompletableFuture<Long> begin(Request request) {
         return meta.group().decide(change -> {
             SiblingGroups siblings = siblingsOf(request);

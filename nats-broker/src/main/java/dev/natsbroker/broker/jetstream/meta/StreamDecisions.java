@@ -32,7 +32,7 @@ public final class StreamDecisions {
         this.catalog = meta.catalog();
     }
 
-    /** Creates a stream, in {@code cluster} if it can be placed there, or finds the same one. */
+    /** Creates a stream, in {@code cluster} if it can be placed there, or finds an existing one with the same configuration. */
     public CompletableFuture<Long> create(JetStreamAccount account, StreamConfigRequest request, String cluster) {
         return meta.group().decide(change -> {
             StreamConfig config = admission(account).forCreate(request.config(), request.pedantic());
@@ -104,14 +104,14 @@ public final class StreamDecisions {
                         .forEach(stream -> change.removedStreams().add(stream.key())));
     }
 
-    /** Takes a stream into the catalog where it is, unless another one has its name or its subjects. */
+    /** Adds a stream to the catalog at its current location, unless another stream has its name or its subjects. */
     public CompletableFuture<Long> adopt(UnplacedStream found) {
         return meta.group().decide(change -> {
             StreamRecord known = catalog.find(new StreamKey(found.account, found.config.name()));
             if (known != null
                     && known.created().equals(found.created)
                     && known.assignment().servers().equals(List.of(found.server))) {
-                return; // the answer to an earlier request was lost
+                return; // the response to an earlier request was lost
             }
             if (known != null) {
                 throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();

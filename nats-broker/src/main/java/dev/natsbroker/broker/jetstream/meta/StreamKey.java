@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.meta;
 
 /**
- * Names a stream in the whole cluster.
+ * Identifies a stream in the cluster.
  *
  * @param account the name of its account
  * @param name its own name

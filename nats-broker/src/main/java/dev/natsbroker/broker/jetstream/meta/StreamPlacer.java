@@ -21,10 +21,10 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the site for one stream: first its servers, then one of the few groups that these have together. Used once, on the control lane. */
+/** Finds the assignment for one stream: first its servers, then one of the few groups that they share. Used once, on the control lane. */
 final class StreamPlacer {
 
-    /** A server with so many groups gets no further one if the stream fits into any that exists. */
+    /** A server with this many groups gets no more if the stream fits into an existing one. */
     private static final int GROUPS_OF_SERVER = 12;
 
     private static final String EXCLUDED = "!jetstream";
@@ -64,12 +64,12 @@ final class StreamPlacer {
         return tag.regionMatches(true, 0, prefix, 0, prefix.length());
     }
 
-    /** Whether the stream may lie on exactly these servers. */
+    /** Whether the stream may be placed on exactly these servers. */
     boolean fits(Collection<String> names) {
         return names.size() == config.numReplicas() && choose(recordsOf(names)).size() == names.size();
     }
 
-    /** Whether these servers can reserve what the stream asks for. */
+    /** Whether these servers can reserve the space that the stream needs. */
     boolean hasSpace(Collection<String> names) {
         return recordsOf(names).stream().allMatch(server -> loads.hasSpace(server, config));
     }
@@ -81,7 +81,7 @@ final class StreamPlacer {
     }
 
     /**
-     * The site; a group that it needs is added to {@code change}.
+     * The assignment; a new group that it needs is added to {@code change}.
      *
      * @throws JetStreamException 10005 with the reasons, if there are not enough servers
      */
@@ -181,7 +181,7 @@ final class StreamPlacer {
                 change.revision(), group.id(), group.servers().stream().sorted().toList());
     }
 
-    /** Servers have one group together for each of them, so that each can lead one. */
+    /** A set of servers shares as many groups as it has servers, so that each can lead one. */
     private GroupRecord groupOf(List<ServerRecord> chosen, CatalogChange change) {
         Map<String, String> stores = new LinkedHashMap<>();
         chosen.forEach(server -> stores.put(server.name(), server.profile().store()));

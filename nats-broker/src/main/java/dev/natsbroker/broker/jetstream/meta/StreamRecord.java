@@ -8,13 +8,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream in the catalog. Its consumers are not there: they live in its store.
+ * A stream in the catalog. Its consumers are not in the catalog, but in its store.
  *
  * @param account the name of its account
  * @param created when it was created
  * @param config its configuration
  * @param assignment where it is stored
- * @param move where it goes, or null
+ * @param move its move in progress, or null
  * @param evacuated the servers that it has to leave as soon as there are others
  */
 public record StreamRecord(
@@ -25,7 +25,7 @@ public record StreamRecord(
         @Nullable Move move,
         List<String> evacuated) {
 
-    /** A server is forgotten when the stream has left it. Older catalogs have no such list. */
+    /** A server is dropped from the evacuated list once the stream has left it. Older catalogs have no such list. */
     public StreamRecord {
         evacuated = Objects.requireNonNullElse(evacuated, List.<String>of()).stream()
                 .filter(server -> assignment.servers().contains(server)
@@ -50,12 +50,12 @@ public record StreamRecord(
         return move == null ? 0 : move.frozenAt();
     }
 
-    /** Whether it is on its way to another group of its servers; see {@link Move#inPlace}. */
+    /** Whether it is moving to another group of the same servers; see {@link Move#inPlace}. */
     public boolean movesInPlace() {
         return move != null && move.inPlace();
     }
 
-    /** Where it is, and where it goes. */
+    /** Its current assignment, and the target of its move. */
     public List<Assignment> assignments() {
         return move == null ? List.of(assignment) : List.of(assignment, move.target());
     }

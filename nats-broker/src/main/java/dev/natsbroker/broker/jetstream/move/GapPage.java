@@ -5,9 +5,9 @@ import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import java.util.stream.LongStream;
 
 /**
- * Sequences that have left a store, which its copy may still have. Written and applied on the lanes of the stores.
+ * Sequences deleted from a store that its copy may still have. Written and applied on the lanes of the stores.
  *
- * @param first everything before this sequence has left
+ * @param first everything before this sequence is deleted
  * @param bounds the first and the last sequence of each later gap
  * @param next where the next page begins; 0 if this is the last one
  */

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a stream that has stopped holds besides its messages. Written and applied on the lanes of the stores.
+ * A stopped stream's state besides its messages. Written and applied on the lanes of the stores.
  *
  * @param config its configuration, which may have changed since the move began: old limits would remove messages
- * @param note what it has noted of its clock and its sources
+ * @param note its note, with the state of its clock and its sources
  * @param consumers its consumers
  */
 public record LastPage(StreamConfig config, byte[] note, List<Kept> consumers) {
@@ -20,8 +20,8 @@ public record LastPage(StreamConfig config, byte[] note, List<Kept> consumers) {
     /**
      * A consumer.
      *
-     * @param definition what it is
-     * @param state how far it has come
+     * @param definition its definition
+     * @param state its delivery and ack state
      */
     public record Kept(byte[] definition, byte[] state) {}
 
@@ -36,7 +36,7 @@ public record LastPage(StreamConfig config, byte[] note, List<Kept> consumers) {
                         .toList());
     }
 
-    /** Puts it in the place of what the copy has. */
+    /** Replaces the copy's state with this page. */
     public void apply(StreamReplica copy) {
         Map<ConsumerDefinition, ConsumerState> states = new LinkedHashMap<>();
         for (Kept kept : consumers) {

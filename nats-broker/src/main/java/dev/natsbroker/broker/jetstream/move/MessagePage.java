@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * What a store holds of a range of sequences. Written and applied on the lanes of the stores.
+ * The contents of a store for a range of sequences. Written and applied on the lanes of the stores.
  *
  * <pre>
  *   page      | ids | 0 u64 | messages | 0 u64 | end of the range u64 | the store's last sequence u64 | its last time i64 |

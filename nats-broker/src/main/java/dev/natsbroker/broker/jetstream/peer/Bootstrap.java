@@ -11,15 +11,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets servers without a cluster agree on the one that founds it. Each backs the first name that it hears, and stays with that server for as long
- * as the server backs itself. A server founds when it is connected to a majority of the configured servers and all that it hears back it. Two
- * majorities share a server, so that there are never two founders. Owned by the control lane.
+ * Lets servers without a cluster agree on the server that bootstraps it. Each backs the first name that it hears, and stays with that server
+ * for as long as the server backs itself. A server bootstraps when it is connected to a majority of the configured servers and all servers
+ * that it hears back it. Any two majorities overlap, so two servers never both bootstrap. Owned by the control lane.
  */
 public final class Bootstrap {
 
-    /** How long nothing has to change, so that servers that start together found together. */
+    /** The quiet period before a bootstrap, so that servers that start together bootstrap together. */
     private static final Duration CALM = Duration.ofMillis(200);
-    /** The same if there may be servers with JetStream that no route tells of. */
+    /** The quiet period if there may be JetStream servers that no route reveals. */
     private static final Duration CALM_IN_DOUBT = Duration.ofSeconds(2);
 
     private final String self;
@@ -37,7 +37,7 @@ public final class Bootstrap {
         this.backs = self;
     }
 
-    /** The server that this one wants to found the cluster. */
+    /** The server that this one backs for bootstrapping the cluster. */
     public String backs() {
         return backs;
     }
@@ -45,7 +45,7 @@ public final class Bootstrap {
     /**
      * The cluster to belong to, or null if there is none yet.
      *
-     * @param online the servers that are heard, this one included
+     * @param online the online servers, this one included
      */
     public @Nullable BootstrapRecord consider(SortedMap<String, Heartbeat> online, Topology around) {
         List<BootstrapRecord> heard = chartersOf(online);

@@ -4,16 +4,16 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Map;
 
 /**
- * How a JetStream cluster began. It never changes.
+ * The record of a JetStream cluster's bootstrap. It never changes.
  *
- * @param id tells this cluster from all others, also from one of the same name
+ * @param id distinguishes this cluster from all others, also from one of the same name
  * @param initialMembers the names of the first servers, with the ids of their stores
- * @param firstLeader the server that has founded it
+ * @param firstLeader the server that bootstrapped it
  */
 public record BootstrapRecord(
         String id, @JsonProperty("founders") Map<String, String> initialMembers, String firstLeader) {
 
-    /** The id becomes the name of a folder. */
+    /** The id becomes the name of a directory. */
     public BootstrapRecord {
         if (!id.matches("[0-9a-f]{1,16}")) {
             throw new IllegalArgumentException("The id of a cluster has up to 16 hexadecimal digits, not: " + id);

@@ -1,15 +1,15 @@
 package dev.natsbroker.broker.jetstream.peer;
 
 /**
- * A question that one server asks another.
+ * A type of remote call between servers.
  *
- * @param name tells it from all others on the wire
- * @param question what is asked
- * @param answer what is answered
+ * @param name identifies it on the wire
+ * @param question the request type
+ * @param answer the response type
  */
 public record Call<Q, A>(String name, Class<Q> question, Class<A> answer) {
 
-    /** The same question about one of several things. */
+    /** The same call, addressed to one of several targets. */
     public Call<Q, A> about(String thing) {
         return new Call<>(name + ':' + thing, question, answer);
     }

@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
- * Questions to the servers of a cluster, this one included, and their answers. Thread-safe.
+ * Remote calls to the servers of a cluster, including this one. Thread-safe.
  *
  * <pre>
- *   | kind u8 | number u64 | name length u8 | name | body |      only a question has a name
+ *   | kind u8 | number u64 | name length u8 | name | body |      only a request has a name
  * </pre>
  */
 public final class Calls implements AutoCloseable {
@@ -41,7 +41,7 @@ public final class Calls implements AutoCloseable {
     private final Map<String, Function<ByteBuffer, CompletableFuture<byte[]>>> handlers = new ConcurrentHashMap<>();
     private final Runnable listening;
 
-    /** @param firstNumber random, so that a late answer to an earlier run of this server matches no question */
+    /** @param firstNumber random, so that a late response to an earlier run of this server matches no request */
     public Calls(String self, String clusterId, PeerNetwork network, ClusterClock clusterClock, long firstNumber) {
         this.self = self;
         this.topic = "calls-" + clusterId;
@@ -51,7 +51,7 @@ public final class Calls implements AutoCloseable {
         this.listening = network.listen(topic, this::receive);
     }
 
-    /** Has {@code handler} answer a question, on {@code owner}. */
+    /** Registers {@code handler} for a call; it runs on {@code owner}. */
     public <Q, A> void answer(Call<Q, A> call, Executor owner, Function<Q, CompletableFuture<A>> handler) {
         handlers.put(
                 call.name(),
@@ -60,21 +60,21 @@ public final class Calls implements AutoCloseable {
                         .thenApply(Codec::encode));
     }
 
-    /** Answers a question no more. */
+    /** Unregisters the handler of a call. */
     public void forget(Call<?, ?> call) {
         handlers.remove(call.name());
     }
 
     /**
-     * Asks a server.
+     * Calls a server.
      *
-     * @return completes on {@code owner}; fails with the {@link JetStreamException} of the other server, or with 10008 if that does not answer
+     * @return completes on {@code owner}; fails with the {@link JetStreamException} of the other server, or with 10008 if it does not respond
      */
     public <Q, A> CompletableFuture<A> ask(String server, Call<Q, A> call, Q question, Executor owner) {
         return ask(server, call, question, owner, TIMEOUT);
     }
 
-    /** The same with another timeout, for large answers. */
+    /** Calls a server with a custom timeout, for large responses. */
     public <Q, A> CompletableFuture<A> ask(
             String server, Call<Q, A> call, Q question, Executor owner, Duration timeout) {
         long number = numbers.incrementAndGet();
@@ -91,7 +91,7 @@ public final class Calls implements AutoCloseable {
                 .thenApply(body -> Codec.decode(body, call.answer()));
     }
 
-    /** For questions that are too frequent for a timer each: the caller cancels the future if no answer comes. */
+    /** Calls a server without a timeout, for calls too frequent for a timer each: the caller cancels the future if no response arrives. */
     public <Q, A> CompletableFuture<A> askUntilCancelled(String server, Call<Q, A> call, Q question, Executor owner) {
         long number = numbers.incrementAndGet();
         CompletableFuture<A> answer = ask(number, server, call, question, owner);
@@ -128,7 +128,7 @@ public final class Calls implements AutoCloseable {
             case QUESTION -> handle(from, number, new String(name, StandardCharsets.US_ASCII), bytes);
             case ANSWER -> take(number).complete(bytes);
             case REFUSAL -> refuse(number, errorIn(bytes));
-            default -> {} // of a later version
+            default -> {} // a message kind of a later version
         }
     }
 
@@ -164,7 +164,7 @@ public final class Calls implements AutoCloseable {
         take(number).completeExceptionally(error.toException());
     }
 
-    /** Nobody waits for an answer that comes late. */
+    /** A late response has no waiting caller. */
     private CompletableFuture<ByteBuffer> take(long number) {
         return Objects.requireNonNullElseGet(unanswered.remove(number), CompletableFuture::new);
     }

@@ -5,9 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The time between servers. It is not the broker's clock, which a test may stop: a network does not wait for that. Thread-safe.
- */
+/** The clock for timeouts between servers. It is not the broker's clock, which a test may stop: a network does not wait for that. Thread-safe. */
 public interface ClusterClock {
 
     /** The real time. */

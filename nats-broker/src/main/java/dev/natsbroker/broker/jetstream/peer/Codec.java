@@ -20,8 +20,9 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.module.SimpleModule;
 
 /**
- * Writes the records that servers exchange and keep, as JSON; an array of bytes stays as it is. Unknown and missing fields are accepted, so that
- * two versions can work together. The names of the fields are a released format: a renamed component keeps its own by {@code @JsonProperty}.
+ * Encodes the records that servers exchange and store as JSON; byte arrays pass through unchanged. Unknown and missing fields are accepted, so
+ * that two versions can work together. The names of the fields are a released format: a renamed component keeps its old name through
+ * {@code @JsonProperty}.
  */
 public final class Codec {
 

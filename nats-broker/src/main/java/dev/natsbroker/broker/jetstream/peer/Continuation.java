@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * How a group has begun that continues one without a majority: with the replica of one server, which admits the others.
+ * The origin of a group that continues one that lost its majority: it starts from one server's replica, which then admits the others.
  *
  * @param earlier the id of the group that has ended; for the meta group, of its {@link MetaEpoch}
- * @param initialMembers those of the earlier group
+ * @param initialMembers the initial members of the earlier group
  * @param survivor the server whose replica counts
  * @param store the id of that server's store
  * @param isLossless whether that replica is sure to have all that was committed, so that the others can keep what they have
@@ -26,7 +26,7 @@ public record Continuation(
         initialMembers = Map.copyOf(initialMembers);
     }
 
-    /** The founders of the new group: no store has such an id, so that no server begins its log with nothing. */
+    /** The initial members of the new group, with an id that no store has, so that no server bootstraps an empty log. */
     public static Map<String, String> withoutStores(Collection<String> servers) {
         return servers.stream().collect(Collectors.toMap(server -> server, server -> ""));
     }

@@ -8,16 +8,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a JetStream server tells all others, again and again.
+ * The periodic announcement of a JetStream server to all others.
  *
  * @param profile what kind of server it is
- * @param bootstrapRecord the cluster that it belongs to; null until it has found one
- * @param backs without a cluster: the server that it wants to found one
+ * @param bootstrapRecord the cluster that it belongs to; null until it has joined one
+ * @param backs without a cluster: the server that it backs for bootstrapping one
  * @param leads the groups whose streams it serves, with their terms
- * @param usage what the streams that it leads hold; null if that has not changed
- * @param presence whether it stays
- * @param clockMillis what its clock shows, since 1970; 0 if it does not tell
- * @param isExtension whether it has joined over a leaf node connection: it leaves the lead of the meta group to the hub
+ * @param usage the usage of the streams that it leads; null if unchanged
+ * @param presence whether it is staying or leaving
+ * @param clockMillis its wall clock time, since 1970; 0 if not reported
+ * @param isExtension whether it has joined over a leaf node connection: it leaves the leadership of the meta group to the hub
  * @param replicas its replicas by the names of their groups; null from version 0.2.0
  * @param recovery what it knows of rescues and of other clusters
  */
@@ -41,12 +41,12 @@ public record Heartbeat(
         GONE
     }
 
-    /** Refuses one that is not complete. */
+    /** Rejects an incomplete heartbeat. */
     public Heartbeat {
         Objects.requireNonNull(profile);
         Objects.requireNonNull(backs);
         Objects.requireNonNull(presence);
         leads = Map.copyOf(leads);
-        recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE); // version 0.2.0 tells none
+        recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE); // version 0.2.0 sends none
     }
 }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The JetStream servers that this one hears, itself included. Changed on the control lane; any thread may read. */
+/** The JetStream servers from which this one receives heartbeats, itself included. Changed on the control lane; any thread may read. */
 public final class LivePeers {
 
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
@@ -22,12 +22,12 @@ public final class LivePeers {
 
     private final Map<BootstrapRecord, Long> rescuedAt = new ConcurrentHashMap<>();
 
-    /** One that has heard nobody. */
+    /** Starts with no known servers. */
     public LivePeers(ClusterClock clusterClock) {
         this.clusterClock = clusterClock;
     }
 
-    /** Notes the latest heartbeat of a server. */
+    /** Records the latest heartbeat of a server. */
     public void heard(String server, Heartbeat heartbeat) {
         Heard before = servers.get(server);
         List<Usage> usage = Objects.requireNonNullElse(heartbeat.usage(), before == null ? List.of() : before.usage);
@@ -37,7 +37,7 @@ public final class LivePeers {
         }
     }
 
-    /** The latest revision of a cluster's catalog at which, as any server has said, replicas were given up. */
+    /** The latest revision of a cluster's catalog at which replicas were abandoned, as reported by any server. */
     public long rescuedAt(BootstrapRecord cluster) {
         return rescuedAt.getOrDefault(cluster, 0L);
     }
@@ -58,13 +58,13 @@ public final class LivePeers {
                 && !clusterClock.hasPassed(SILENCE_MAX, heard.atNanos);
     }
 
-    /** Whether a server was heard a moment ago. */
+    /** Whether a server has sent a heartbeat recently. */
     public boolean isOnline(String server) {
         Heard heard = servers.get(server);
         return heard != null && isRecent(heard);
     }
 
-    /** The time since a server was heard; 0 if it never was. */
+    /** The time since a server's last heartbeat; 0 if there was none. */
     public long silentNanos(String server) {
         Heard heard = servers.get(server);
         return heard == null ? 0 : clusterClock.nanoTime() - heard.atNanos;
@@ -76,7 +76,7 @@ public final class LivePeers {
         return heard != null && isRecent(heard) && heard.heartbeat.presence() == Heartbeat.Presence.STAYING;
     }
 
-    /** What a server has said last of its replica of a group. */
+    /** The progress that a server last reported for its replica of a group. */
     public ReplicaProgress progressOf(String server, String group) {
         Heard heard = servers.get(server);
         if (heard == null) {
@@ -88,7 +88,7 @@ public final class LivePeers {
                 : replicas.getOrDefault(group, ReplicaProgress.UNKNOWN);
     }
 
-    /** Whether a server runs version 0.2.0, which gives other replicas all its files or nothing. */
+    /** Whether a server runs version 0.2.0, which can only send all its files to other replicas. */
     public boolean copiesFilesOnly(String server) {
         Heard heard = servers.get(server);
         return heard != null && heard.heartbeat.replicas() == null;
@@ -108,7 +108,7 @@ public final class LivePeers {
         return leader;
     }
 
-    /** What the servers that are online have reported. */
+    /** The usage reported by the online servers. */
     public List<Usage> usage() {
         return servers.values().stream()
                 .filter(this::isRecent)

@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which log is that of the meta group: each time that the group is continued without a majority it gets a new one. No log can decide that, so it
- * spreads by heartbeats.
+ * Identifies the current log of the meta group, which gets a new log each time it is continued without a majority. No log can decide that, so
+ * the epoch spreads through heartbeats.
  *
  * @param history the random ids of all epochs after the first, ending with this one's
  * @param lastLossy the latest of them that may have lost changes of the catalog; 0 for none
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record MetaEpoch(
         List<Long> history, long lastLossy, @Nullable Continuation continuation) {
 
-    /** That of a cluster which has never lost its majority. */
+    /** The epoch of a cluster that has never lost its majority. */
     public static final MetaEpoch FIRST = new MetaEpoch(List.of(), 0, null);
 
     /** Copies the list. */
@@ -23,12 +23,12 @@ public record MetaEpoch(
         history = List.copyOf(history);
     }
 
-    /** The name of the folder of an epoch's replica, and the end of the name of its group. */
+    /** The directory name of an epoch's replica, and the suffix of its group name. */
     public static String nameOf(long id) {
         return id == 0 ? "meta" : "meta-" + Long.toHexString(id);
     }
 
-    /** 0 for the first. */
+    /** The id of this epoch; 0 for the first. */
     public long id() {
         return history.isEmpty() ? 0 : history.get(history.size() - 1);
     }
@@ -46,7 +46,7 @@ public record MetaEpoch(
                 && history.subList(0, other.history.size()).equals(other.history);
     }
 
-    /** Whether the two were continued apart from each other. */
+    /** Whether the two were continued independently. */
     public boolean divergesFrom(MetaEpoch other) {
         return id() != other.id() && !isAfter(other) && !other.isAfter(this);
     }

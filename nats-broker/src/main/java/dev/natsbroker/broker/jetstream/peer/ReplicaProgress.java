@@ -5,14 +5,14 @@ import java.util.Map;
 /**
  * How complete a server's replica of a group is.
  *
- * @param completeAt the highest index of the log at which none of its streams has lacked anything; -1 if there was none in this run
- * @param incomplete the streams that lack something now, by the numbers of their stores, with how many messages
+ * @param completeAt the highest log index at which all of its streams were complete; -1 if there was none in this run
+ * @param incomplete the number of missing messages of each incomplete stream, by store number
  */
 public record ReplicaProgress(long completeAt, Map<Long, Long> incomplete) {
-    /** Of a replica that nobody has heard of. */
+    /** For a replica that has not reported. */
     static final ReplicaProgress UNKNOWN = new ReplicaProgress(-1, Map.of());
 
-    /** Of a server of version 0.2.0, which follows a log only when it has everything. */
+    /** For a server of version 0.2.0, which follows a log only when it is complete. */
     static final ReplicaProgress ALWAYS_COMPLETE = new ReplicaProgress(Long.MAX_VALUE, Map.of());
 
     /** Copies the map. */

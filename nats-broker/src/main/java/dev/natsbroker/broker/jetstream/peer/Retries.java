@@ -10,9 +10,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Repeats what fails while the cluster is changing. Used on the owner's thread, where all futures complete.
+ * Retries operations that fail while the cluster is changing. Used on the owner's thread, where all futures complete.
  *
- * @param clusterClock the time between attempts
+ * @param clusterClock times the attempts
  * @param owner runs the attempts
  */
 public record Retries(ClusterClock clusterClock, Executor owner) {
@@ -20,7 +20,7 @@ public record Retries(ClusterClock clusterClock, Executor owner) {
     private static final long PAUSE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int PAUSE_SHARE = 8;
 
-    /** The result of the first attempt that succeeds, or the last failure when patience ends. */
+    /** The result of the first attempt that succeeds, or the last failure after the timeout. */
     public <T> CompletableFuture<T> repeat(Duration timeout, Supplier<CompletableFuture<T>> attempt) {
         return repeat(timeout, attempt, clusterClock.nanoTime());
     }
@@ -39,7 +39,7 @@ public record Retries(ClusterClock clusterClock, Executor owner) {
                 });
     }
 
-    /** Whether {@code condition} has come true before patience ended. */
+    /** Whether {@code condition} became true before the timeout. */
     public CompletableFuture<Boolean> await(Duration timeout, BooleanSupplier condition) {
         return repeat(
                         timeout,
@@ -54,7 +54,7 @@ public record Retries(ClusterClock clusterClock, Executor owner) {
         return CompletableFuture.failedFuture(JetStreamError.CLUSTER_NOT_AVAILABLE.toException());
     }
 
-    /** Begins work; what it throws fails the future. */
+    /** Starts work; an exception that it throws fails the future. */
     public static <T> CompletableFuture<T> guarded(Supplier<CompletableFuture<T>> work) {
         try {
             return work.get();
@@ -63,7 +63,7 @@ public record Retries(ClusterClock clusterClock, Executor owner) {
         }
     }
 
-    /** What a future has failed with, without the wrappers of its stages. */
+    /** The cause of a future's failure, without the wrappers of its stages. */
     public static Throwable causeOf(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? causeOf(cause) : failure;

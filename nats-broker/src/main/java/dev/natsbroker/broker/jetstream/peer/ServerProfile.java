@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What decides whether a stream may be placed on a server.
+ * The properties of a server that matter for stream placement.
  *
- * @param store the id of its store, which is another one after the disk was replaced
+ * @param store the id of its store, which changes when the disk is replaced
  * @param cluster the name of its cluster
  * @param tags its tags
- * @param memoryBytesMax how much it may hold of memory streams
- * @param fileBytesMax how much it may hold of file streams
+ * @param memoryBytesMax its limit for memory streams
+ * @param fileBytesMax its limit for file streams
  * @param importsStores whether it takes part in moves in place; version 0.2.0 does not
  */
 public record ServerProfile(
@@ -33,7 +33,7 @@ public record ServerProfile(
         this(store, cluster, tags, memoryBytesMax, fileBytesMax, true);
     }
 
-    /** Whether it has a tag, in any case of letters. */
+    /** Whether it has a tag, ignoring case. */
     public boolean hasTag(String tag) {
         return tags.stream().anyMatch(tag::equalsIgnoreCase);
     }

@@ -1,4 +1,4 @@
-/** How the JetStream servers of a cluster talk to each other: calls, their encoding, and the time that they run on. */
+/** Communication between the JetStream servers of a cluster: remote calls, their encoding, and their clock. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.peer;

@@ -3,9 +3,9 @@ package dev.natsbroker.broker.jetstream.replica;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.time.Duration;
 
-/** Tells the log whether this replica may stand for election. Owned by the replica's lane. */
+/** Notifies the log whether this replica may become a candidate. Owned by the replica's lane. */
 final class Candidacy {
-    /** For so long a replica that lacks something leaves an election to complete ones. It may have the only log that can win. */
+    /** How long an incomplete replica leaves an election to complete ones. It may have the only log that can win. */
     private static final Duration INCOMPLETE_DELAY = Duration.ofSeconds(2);
 
     private final ReplicaContext context;
@@ -22,7 +22,7 @@ final class Candidacy {
         otherLeaderAt = context.clusterClock().nanoTime();
     }
 
-    /** A replica that has given up a term must lose it before it stands again. */
+    /** A replica that has abandoned a term must lose it before it becomes a candidate again. */
     void gaveUpTerm() {
         hasGivenUpTerm = true;
     }

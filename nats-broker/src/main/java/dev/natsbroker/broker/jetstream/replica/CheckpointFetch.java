@@ -18,17 +18,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Has a replica that is too far behind, or has lost its manifest, go on from the checkpoint of another one. Only the manifest is fetched: the state
- * follows the log at once, and fetches what it lacks meanwhile. Owned by the replica's lane.
+ * Lets a replica that is too far behind, or has lost its manifest, continue from another replica's checkpoint. Only the manifest is fetched:
+ * the state follows the log immediately, and fetches what it lacks meanwhile. Owned by the replica's lane.
  */
 final class CheckpointFetch {
-    /** The manifest of thousands of streams has megabytes, and the line may be slow. */
+    /** The manifest of thousands of streams has megabytes, and the link may be slow. */
     private static final Duration MANIFEST_TIMEOUT = Duration.ofSeconds(20);
 
     /** A server that has just started knows its leader before it has the heartbeats of the others. */
     private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(3);
 
-    /** The files of the replica as they are to be; written in the background, when the state is unloaded. */
+    /** Writes the replica's new files; runs in the background while the state is unloaded. */
     interface Replacement {
         Manifest install() throws IOException;
     }
@@ -49,7 +49,7 @@ final class CheckpointFetch {
         this.state = state;
     }
 
-    /** The least index of a checkpoint that {@code log} continues: an older one is no use to its replica. */
+    /** The lowest checkpoint index from which {@code log} can continue: an older checkpoint is useless to its replica. */
     private static CompletableFuture<Long> startOf(ReplicatedLog log) {
         return log.read(LogPosition.START, 1)
                 .handle((piece, failure) ->
@@ -58,18 +58,18 @@ final class CheckpointFetch {
                                 : LogPosition.START.index());
     }
 
-    /** Names the servers to ask while no voters are known. Called before the log is opened. */
+    /** Sets the servers to query while no voters are known. Called before the log is opened. */
     void knowInitialMembers(Set<String> servers) {
         initialMembers.addAll(servers);
     }
 
-    /** Ends what is being copied soon, for good. */
+    /** Cancels any copy soon, and permanently. */
     void cancel() {
         isCancelled = true;
     }
 
     /**
-     * Asks the other servers of the group in turn for a checkpoint at or after {@code index}; fails if none can be had now.
+     * Requests a checkpoint at or after {@code index} from the group's other servers in turn; fails if none is available now.
      *
      * @param trustsOwn whether this replica's manifest says what its files hold
      */
@@ -95,10 +95,10 @@ final class CheckpointFetch {
                         lane);
     }
 
-    /** Those that send a manifest first, and of these the leader: it is sure to have the log that follows its checkpoint. */
+    /** Servers that send a manifest come first, and among them the leader, which is sure to have the log that follows its checkpoint. */
     private List<String> others(GroupStatus known) {
         Set<String> servers = new LinkedHashSet<>();
-        // A newcomer knows no voters yet, and all founders may have been replaced.
+        // A new member knows no voters yet, and all initial members may have been replaced.
         Optional.ofNullable(known.leader()).ifPresent(servers::add);
         servers.addAll(known.voters().isEmpty() ? initialMembers : new TreeSet<>(known.voters()));
         servers.remove(context.self());

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The last checkpoint of a replica.
  *
- * @param index up to which entry it holds the log's effects
+ * @param index the last entry whose effects it holds
  * @param bytesSince the size of the entries after it
  * @param time when it was written; null if that was not in this run of the server
  * @param nanos how long that took

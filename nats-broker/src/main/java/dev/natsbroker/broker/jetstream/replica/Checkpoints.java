@@ -12,8 +12,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the state of a replica to its files, one checkpoint at a time, so that the log can forget. Files never hold an uncommitted change as
- * part of a checkpoint: a leader's waits until what it has captured is committed. Owned by the replica's lane, except where noted.
+ * Writes the state of a replica to its files, one checkpoint at a time, so that the log can be compacted. Files never hold an uncommitted
+ * change as part of a checkpoint: a leader's checkpoint waits until what it has captured is committed. Owned by the replica's lane, except
+ * where noted.
  */
 final class Checkpoints {
 
@@ -28,9 +29,9 @@ final class Checkpoints {
     private volatile Manifest last = Manifest.EMPTY;
     private volatile @Nullable Instant writtenAt;
     private volatile long writeNanos;
-    /** The checkpoints that the log has not been told of. */
+    /** The checkpoints not yet released to the log for compaction. */
     private final Deque<Manifest> unreleased = new ArrayDeque<>();
-    /** The latest one that it has been told of in this run. */
+    /** The latest checkpoint released in this run. */
     private @Nullable Manifest released;
 
     private long begunAt;
@@ -45,7 +46,7 @@ final class Checkpoints {
         this.files = files;
     }
 
-    /** The state was loaded from this checkpoint. */
+    /** Records that the state was loaded from this checkpoint. */
     void startAt(Manifest manifest, boolean lacksNothing) {
         last = manifest;
         isComplete = lacksNothing;
@@ -62,7 +63,7 @@ final class Checkpoints {
         return isComplete;
     }
 
-    /** The latest checkpoint up to which the log may forget, unless that was returned before; else null. */
+    /** The latest checkpoint up to which the log may be compacted, unless that was returned before; else null. */
     @Nullable
     LogPosition release(ReplicaState state) {
         LogPosition mark = null;
@@ -100,7 +101,7 @@ final class Checkpoints {
         return isRunning;
     }
 
-    /** Whether the files are changing. They are not while a checkpoint waits for its commit, which may wait for a follower's copy. */
+    /** Whether the files are changing. They do not change while a checkpoint waits for its commit, which may wait for a follower's copy. */
     boolean isWriting() {
         return isWriting;
     }

@@ -4,16 +4,16 @@ import dev.natsbroker.broker.jetstream.peer.Call;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a replica asks another one whose checkpoint it needs. Files are copied only from and to servers of version 0.2.0. */
+/** The calls with which a replica fetches another replica's checkpoint. Files are copied only from and to servers of version 0.2.0. */
 final class CopyCalls {
 
-    /** Asks for the manifest of a checkpoint at or after an index. */
+    /** Requests the manifest of a checkpoint at or after an index. */
     static final Call<Long, Manifest> MANIFEST = new Call<>("manifest", Long.class, Manifest.class);
 
-    /** Asks for its files as well. */
+    /** Requests the manifest and the list of its files. */
     static final Call<Long, Offer> OFFER = new Call<>("copy-offer", Long.class, Offer.class);
 
-    /** Asks for a piece of a file; a short one is the last. */
+    /** Requests a chunk of a file; a short chunk is the last. */
     static final Call<Piece, byte[]> PIECE = new Call<>("copy-piece", Piece.class, byte[].class);
 
     /** Reports that the copied files were damaged. */
@@ -24,13 +24,13 @@ final class CopyCalls {
     /**
      * The files of a checkpoint.
      *
-     * @param number names the offer
+     * @param number identifies the offer
      * @param manifest null if that replica is damaged itself
-     * @param files their paths below the data folder, with slashes
+     * @param files their paths below the data directory, with slashes
      */
     record Offer(long number, @Nullable Manifest manifest, List<String> files) {}
 
-    /** @param file a place in the list of the offer */
+    /** @param file an index into the offer's file list */
     record Piece(long offer, int file, long position) {}
 
     private CopyCalls() {}

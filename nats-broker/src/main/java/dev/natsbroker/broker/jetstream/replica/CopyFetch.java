@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 
-/** Copies the checkpoint that another replica has offered into the incoming folder. Owned by the replica's lane; used once. */
+/** Copies the checkpoint that another replica has offered into the incoming directory. Owned by the replica's lane; used once. */
 final class CopyFetch {
 
     private static final int FILES_AT_ONCE = 8;
@@ -68,7 +68,7 @@ final class CopyFetch {
                 });
     }
 
-    /** Returns whether the file is whole. */
+    /** Returns whether the file is complete. */
     private boolean write(String name, long position, byte[] piece) throws IOException {
         Path path = files.incoming().resolve(name).normalize();
         if (!path.startsWith(files.incoming().normalize())) {

@@ -14,12 +14,12 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives other replicas the last checkpoint. While one of version 0.2.0 copies its files no further one is written, so that they stay as they are and
- * the log keeps what follows. Owned by the replica's lane.
+ * Serves the last checkpoint to other replicas. While a replica of version 0.2.0 copies its files, no new checkpoint is written, so that they
+ * do not change and the log retains the entries after it. Owned by the replica's lane.
  */
 final class CopySource {
 
-    /** A replica that asks for nothing for so long has finished, or has gone. */
+    /** A replica that sends no request for this long has finished or is gone. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final ReplicaContext context;

@@ -9,10 +9,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The folder of a closed replica whose group has ended. Waits for the device.
+ * The directory of a closed replica whose group has ended. Blocks on disk I/O.
  *
  * @param context the disk and the server's log
- * @param directory the folder
+ * @param directory the directory
  */
 public record EndedReplica(ReplicaContext context, Path directory) {
 
@@ -32,7 +32,7 @@ public record EndedReplica(ReplicaContext context, Path directory) {
         Folders.remove(context.disk(), directory);
     }
 
-    /** Keeps it, because it may hold what the cluster has given up. A later one at its place is an empty replica, and goes. */
+    /** Sets the replica aside, because it may hold data that the cluster has abandoned. A later replica at the same path is empty, and is deleted. */
     public void setAside() throws IOException {
         Disk disk = context.disk();
         Path aside = directory.resolveSibling(directory.getFileName() + ".set-aside");

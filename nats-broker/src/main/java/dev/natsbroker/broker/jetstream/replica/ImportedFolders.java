@@ -8,41 +8,41 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Folders of a replica that the log names but cannot make again. They wait in a folder of its data until the entry is applied, and again whenever the replica
- * goes back to a checkpoint before that entry. Waits for the device.
+ * Directories of a replica that the log refers to but cannot recreate. They wait in a subdirectory of its data until the entry is applied, and
+ * again whenever the replica reverts to a checkpoint before that entry. Blocks on disk I/O.
  *
  * @param disk the file layer
- * @param data holds the folders that the replica uses
+ * @param data holds the directories that the replica uses
  */
 public record ImportedFolders(Disk disk, Path data) {
-    /** The file by which such a folder is known. */
+    /** The marker file of an imported directory. */
     public static final String MARKER = "imported";
 
-    /** Those of the replica in {@code directory}. */
+    /** The imported directories of the replica in {@code directory}. */
     public static ImportedFolders of(Disk disk, Path directory) {
         return new ImportedFolders(disk, new ReplicaFiles(disk, directory).data());
     }
 
-    /** Where they wait: among the data, so that they go with it to a group that continues this one. */
+    /** The waiting directory: inside the data directory, so that it moves along to a group that continues this one. */
     public Path waiting() {
         return data.resolve("waiting");
     }
 
-    /** The folders of the data that the replica uses. */
+    /** The directories of the data that the replica uses. */
     List<Path> inUse() throws IOException {
         return disk.list(data).stream()
                 .filter(path -> disk.isDirectory(path) && !path.equals(waiting()))
                 .toList();
     }
 
-    /** Moves a folder among the data, if it waits and there is none of its name. */
+    /** Moves a waiting directory into the data directory, unless one of that name exists. */
     public void take(String name) throws IOException {
         if (disk.exists(waiting().resolve(name)) && !disk.exists(data.resolve(name))) {
             move(waiting().resolve(name), data);
         }
     }
 
-    /** Lets a folder of the data wait again if it was imported, and removes it if not. */
+    /** Moves a data directory back to the waiting directory if it was imported, and removes it otherwise. */
     void putBackOrRemove(Path folder) throws IOException {
         if (disk.exists(folder.resolve(MARKER)) && !disk.exists(waiting().resolve(folder.getFileName()))) {
             Folders.make(disk, waiting());

@@ -10,7 +10,7 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** The time in which this server leads a group. Owned by the replica's lane, where the futures complete. */
+/** One term in which this server leads a group. Owned by the replica's lane, where the futures complete. */
 public final class LeaderTerm {
 
     private final long number;
@@ -28,7 +28,7 @@ public final class LeaderTerm {
         this.onProposed = onProposed;
     }
 
-    /** Higher than that of all earlier leaders; any thread may ask. */
+    /** The term number, higher than that of all earlier leaders; callable from any thread. */
     public long number() {
         return number;
     }
@@ -50,7 +50,7 @@ public final class LeaderTerm {
         return hasEnded ? Duration.ZERO : log.lease();
     }
 
-    /** How many blocks are on their way. */
+    /** The number of blocks in flight. */
     public int unconfirmed() {
         return unconfirmed.size();
     }

@@ -4,14 +4,14 @@ import dev.natsbroker.broker.replication.LogPosition;
 import java.util.List;
 
 /**
- * What a checkpoint of a replica consists of.
+ * The contents of a replica's checkpoint.
  *
  * @param mark the files hold the effects of the log up to here, some of them later ones as well
- * @param folders the folders that count; others are removed
+ * @param folders the directories that belong to it; others are removed
  * @param note the rest of the state; empty before the first checkpoint
  */
 public record Manifest(LogPosition mark, List<String> folders, byte[] note) {
 
-    /** Of a replica that has applied nothing. */
+    /** The manifest of a replica that has applied nothing. */
     static final Manifest EMPTY = new Manifest(LogPosition.START, List.of(), new byte[0]);
 }

@@ -8,8 +8,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The manifest of a replica, which is kept twice: without it the replica cannot apply its own log, and that may hold the only intact copy of a message.
- * Waits for the device.
+ * The manifest of a replica, which is stored twice: without it the replica cannot apply its own log, and that may hold the only intact copy of
+ * a message. Blocks on disk I/O.
  *
  * @param disk the file layer
  * @param folder holds both files
@@ -32,7 +32,7 @@ record ManifestFile(Disk disk, Path folder) {
         return read(Manifest.class);
     }
 
-    /** Where the checkpoint stands, without the work of decoding its state; null if both files are damaged or missing. */
+    /** The log position of the checkpoint, without decoding its state; null if both files are damaged or missing. */
     @Nullable
     LogPosition mark() throws IOException {
         Marked found = read(Marked.class);
@@ -44,13 +44,13 @@ record ManifestFile(Disk disk, Path folder) {
         return found == null ? new RecordFile<>(disk, copy(), type).read() : found;
     }
 
-    /** A crash in between leaves the copy one checkpoint behind, which to go back to is like a checkpoint that was cut short. */
+    /** A crash in between leaves the copy one checkpoint behind; reverting to that is like an interrupted checkpoint. */
     void write(Manifest manifest) throws IOException {
         new RecordFile<>(disk, original(), Manifest.class).write(manifest);
         new RecordFile<>(disk, copy(), Manifest.class).write(manifest);
     }
 
-    /** Makes the two files equal if one of them can be read; returns whether that was only the copy. */
+    /** Makes the two files equal if one of them can be read; returns whether only the copy was readable. */
     boolean mend() throws IOException {
         if (disk.exists(original()) && disk.exists(copy()) && Arrays.equals(disk.read(original()), disk.read(copy()))) {
             return false;

@@ -26,7 +26,7 @@ public record RecordFile<T>(Disk disk, Path path, Class<T> type) {
     /**
      * The record, or null if the file is missing or damaged.
      *
-     * @throws IOException if the device fails, or a later version has written the file
+     * @throws IOException if the disk fails, or a later version has written the file
      */
     public @Nullable T read() throws IOException {
         ByteBuffer bytes = disk.exists(path) ? SmallFiles.readVerified(disk, path, Disk.READ_BYTES_MAX) : null;

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a {@link ReplicaState} in step with a replicated log. Events only note what is known; {@link #step} then begins the next thing to do,
+ * Keeps a {@link ReplicaState} in sync with a replicated log. Events only record facts; {@link #step} then starts the next action,
  * one at a time:
  *
  * <pre>
@@ -41,7 +41,7 @@ public final class Replica {
     private static final int READ_BYTES = 1 << 20;
     private static final long NO_COPY = Long.MIN_VALUE;
 
-    /** What the state in memory is worth. */
+    /** The condition of the in-memory state. */
     private enum Condition {
         UNLOADED,
         SOUND,
@@ -72,7 +72,7 @@ public final class Replica {
     private @Nullable LogPosition elected;
 
     private @Nullable LeaderTerm term;
-    /** The least index of the checkpoint that has to be copied. */
+    /** The lowest index of the checkpoint that has to be copied. */
     private volatile long wantedCopy = NO_COPY;
 
     private boolean isDamaged;
@@ -121,7 +121,7 @@ public final class Replica {
         lane.execute(this::tick);
     }
 
-    /** How the lines of the server's log begin that tell of a group's replica. */
+    /** The prefix of server log lines about a group's replica. */
     public static String logPrefix(String group) {
         return "JetStream: this server's replica of group " + group + ' ';
     }
@@ -136,7 +136,7 @@ public final class Replica {
         return Objects.requireNonNull(log, "The log is not open");
     }
 
-    /** What is known of this replica and its group. Thread-safe. */
+    /** The status of this replica and its group. Thread-safe. */
     public ReplicaStatus status() {
         ReplicatedLog open = log;
         GroupStatus known = open == null ? GroupStatus.UNKNOWN : open.status();
@@ -154,7 +154,7 @@ public final class Replica {
         return condition == Condition.SOUND && wantedCopy == NO_COPY;
     }
 
-    /** The highest index at which the state has lacked nothing; -1 if there was none. Thread-safe. */
+    /** The highest index at which the state was complete; -1 if there was none. Thread-safe. */
     public long completeAt() {
         return completeAt;
     }
@@ -164,17 +164,17 @@ public final class Replica {
         return leaderSince;
     }
 
-    /** Has a checkpoint written soon. */
+    /** Requests a checkpoint soon. */
     public void requestCheckpoint() {
         checkpoints.request();
     }
 
-    /** The files have got so many bytes that did not come by the log, and are not durable before a checkpoint. */
+    /** Counts bytes that were added to the files outside the log, and are not durable until the next checkpoint. */
     public void grown(long bytes) {
         checkpoints.grown(bytes);
     }
 
-    /** Begins a checkpoint if one is due; returns whether one runs. */
+    /** Starts a checkpoint if one is due; returns whether one runs. */
     public boolean checkpointIfDue() {
         step();
         return checkpoints.isRunning();
@@ -352,13 +352,13 @@ public final class Replica {
         return state.unload();
     }
 
-    /** The state is loaded again and read completely, so that it finds its damage. */
+    /** Reloads the state and reads all of it to locate its damage. */
     public void scrub(String finding) {
         scrubs = true;
         fail(new IOException("it is damaged: " + finding));
     }
 
-    /** The state cannot be trusted any more: it is loaded again, with the manifest of another server if {@code failure} says that its own is damaged. */
+    /** Reloads the state because it can no longer be trusted, with another server's manifest if {@code failure} says that its own is damaged. */
     public void fail(Throwable failure) {
         Throwable cause = Retries.causeOf(failure);
         if (cause instanceof CompactedException forgotten) {
@@ -396,7 +396,7 @@ public final class Replica {
         }
     }
 
-    /** A term is never led twice: its blocks that are still on their way would be missed. */
+    /** A term is never led twice: its blocks that are still in flight would be missed. */
     private void endTerm() {
         LeaderTerm ended = term;
         if (ended != null) {
@@ -433,7 +433,7 @@ public final class Replica {
         return context.write(lane, log()::close).whenComplete((done, failure) -> closed.complete(null));
     }
 
-    /** Brings the events of the log to the lane. */
+    /** Dispatches the log's events to the lane. */
     private final class Events implements ReplicatedLog.Listener {
 
         private void note(Runnable event) {

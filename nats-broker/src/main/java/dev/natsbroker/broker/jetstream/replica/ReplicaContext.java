@@ -14,17 +14,17 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /**
- * What the replicas of a server share. Thread-safe.
+ * The dependencies shared by the replicas of a server. Thread-safe.
  *
  * @param self the name of this server
  * @param consensus opens the logs
  * @param calls reaches the other servers
- * @param livePeers what they have said last
- * @param clusterClock the time between servers
+ * @param livePeers their latest heartbeats
+ * @param clusterClock the clock for timeouts between servers
  * @param clock the broker's clock
  * @param disk the file layer
- * @param background runs what waits for the device
- * @param checkpointBytes after so much of the log a checkpoint is written
+ * @param background runs blocking disk I/O
+ * @param checkpointBytes the log bytes after which a checkpoint is written
  * @param log the operational log
  */
 public record ReplicaContext(
@@ -39,7 +39,7 @@ public record ReplicaContext(
         long checkpointBytes,
         ServerLog log) {
 
-    /** Work with a result that waits for the device. */
+    /** Blocking disk I/O with a result. */
     @FunctionalInterface
     public interface Reading<T> {
         /** Does the work. */
@@ -60,7 +60,7 @@ public record ReplicaContext(
                 .whenCompleteAsync((result, failure) -> {}, owner);
     }
 
-    /** The same for work without a result. */
+    /** Runs {@code work} like {@link #read}, without a result. */
     public CompletableFuture<Void> write(Executor owner, SideBySide.Work work) {
         return read(owner, () -> {
                     work.run();

@@ -10,12 +10,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folder of a replica. Waits for the device.
+ * The directory of a replica. Blocks on disk I/O.
  *
  * <pre>
  *   log/             the replicated log and the votes
  *   data/manifest    the last checkpoint, see {@link ManifestFile}
- *   data/FOLDER/…    what it names
+ *   data/FOLDER/…    the directories that it lists
  *   data/damaged     version 0.2.0 has found damage, and has not repaired it
  *   data/waiting/    see {@link ImportedFolders}
  *   incoming/        the data of a replica of version 0.2.0, while it is being copied
@@ -52,7 +52,7 @@ record ReplicaFiles(Disk disk, Path root) {
         return Manifest.EMPTY;
     }
 
-    /** Where the last checkpoint stands, without the work of decoding the state in its manifest. */
+    /** The log position of the last checkpoint, without decoding the state in its manifest. */
     LogPosition mark() throws IOException {
         LogPosition found = manifestIn(data()).mark();
         return found != null
@@ -73,7 +73,7 @@ record ReplicaFiles(Disk disk, Path root) {
         return new ManifestFile(disk, folder);
     }
 
-    /** Goes back to the last checkpoint: the log makes later folders again if they were committed. */
+    /** Reverts to the last checkpoint: the log recreates later directories if they were committed. */
     Manifest revert() throws IOException {
         Manifest manifest = manifest();
         if (manifest == null) {
@@ -84,7 +84,7 @@ record ReplicaFiles(Disk disk, Path root) {
         Set<String> named = Set.copyOf(manifest.folders());
         ImportedFolders folders = new ImportedFolders(disk, data());
         if (disk.exists(folders.waiting())) {
-            disk.syncDirectory(folders.waiting()); // the same for a folder that was put back
+            disk.syncDirectory(folders.waiting()); // the same for a directory that was put back
         }
         for (Path folder : folders.inUse()) {
             if (!named.contains(String.valueOf(folder.getFileName()))) {
@@ -95,7 +95,7 @@ record ReplicaFiles(Disk disk, Path root) {
         return manifest;
     }
 
-    /** Whether version 0.2.0 has found damage; says so once. */
+    /** Whether version 0.2.0 has marked damage; returns true only once. */
     boolean takeDamageMark() throws IOException {
         boolean isThere = disk.exists(damageMark());
         if (isThere) {
@@ -109,7 +109,7 @@ record ReplicaFiles(Disk disk, Path root) {
         Folders.make(disk, incoming());
     }
 
-    /** Puts the copied files in the place of the present ones. A crash in between leaves none, and they are copied again. */
+    /** Replaces the current files with the copied ones. A crash in between leaves none, and they are copied again. */
     void install(Manifest manifest) throws IOException {
         Path outdated = root.resolve("outdated");
         Folders.sync(disk, incoming());

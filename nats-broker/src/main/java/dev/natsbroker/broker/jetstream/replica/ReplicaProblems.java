@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.replica;
 import dev.natsbroker.broker.runtime.ServerLog;
 import org.jspecify.annotations.Nullable;
 
-/** Tells the operator once what is wrong with a replica, and when that is over. Owned by the replica's lane; any thread may ask. */
+/** Logs a replica's problem once, and again when it is resolved. Owned by the replica's lane; callable from any thread. */
 final class ReplicaProblems {
     private final ServerLog log;
     private final String subject;
@@ -22,7 +22,7 @@ final class ReplicaProblems {
         return problem;
     }
 
-    /** Notes a problem that lasts until the state has reached the index {@code committed} again. */
+    /** Records a problem that lasts until the state has reached the index {@code committed} again. */
     void report(String found, long committed) {
         if (!found.equals(problem) && !isSilent) {
             log.warn(subject + found);
@@ -39,7 +39,7 @@ final class ReplicaProblems {
         }
     }
 
-    /** Warns no more: what fails because the replica closes asks nothing of the operator. */
+    /** Stops warning: failures caused by closing the replica need no action from the operator. */
     void silence() {
         isSilent = true;
     }

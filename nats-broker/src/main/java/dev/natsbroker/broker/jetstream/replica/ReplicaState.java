@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the blocks of a log build up. Called on the replica's lane, where the futures complete, except where noted. */
+/** The state machine to which the blocks of a log are applied. Called on the replica's lane, where the futures complete, except where noted. */
 public interface ReplicaState {
 
     /**
@@ -17,16 +17,16 @@ public interface ReplicaState {
      *
      * @param folders as in the manifest
      * @param note as in the manifest; called in the background
-     * @param write makes the folders durable; called in the background, once all that they hold is committed
+     * @param write makes the directories durable; called in the background, once all that they hold is committed
      * @param done runs on the lane when the manifest is durable
      */
     record Capture(List<String> folders, Supplier<byte[]> note, SideBySide.Work write, Runnable done) {}
 
     /**
-     * Reads a checkpoint. {@link #unload} follows even if it fails. What is damaged in it, the state repairs by itself.
+     * Reads a checkpoint. {@link #unload} follows even if it fails. The state repairs any damage in it by itself.
      *
      * @param scrubs whether to read all of it, because it is known to be damaged somewhere
-     * @return fails with a {@link DamagedReplicaException} if the manifest is of no use
+     * @return fails with a {@link DamagedReplicaException} if the manifest is unusable
      */
     CompletableFuture<Void> load(Path directory, Manifest manifest, boolean scrubs);
 
@@ -38,8 +38,8 @@ public interface ReplicaState {
     default void verify(Path directory, Manifest manifest) throws IOException {}
 
     /**
-     * The manifest with which this replica's files go on from the checkpoint of another one: loading it finds out what they lack. Called in the
-     * background.
+     * The manifest with which this replica's files continue from another replica's checkpoint; loading it determines what they lack. Called in
+     * the background.
      *
      * @param own null if it is damaged
      */
@@ -53,8 +53,8 @@ public interface ReplicaState {
     }
 
     /**
-     * Whether the log may forget its entries up to a checkpoint. A replica that lacks them skips them, and gives up those that it has: a majority
-     * must be able to do without.
+     * Whether the log may be compacted up to a checkpoint. A replica that lacks the discarded entries skips them, and drops the entries that
+     * it has, so a majority must be able to do without them.
      */
     default boolean mayForget(long index) {
         return true;
@@ -63,20 +63,23 @@ public interface ReplicaState {
     /** Applies committed blocks. */
     CompletableFuture<Void> apply(List<ByteBuffer> blocks);
 
-    /** Everything is applied, and this server leads. The blocks that it proposes are not passed to {@link #apply} when they are confirmed. */
+    /**
+     * Called when this server has become the leader and everything is applied. The blocks that it proposes are not passed to {@link #apply}
+     * when they are confirmed.
+     */
     void lead(LeaderTerm term);
 
     /**
-     * This server leads no more.
+     * Called when this server has lost the leadership.
      *
      * @return whether the state holds nothing but confirmed blocks; if not, it is loaded again
      */
     boolean depose();
 
-    /** Begins a checkpoint; null if that is not possible at this moment. */
+    /** Starts a checkpoint; null if that is not possible at this moment. */
     @Nullable
     Capture capture();
 
-    /** Forgets everything and closes the files. */
+    /** Discards the in-memory state and closes the files. */
     CompletableFuture<Void> unload();
 }

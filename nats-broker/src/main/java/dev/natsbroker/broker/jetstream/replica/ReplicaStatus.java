@@ -4,12 +4,12 @@ import dev.natsbroker.broker.replication.GroupStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a replica is doing.
+ * The status of a replica.
  *
  * @param group the name of its group
- * @param log what its log knows
- * @param applied up to which index its state has the log's effects
- * @param isLoaded whether the state is there, and is not about to be replaced by a copy
+ * @param log the status of its log
+ * @param applied its applied index
+ * @param isLoaded whether the state is loaded, and is not about to be replaced by a copy
  * @param problem what keeps it from working, or null
  * @param checkpoint its last checkpoint
  */

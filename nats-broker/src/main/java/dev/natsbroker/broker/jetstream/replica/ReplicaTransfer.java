@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Gives the closed replica of a group to the group that continues it. The streams' files are renamed, and only the log is copied. Each step can
- * be repeated after a crash. Waits for the device.
+ * Transfers the closed replica of a group to the group that continues it. The streams' files are renamed, and only the log is copied. Each
+ * step can be repeated after a crash. Blocks on disk I/O.
  *
  * @param context the disk and the logs
  * @param earlier the group that has ended
@@ -20,18 +20,19 @@ import java.util.Objects;
 public record ReplicaTransfer(ReplicaContext context, Place earlier, Place next) {
 
     /**
-     * A replica's place on this server.
+     * A replica's location on this server.
      *
      * @param group the name of its group
-     * @param directory its folder
+     * @param directory its directory
      * @param initialMembers see {@link Consensus.Membership}
      */
     public record Place(String group, Path directory, Map<String, String> initialMembers) {}
 
     /**
-     * Does what is left to do.
+     * Performs the remaining steps.
      *
-     * @param wasOpened whether the next group's replica was open before: a start that replays the catalog has then made an empty earlier one
+     * @param wasOpened whether the next group's replica was open before: a start that replays the catalog has then created an empty earlier
+     *     one
      */
     public void run(Consensus.Role role, boolean wasOpened) throws IOException {
         Disk disk = context.disk();
@@ -49,7 +50,7 @@ public record ReplicaTransfer(ReplicaContext context, Place earlier, Place next)
         Folders.remove(disk, earlier.directory);
     }
 
-    /** Another group of this server may export a stream to the folder before the replica is there. */
+    /** Another group of this server may export a stream to the directory before the replica is there. */
     private boolean holdsReplica(ReplicaFiles files) throws IOException {
         Disk disk = context.disk();
         Path waiting = ImportedFolders.of(disk, files.root()).waiting();

@@ -6,18 +6,18 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /**
- * The head of a piece of a message.
+ * The header of a message fragment.
  *
  * @param from the name of the server that sends
- * @param channel tells the outboxes of all servers and their runs apart; each sends one message after the other
+ * @param channel identifies one outbox among those of all servers and runs; each sends its messages sequentially
  * @param number counts the messages of the channel
  * @param total the length of the whole message
- * @param offset where in it this piece begins
+ * @param offset the offset of this fragment in the message
  */
 record Fragment(String from, long channel, int number, int total, int offset) {
     /**
-     * Stands for all that servers send each other. A cluster is upgraded one server at a time, so a release must speak its predecessor's version:
-     * one that raises this number has to read the old one too, and to send it until all servers know the new one.
+     * The version of the entire protocol between servers. A cluster is upgraded one server at a time, so a release must speak its
+     * predecessor's version: one that raises this number has to read the old one too, and to send it until all servers know the new one.
      */
     private static final byte VERSION = 3;
 
@@ -31,9 +31,9 @@ record Fragment(String from, long channel, int number, int total, int offset) {
     }
 
     /**
-     * Reads the head, so that the piece remains in {@code bytes}.
+     * Reads the header, leaving the fragment's payload in {@code bytes}.
      *
-     * @throws IllegalArgumentException says what is wrong with it
+     * @throws IllegalArgumentException if the header is invalid
      */
     static Fragment read(ByteBuffer bytes) {
         try {

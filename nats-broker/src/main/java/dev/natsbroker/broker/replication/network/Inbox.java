@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Passes what other servers send to the receivers of its topics, on the event loop that has read it. Thread-safe. */
+/** Dispatches messages from other servers to the receivers of their topics, on the event loop that read them. Thread-safe. */
 final class Inbox implements MessageSink {
     private static final int INCOMPLETE_BYTES_MAX = 256 << 20;
 
@@ -45,7 +45,7 @@ final class Inbox implements MessageSink {
         }
         try {
             pass(ByteBuffer.wrap(message.buffer(), message.bodyOffset(), message.bodyLength()), receiver);
-        } catch (RuntimeException e) { // also of the receiver: it must not cost the route
+        } catch (RuntimeException e) { // includes failures of the receiver, which must not close the route
             dropped.warn("JetStream cluster dropped a message of another server for '" + topic + "': "
                     + Objects.requireNonNullElse(e.getMessage(), e.toString())
                     + ". Check that all servers run the same version");

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What waits for one address, and leaves in pieces as fast as the link takes them. Any thread adds; one event loop at a time empties it. */
+/** The outbound queue for one address, sent in fragments as fast as the link accepts them. Any thread adds; one event loop at a time drains it. */
 final class Outbox {
 
     /** What the outboxes of a server share. */
@@ -22,7 +22,7 @@ final class Outbox {
 
     private record Waiting(byte[] subject, List<ByteBuffer> parts, int length) {}
 
-    /** Routes and gateways do not apply {@code max_payload}. Small pieces mostly lie whole in one read, which saves the receiver a copy. */
+    /** Routes and gateways do not apply {@code max_payload}. Small fragments usually fit into one read, which saves the receiver a copy. */
     private static final int PIECE_BYTES = 60 << 10;
 
     private static final int TURN_BYTES = 1 << 20;
@@ -48,7 +48,7 @@ final class Outbox {
         this.loop = sender.firstLoop();
     }
 
-    /** Drops the message if the server has not taken much that was sent before. */
+    /** Drops the message if too much earlier data is still pending for the server. */
     void add(String topic, List<ByteBuffer> parts) {
         if (waitingBytes.get() < WAITING_BYTES_MAX) {
             int length = 0;
@@ -84,14 +84,14 @@ final class Outbox {
         }
     }
 
-    /** Returns whether the room was enough for everything. */
+    /** Returns whether the space was enough for everything. */
     private boolean publish(int space) {
         int left = space;
         while (left > 0 && !waiting.isEmpty()) {
             left -= publishPiece(waiting.element(), Math.min(left, PIECE_BYTES));
         }
         loop.flush();
-        loop.batch().takeStallNanos(); // not for the next client of this loop to sit out
+        loop.batch().takeStallNanos(); // the stall must not be charged to the next client of this loop
         return left > 0;
     }
 
@@ -113,7 +113,7 @@ final class Outbox {
         return next.subject().length + head.length + length;
     }
 
-    /** Copies {@code length} bytes from the present offset on. */
+    /** Copies {@code length} bytes from the current offset on. */
     private void putPiece(List<ByteBuffer> parts, int length) {
         int partStart = 0;
         for (ByteBuffer part : parts) {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The links that lead to the servers of an address. Owned by the loop that empties the address's outbox. */
+/** The links that lead to the servers of an address. Owned by the loop that drains the address's outbox. */
 final class PeerLinks {
     private final Interest interest;
     private final byte[] filter;
@@ -26,17 +26,17 @@ final class PeerLinks {
         this.seenChanges = interest.changes() - 1;
     }
 
-    /** What the servers of an address subscribe to. */
+    /** The subject filter that the servers of an address subscribe to. */
     static byte[] filterOf(String address) {
         return (address + "*").getBytes(US_ASCII);
     }
 
-    /** The loop of the only link: from there a message needs no hand-over, and the room is known exactly. */
+    /** The event loop of the only link: there a message needs no thread handoff, and the free space is known exactly. */
     LoopContext loopOr(LoopContext other) {
         return links().size() == 1 ? links.get(0).loop() : other;
     }
 
-    /** The room on the best link, so that one server that hangs holds up no broadcast. Without a link everything may be lost at once. */
+    /** The free space on the best link, so that one hung server does not block a broadcast. Without a link, everything may be dropped immediately. */
     long spaceBytes() {
         long space = links().isEmpty() ? Long.MAX_VALUE : 0;
         for (OutboundLink link : links) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** Puts messages together from their pieces, in bounded memory. Thread-safe. */
+/** Reassembles messages from their fragments, in bounded memory. Thread-safe. */
 final class Reassembly {
     private static final int CHANNELS_MAX = 256;
 
@@ -29,7 +29,7 @@ final class Reassembly {
         this.bytesMax = bytesMax;
     }
 
-    /** Returns the message if {@code piece} completes it. A message of which a piece was lost is dropped. */
+    /** Returns the message if {@code piece} completes it. A message with a lost fragment is dropped. */
     byte @Nullable [] add(Fragment head, ByteBuffer piece) {
         if (piece.remaining() == head.total()) {
             return Arrays.copyOfRange(piece.array(), piece.position(), piece.limit());
@@ -59,7 +59,7 @@ final class Reassembly {
         return null;
     }
 
-    /** Those that have been silent for longest make room: their senders are probably gone. */
+    /** Evicts the incomplete messages that have been idle longest: their senders are probably gone. */
     private Begun begin(Fragment head) {
         while (begun.size() >= CHANNELS_MAX || heldBytes + head.total() > bytesMax) {
             take(begun.keySet().iterator().next());

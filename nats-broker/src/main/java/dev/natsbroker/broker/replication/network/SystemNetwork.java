@@ -87,7 +87,7 @@ public final class SystemNetwork implements PeerNetwork, AutoCloseable {
         return inbox.listen(topic, receiver);
     }
 
-    /** Takes no more messages; those that were sent before still leave. */
+    /** Accepts no more messages; those already queued are still sent. */
     @Override
     public void close() {
         isClosed = true;

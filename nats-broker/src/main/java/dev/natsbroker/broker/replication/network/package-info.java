@@ -1,4 +1,4 @@
-/** The network between replicas: messages in the system account, over the connections that the servers have anyway. */
+/** The network between replicas: messages in the system account, over the servers' existing connections. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.replication.network;
