@@ -3,9 +3,9 @@ package dev.natsbroker.broker;
 import dev.natsbroker.broker.runtime.CompatibleVersion;
 import dev.natsbroker.broker.server.ProductVersion;
 
-/** The versions that this broker tells. */
+/** The versions that this broker reports. */
 public final class BrokerVersion {
-    /** The nats-server version whose behaviour and protocol this broker has; clients switch features on it. */
+    /** The nats-server version whose behavior and protocol this broker implements; clients enable features based on it. */
     public static final String COMPATIBLE = CompatibleVersion.TEXT;
 
     private BrokerVersion() {}

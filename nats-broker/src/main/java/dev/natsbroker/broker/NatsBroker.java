@@ -41,7 +41,7 @@ public final class NatsBroker implements AutoCloseable {
         return builder().options(options).start();
     }
 
-    /** A builder for brokers that need a clock, a random source or a log of their own. */
+    /** Returns a builder for a broker with a custom clock, random source or log. */
     public static NatsBrokerBuilder builder() {
         return new NatsBrokerBuilder();
     }
@@ -66,7 +66,7 @@ public final class NatsBroker implements AutoCloseable {
         return URI.create(scheme + "://" + reachableHost(address) + ":" + address.getPort());
     }
 
-    /** The URL that other servers of this machine name in their routes, e.g. {@code nats://127.0.0.1:6222}; null without a cluster. */
+    /** The route URL for other servers on this machine, e.g. {@code nats://127.0.0.1:6222}; null without a cluster. */
     public @Nullable URI clusterUri() {
         return uriOf(ServersView::clusterAddress);
     }
@@ -76,7 +76,7 @@ public final class NatsBroker implements AutoCloseable {
         return uriOf(ServersView::leafNodeAddress);
     }
 
-    /** The URL that servers of other clusters on this machine name, e.g. {@code nats://127.0.0.1:7222}; null without a super-cluster. */
+    /** The gateway URL for other clusters on this machine, e.g. {@code nats://127.0.0.1:7222}; null without a super-cluster. */
     public @Nullable URI gatewayUri() {
         return uriOf(ServersView::gatewayAddress);
     }
@@ -110,23 +110,23 @@ public final class NatsBroker implements AutoCloseable {
         return view.serverId();
     }
 
-    /** The options in force. */
+    /** The current options. */
     public BrokerOptions options() {
         return view.options();
     }
 
-    /** The server of the monitoring pages, or null if there is none. */
+    /** The HTTP monitoring server, or null if there is none. */
     public @Nullable MonitoringServer monitoring() {
         return runtime.monitoring();
     }
 
-    /** What monitoring shows of this broker. */
+    /** The read-only view of this broker for monitoring. */
     public BrokerView view() {
         return view;
     }
 
     /**
-     * Applies what differs between {@code newOptions} and the options in force, while connections stay.
+     * Applies the differences between {@code newOptions} and the current options without closing connections.
      *
      * @throws IllegalArgumentException if something changed that cannot change while the broker runs; nothing is applied then
      */
@@ -135,8 +135,8 @@ public final class NatsBroker implements AutoCloseable {
     }
 
     /**
-     * Stops listening, tells the clients, and closes them one by one over the configured time; then the broker stops. Returns
-     * at once. Calling it twice is fine.
+     * Enters lame duck mode: stops accepting clients, notifies the connected ones and closes them gradually over the configured duration, then
+     * stops the broker. Returns immediately. Idempotent.
      */
     public void enterLameDuckMode() {
         runtime.enterLameDuckMode();
@@ -147,7 +147,7 @@ public final class NatsBroker implements AutoCloseable {
         return view.isRunning();
     }
 
-    /** Stops at once: clients see the end of their connection. Calling it twice is fine. */
+    /** Stops immediately and closes all client connections. Idempotent. */
     public void stop() {
         runtime.stop();
     }

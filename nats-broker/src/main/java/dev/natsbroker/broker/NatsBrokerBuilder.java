@@ -19,9 +19,9 @@ import java.util.random.RandomGenerator;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what a broker needs from outside. Not thread-safe. */
+/** Builds a broker with custom dependencies. Not thread-safe. */
 public final class NatsBrokerBuilder {
-    /** With less, a follower would vote for another server while the lease of its leader still holds. */
+    /** With a shorter timeout, a follower would vote for another server while its leader's lease is still valid. */
     private static final Duration ELECTION_TIMEOUT_MIN = Duration.ofMillis(400);
 
     private BrokerOptions options = BrokerOptions.defaults();
@@ -47,7 +47,7 @@ public final class NatsBrokerBuilder {
         return this;
     }
 
-    /** The source of chance, which must be thread-safe; a secure one by default. */
+    /** The random source, which must be thread-safe; a secure one by default. */
     public NatsBrokerBuilder random(RandomGenerator newRandom) {
         this.random = newRandom;
         return this;
@@ -59,15 +59,15 @@ public final class NatsBrokerBuilder {
         return this;
     }
 
-    /** The file layer for what JetStream keeps; the system's by default. */
+    /** The file layer for JetStream storage; the system's by default. */
     public NatsBrokerBuilder disk(Disk newDisk) {
         this.disk = newDisk;
         return this;
     }
 
     /**
-     * About how long the followers of a Raft group wait for a silent leader before they elect another; 1 second by default. Tests of a cluster
-     * end sooner with less. Give all servers of a cluster the same.
+     * The approximate Raft election timeout: how long followers wait for a silent leader before they elect another; 1 second by default. A
+     * shorter one speeds up cluster tests. Use the same value on all servers of a cluster.
      *
      * @throws IllegalArgumentException if it is less than 400 ms
      */
@@ -81,8 +81,8 @@ public final class NatsBrokerBuilder {
     }
 
     /**
-     * How the configuration is read again when an operator asks for it in the system account ({@code $SYS.REQ.SERVER.<id>.RELOAD}); without,
-     * such a request is refused.
+     * Sets the action that reloads the configuration on a request in the system account ({@code $SYS.REQ.SERVER.<id>.RELOAD}); without one,
+     * such requests are rejected.
      *
      * @param newReload ends with {@link NatsBroker#reload}, or fails with an {@link IllegalArgumentException} that says why not
      */
@@ -92,7 +92,7 @@ public final class NatsBrokerBuilder {
     }
 
     /**
-     * Who is shown the connections of clients, for tests; nobody by default.
+     * Intercepts client connections, for tests; none by default.
      *
      * @hidden
      */
@@ -103,7 +103,7 @@ public final class NatsBrokerBuilder {
     }
 
     /**
-     * What stands between JetStream and the clients, for tests; nothing by default.
+     * Intercepts messages between JetStream and the clients, for tests; none by default.
      *
      * @hidden
      */
@@ -114,7 +114,7 @@ public final class NatsBrokerBuilder {
     }
 
     /**
-     * The same for an interceptor that was written for version 0.1.0.
+     * Sets an interceptor that was written for version 0.1.0.
      *
      * @deprecated use {@code NatsFaults} of {@code nats-broker-test}
      */
@@ -124,7 +124,7 @@ public final class NatsBrokerBuilder {
     }
 
     /**
-     * Makes the checks of a start, certificates and keys included, without opening a port or the store.
+     * Runs the startup checks, including certificates and keys, without opening a port or the store.
      *
      * @throws BrokerStartException if a broker could not start with the options; the message says why
      */

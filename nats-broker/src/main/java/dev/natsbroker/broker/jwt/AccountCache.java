@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Which of the accounts that were found need not be asked for again: those used last, for a time. The others stay in force, because clients,
- * streams and importers depend on them. Thread-safe.
+ * Tracks which resolved accounts need not be fetched again: the most recently used ones, for a limited time. Evicted accounts stay in effect,
+ * because clients, streams and importers depend on them. Thread-safe.
  */
 final class AccountCache {
     private static final long DEFAULT_LIMIT = 1000;
@@ -18,7 +18,7 @@ final class AccountCache {
     private final BrokerClock clock;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** When each was added; the one that was used last is at the end. */
+    /** When each account was added, in order of last use. */
     private final Map<String, Long> addedNanos = new LinkedHashMap<>();
 
     AccountCache(ResolverLimits limits, BrokerClock clock) {
@@ -27,7 +27,7 @@ final class AccountCache {
         this.clock = clock;
     }
 
-    /** The account's time starts again. */
+    /** Adds an account, or restarts its time to live. */
     void add(String account) {
         lock.lock();
         try {
@@ -37,7 +37,7 @@ final class AccountCache {
         }
     }
 
-    /** Returns whether the account was here. It is afterwards, so that only one of many logins asks for it. */
+    /** Returns whether the account was cached. It is afterwards, so that only one of many concurrent logins fetches it. */
     boolean use(String account) {
         lock.lock();
         try {

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the tokens of accounts: a file {@code <public key>.jwt} for each, as nats-server does, so that either can go on with the other's
- * folder. Used by one thread at a time.
+ * Stores account JWTs, one file {@code <public key>.jwt} each, as nats-server does, so that either server can use the other's directory. Used
+ * by one thread at a time.
  */
 final class AccountFolder {
     private static final String SUFFIX = ".jwt";
@@ -32,7 +32,7 @@ final class AccountFolder {
         this.options = options;
     }
 
-    /** All tokens by the public keys of their accounts. */
+    /** All JWTs by the public keys of their accounts. */
     SortedMap<String, String> all() throws IOException {
         SortedMap<String, String> tokens = new TreeMap<>();
         for (String account : accounts()) {
@@ -54,7 +54,7 @@ final class AccountFolder {
         return accounts;
     }
 
-    /** The token of an account, or null if none is kept. */
+    /** The JWT of an account, or null if none is stored. */
     @Nullable
     String tokenOf(String account) throws IOException {
         return NKey.isPublicKey(NKey.Type.ACCOUNT, account) && disk.exists(path(account)) ? read(path(account)) : null;
@@ -68,7 +68,7 @@ final class AccountFolder {
         }
     }
 
-    /** Keeps a token in the place of the account's last one. It survives a loss of power when this returns. */
+    /** Stores a JWT, replacing the account's previous one. It survives a power loss once this returns. */
     void save(String account, String token) throws IOException {
         disk.createDirectories(options.directory());
         SmallFiles.replaceDurably(
@@ -90,7 +90,7 @@ final class AccountFolder {
         disk.syncDirectory(options.directory());
     }
 
-    /** The token that an account had when it was deleted, or null if none is kept. */
+    /** The JWT that an account had when it was deleted, or null if none is stored. */
     @Nullable
     String deleted(String account) throws IOException {
         Path path = options.directory().resolve(account + SUFFIX + DELETED);

@@ -20,13 +20,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Turns the token of an account into the options that a configured account has. */
+/** Converts an account JWT to the options of a configured account. */
 final class AccountReader {
     private static final int ALL_PERCENT = 100;
 
     private AccountReader() {}
 
-    /** The options, with all imports, whether others allow them or not. */
+    /** The options with all imports, whether or not the exporters allow them. */
     static AccountOptions read(Token account) {
         JsonNode nats = account.nats();
         JsonNode limits = nats.path("limits");

@@ -9,18 +9,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The accounts that may change by requests to the running server. Used by one thread at a time. */
 public interface AccountRegistry {
-    /** The requests that it can follow, as their subjects end. */
+    /** The supported requests, as subject suffixes. */
     List<String> requests();
 
-    /** The tokens by the public keys of their accounts. */
+    /** The JWTs by the public keys of their accounts. */
     SortedMap<String, String> all();
 
-    /** The token of one account; empty if there is none. */
+    /** The JWT of one account; empty if there is none. */
     default String tokenOf(String account) {
         return all().getOrDefault(account, "");
     }
 
-    /** What servers with the same tokens have in common: the XOR of the SHA-256 of each. */
+    /** A digest that is equal on servers with the same JWTs: the XOR of the SHA-256 of each. */
     default byte[] digest() {
         try {
             MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
@@ -38,24 +38,24 @@ public interface AccountRegistry {
     }
 
     /**
-     * Takes the token of an account. Who has signed it is asked when somebody logs in to the account, if not here.
+     * Adds or updates an account JWT. Its issuer is verified here or, at the latest, when a client authenticates in the account.
      *
-     * @param account the account that it has to be about; null for any
-     * @throws IllegalArgumentException if it is no such token
+     * @param account the expected account; null for any
+     * @throws IllegalArgumentException if it is not such a JWT
      */
     Update update(@Nullable String account, String text);
 
     /**
-     * Deletes those of these accounts that are there.
+     * Deletes those of the accounts that exist.
      *
      * @throws IllegalArgumentException if that is not allowed, or the server cannot work without them
      */
     void delete(List<String> accounts);
 
     /**
-     * What has become of a token.
+     * The result of an update.
      *
-     * @param account the account that it is about
+     * @param account the JWT's account
      * @param result the text reported to operators
      */
     record Update(String account, String result) {}

@@ -21,16 +21,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up accounts that the server does not know yet, when somebody wants to log in to them, with those from which they import. What was found
- * stays known. Thread-safe.
+ * Looks up unknown accounts, and the accounts from which they import, when a client authenticates in them. Resolved accounts stay known.
+ * Thread-safe.
  */
 public final class AccountResolver {
-    /** Anybody can ask for an account that does not exist. */
+    /** Limits concurrent lookups: any client can trigger one for an account that does not exist. */
     private static final int SEARCHES_MAX = 1000;
 
     private static final int ACCOUNTS_OF_A_SEARCH_MAX = 100;
 
-    /** How found accounts are put in force. */
+    /** How resolved accounts are applied. */
     private record Renewal(Executor worker, Runnable renew, Supplier<TokenAuthenticator> inForce) {}
 
     private final AccountSource source;
@@ -49,49 +49,49 @@ public final class AccountResolver {
     }
 
     /**
-     * Asks a web server.
+     * A resolver that fetches from a web server.
      *
-     * @param url where it has the tokens of accounts
-     * @param http knows the TLS to use
-     * @param timeout how long it may take for one
+     * @param url the base URL of the account JWTs
+     * @param http has the TLS settings
+     * @param timeout the timeout for one account
      */
     public static AccountResolver atUrl(URI url, HttpClient.Builder http, Duration timeout, ServerLog log) {
         return new AccountResolver(new AccountUrl(url, http, timeout), null, log);
     }
 
-    /** Asks nobody: it only keeps the newer tokens of preloaded accounts, until a reload. */
+    /** A resolver that fetches nothing: it only retains newer JWTs of preloaded accounts, until a reload. */
     public static AccountResolver inMemory(ServerLog log) {
         return new AccountResolver(new NoAccountSource(), null, log);
     }
 
-    /** Asks other servers. */
+    /** A resolver that queries other servers. */
     public static AccountResolver amongServers(ScatterGather surveys, Duration timeout, ServerLog log) {
         return new AccountResolver(new ServerLookup(surveys, timeout), null, log);
     }
 
-    /** Asks other servers, and again for accounts that are beyond the limits. */
+    /** A resolver that queries other servers, and again for accounts that are beyond the cache limits. */
     public static AccountResolver asCache(
             ScatterGather surveys, Duration timeout, ResolverLimits limits, BrokerClock clock, ServerLog log) {
         return new AccountResolver(new ServerLookup(surveys, timeout), new AccountCache(limits, clock), log);
     }
 
-    /** What is found goes into a folder from now on, as far as that takes it, and not into memory. */
+    /** Stores resolved accounts in a directory from now on, as far as it accepts them, instead of in memory. */
     public void keepIn(StoredAccounts accounts) {
         folder = accounts;
     }
 
     /**
-     * Begins to look up accounts.
+     * Starts to look up accounts.
      *
      * @param worker runs {@code renew}
      * @param renew has the server read its accounts again
-     * @param inForce what decides about logins now
+     * @param inForce the current authenticator
      */
     public void connect(Executor worker, Runnable renew, Supplier<TokenAuthenticator> inForce) {
         renewal = new Renewal(worker, renew, inForce);
     }
 
-    /** The tokens that were found, by the public keys of their accounts. */
+    /** The JWTs that were found, by the public keys of their accounts. */
     Map<String, String> found() {
         return found;
     }
@@ -107,7 +107,10 @@ public final class AccountResolver {
         }
     }
 
-    /** A user has logged in: asks for the account again if it has left the cache. The user does not wait, since nobody may answer. */
+    /**
+     * Called when a user has authenticated: fetches the account again if it was evicted from the cache. The user does not wait, since there
+     * may be no response.
+     */
     void noteLogin(TrustedAccount account) {
         Renewal ready = renewal;
         if (ready != null && cache != null && found.containsKey(account.key()) && !cache.use(account.key())) {
@@ -116,7 +119,7 @@ public final class AccountResolver {
         }
     }
 
-    /** A server that lags behind must not take a revocation back. */
+    /** A server that lags behind must not undo a revocation. */
     private void takeIfNewer(String account, String text, Renewal ready) {
         Token offered = usable(account, text, ready.inForce().get().mode());
         String before = found.get(account);
@@ -136,9 +139,9 @@ public final class AccountResolver {
     }
 
     /**
-     * Makes sure that somebody answers, and finds the system account. Does nothing when called again.
+     * Checks that the source responds, and resolves the system account. Does nothing when called again.
      *
-     * @throws IllegalArgumentException if nobody answers
+     * @throws IllegalArgumentException if the source does not respond
      */
     void open(@Nullable String systemAccount) {
         if (isOpen) {
@@ -164,7 +167,7 @@ public final class AccountResolver {
         return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
     }
 
-    /** Looks up an account that nobody has logged in to here, unless it is known. */
+    /** Looks up an account in which no client has authenticated here, unless it is known. */
     public void find(String account) {
         Renewal ready = renewal;
         if (ready != null && !ready.inForce().get().knowsAccount(account)) {
@@ -172,7 +175,7 @@ public final class AccountResolver {
         }
     }
 
-    /** Looks up an account; returns what decides then, which is {@code asking} if there is no such account. Never fails. */
+    /** Looks up an account; returns the authenticator to use afterwards, which is {@code asking} if there is no such account. Never fails. */
     CompletionStage<TokenAuthenticator> find(String account, TokenAuthenticator asking) {
         Renewal ready = renewal;
         if (ready == null || searches.size() >= SEARCHES_MAX || !NKey.isPublicKey(NKey.Type.ACCOUNT, account)) {
@@ -206,7 +209,7 @@ public final class AccountResolver {
         return search;
     }
 
-    /** Takes a newer token of an account that is known; returns whether it is. */
+    /** Applies a newer JWT of a known account; returns whether the account is known. */
     boolean update(String account, String token) {
         Renewal ready = renewal;
         if (ready == null || !found.containsKey(account) && !isInForce(account, ready)) {
@@ -227,7 +230,7 @@ public final class AccountResolver {
         return ready.inForce().get().mode().accounts().containsKey(account);
     }
 
-    /** Forgets accounts: their users have to leave, and the next login looks them up again. */
+    /** Evicts accounts: their users are disconnected, and the next login looks them up again. */
     void forget(List<String> accounts) {
         Renewal ready = renewal;
         if (ready != null && found.keySet().removeAll(accounts)) {
@@ -235,7 +238,7 @@ public final class AccountResolver {
         }
     }
 
-    /** After a start many accounts are found at the same time: whoever comes first puts all in force. */
+    /** After startup many accounts are resolved concurrently: the first caller applies all of them. */
     private TokenAuthenticator putInForce(
             String account, Map<String, String> tokens, Renewal ready, TokenAuthenticator asking) {
         Set<String> accounts = tokens.keySet();
@@ -247,14 +250,14 @@ public final class AccountResolver {
                 ready.renew().run();
             }
             return ready.inForce().get();
-        } catch (RuntimeException e) { // whatever it is, clients wait for an answer
+        } catch (RuntimeException e) { // any failure: clients are waiting for a result
             found.keySet().removeAll(accounts);
             log.warn("The server cannot work with the accounts " + accounts + ": " + e.getMessage());
             return asking;
         }
     }
 
-    /** Adds the tokens of accounts, and of those from which they import, to {@code tokens}. */
+    /** Adds the JWTs of accounts, and of those from which they import, to {@code tokens}. */
     private CompletableFuture<Map<String, String>> collect(
             Set<String> accounts, Map<String, String> tokens, OperatorMode mode) {
         Map<String, CompletableFuture<String>> answers = new HashMap<>();
@@ -299,10 +302,7 @@ public final class AccountResolver {
         return null;
     }
 
-    /**
-     * Looks up all accounts again that were found before, one after the other: what has changed since comes in force, and users of accounts that
-     * are gone have to leave.
-     */
+    /** Looks up all previously resolved accounts again, one at a time: changes take effect, and users of deleted accounts are disconnected. */
     public void findAgain(OperatorMode mode) {
         Renewal ready = renewal;
         if (ready == null || found.isEmpty() || !source.hasAll()) {

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** What makes the whole token of an account invalid, as with nats-server: more sharing than it may have, and activations that do not fit. */
+/** The rules that invalidate a whole account JWT, as in nats-server: more imports or exports than allowed, and activations that do not match. */
 final class AccountRules {
     private AccountRules() {}
 

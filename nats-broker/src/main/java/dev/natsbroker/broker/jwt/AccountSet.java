@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Turns the tokens of accounts into options. Accounts belong to different people: what one of them has got wrong is left out and logged, and
- * must not keep the server from serving the others. Used once, by one thread.
+ * Converts account JWTs to options. Accounts have different owners: an invalid part of one is skipped and logged, and must not keep the server
+ * from serving the others. Used once, by one thread.
  */
 final class AccountSet {
     private final Map<String, TrustedAccount> trusted;
@@ -33,13 +33,13 @@ final class AccountSet {
     private final Map<String, AccountOptions> accounts = new LinkedHashMap<>();
     private final Map<String, List<Activations>> privateExports = new HashMap<>();
 
-    /** The exports as they were signed. One that is left out still decides about its subject, or a wider one would open it. */
+    /** The exports as they were signed. A skipped export still governs its subject; otherwise a wider export would expose it. */
     private final Map<String, List<ExportOptions>> signedExports = new HashMap<>();
 
     private long changesAt;
 
     /**
-     * @param trusted the accounts by key; those that cannot be used at all are taken out
+     * @param trusted the accounts by key; those that cannot be used at all are removed
      * @param seconds the time now, since 1970
      */
     AccountSet(Map<String, TrustedAccount> trusted, VerifiedTokens tokens, long seconds, ServerLog log) {
@@ -51,7 +51,7 @@ final class AccountSet {
 
     Map<String, AccountOptions> options() {
         trusted.values().removeIf(account -> !read(account));
-        // Only now: an export must not name an importer that is taken out afterwards.
+        // Only now: an export must not name an importer that is removed afterwards.
         accounts.replaceAll((key, account) -> account.withExports(
                 exports(Objects.requireNonNull(trusted.get(key)), account).toArray(ExportOptions[]::new)));
         SharingCheck check = new SharingCheck(Map.copyOf(accounts));
@@ -66,7 +66,7 @@ final class AccountSet {
         return accounts;
     }
 
-    /** When the options will be others although no token changes, in seconds since 1970; 0 for never. */
+    /** When the options change even though no JWT does, in seconds since 1970; 0 for never. */
     long changesAt() {
         return changesAt;
     }
@@ -85,7 +85,7 @@ final class AccountSet {
         }
     }
 
-    /** Nobody can log in to an account that has expired, but imports, sources and schedules would go on filling its streams. */
+    /** No client can authenticate in an expired account, but imports, sources and schedules would keep filling its streams. */
     private AccountOptions withJetStreamUntilExpiry(AccountOptions account, Token token) {
         if (account.jetStream() == null || token.isExpiredAt(seconds)) {
             return account.withJetStream(null);
@@ -122,7 +122,7 @@ final class AccountSet {
                 .toArray(ImportOptions[]::new);
     }
 
-    /** A service may have several local subjects, and a stream only one, as with nats-server. */
+    /** A service may have several local subjects, and a stream only one, as in nats-server. */
     private static @Nullable String repetition(ImportOptions imported, Set<String> seen) {
         String subject = imported.kind() == SharedKind.SERVICE ? imported.localSubject() : imported.subject();
         return seen.add(imported.kind() + " " + imported.account() + ' ' + subject)

@@ -3,23 +3,23 @@ package dev.natsbroker.broker.jwt;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Somebody outside of the server who knows accounts. Thread-safe. */
+/** An external source of account JWTs. Thread-safe. */
 interface AccountSource {
-    /** The token of an account; empty if there is none. Comes or fails in time, whatever the other side does. */
+    /** The JWT of an account; empty if there is none. Completes or fails within the timeout, whatever the other side does. */
     CompletableFuture<String> find(String account);
 
-    /** The same for an account whose token {@code outdated} is of no use: where several answer, another one may have a better. */
+    /** Finds a replacement for the unusable JWT {@code outdated}: with several responders, another may have a better one. */
     default CompletableFuture<String> findOther(String account, String outdated) {
         return find(account);
     }
 
     /**
-     * Called before anything is looked up; fails with the reason if nobody is there.
+     * Called before anything is looked up; fails with the reason if the source is unreachable.
      *
      * @param systemAccount the system account; null if there is none
      */
     CompletableFuture<?> open(@Nullable String systemAccount);
 
-    /** Whether an account that is not found does not exist, rather than that nobody who knows it is there. */
+    /** Whether "not found" means that the account does not exist, rather than that no responder knows it. */
     boolean hasAll();
 }

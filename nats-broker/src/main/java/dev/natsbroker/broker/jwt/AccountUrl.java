@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A web server that has the token of each account at {@code <url>/<public key>}. It is asked on threads of the HTTP client. */
+/** A web server that has the JWT of each account at {@code <url>/<public key>}. Requests run on the threads of the HTTP client. */
 final class AccountUrl implements AccountSource {
     private static final int FOUND = 200;
     private static final int NOT_FOUND = 404;
@@ -19,7 +19,7 @@ final class AccountUrl implements AccountSource {
     private final Duration timeout;
     private final HttpClient client;
 
-    /** @param timeout how long an answer may take as a whole */
+    /** @param timeout the timeout for the whole response */
     AccountUrl(URI url, HttpClient.Builder http, Duration timeout) {
         this.base = URI.create(url.toString().endsWith("/") ? url.toString() : url + "/");
         this.timeout = timeout;
@@ -64,8 +64,7 @@ final class AccountUrl implements AccountSource {
     private CompletableFuture<HttpResponse<String>> get(URI uri) {
         CompletableFuture<HttpResponse<String>> exchange =
                 client.sendAsync(HttpRequest.newBuilder(uri).build(), answer -> new LimitedText());
-        // The request's own timeout would end with the headers. Whoever cancels the exchange also closes its
-        // connection.
+        // The request's own timeout covers only the headers. Canceling the exchange also closes its connection.
         CompletableFuture.delayedExecutor(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .execute(() -> exchange.cancel(true));
         return exchange.exceptionallyCompose(failure -> CompletableFuture.failedFuture(

@@ -11,14 +11,15 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Who may use an export that needs an activation: a token by which the account that exports allows it to one other account. Immutable.
+ * Decides who may import an export that requires an activation: a JWT by which the exporting account grants it to one other account.
+ * Immutable.
  *
  * @param exporter the account that exports
- * @param export the export, as its token has it
- * @param tokens reads tokens
+ * @param export the export, as its JWT has it
+ * @param tokens parses and verifies JWTs
  */
 record Activations(TrustedAccount exporter, JsonNode export, VerifiedTokens tokens) {
-    /** The activations that an account has, whatever their times. */
+    /** The activations that an account has, regardless of their validity periods. */
     List<Token> of(TrustedAccount importer) {
         List<Token> activations = new ArrayList<>();
         for (JsonNode imported : importer.token().nats().path("imports")) {
@@ -38,12 +39,12 @@ record Activations(TrustedAccount exporter, JsonNode export, VerifiedTokens toke
                 && export.path("subject").asString("").equals(read.subject());
     }
 
-    /** Whether an account may have this import at a time: an activation for one part of an export opens no other part. */
+    /** Whether an account may have this import at a time: an activation for one part of an export grants no other part. */
     boolean allows(TrustedAccount importer, ImportOptions imported, long seconds) {
         return of(importer).stream().anyMatch(token -> token.isValidAt(seconds) && covers(token.nats(), imported));
     }
 
-    /** Whether the subject of an activation covers what an import takes, however that writes its wildcards. */
+    /** Whether the subject of an activation covers an import's subject, however the import writes its wildcards. */
     static boolean covers(JsonNode granted, ImportOptions imported) {
         return Subjects.covers(
                 granted.path("subject").asString("").getBytes(StandardCharsets.UTF_8),

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Asks the configured auth callout about each peer of a port, but for those who log in as configured. Thread-safe. */
+/** Delegates the authentication of a port's peers to the auth callout, except for the users that are exempt from it. Thread-safe. */
 public final class CalloutAuthenticator implements Authenticator {
     private final ConfiguredAuthenticator configured;
     private final BrokerOptions options;
@@ -59,7 +59,7 @@ public final class CalloutAuthenticator implements Authenticator {
         return ask(claim);
     }
 
-    /** {@inheritDoc} The auth callout is asked again about those whom it has admitted; they stay until it answers. */
+    /** {@inheritDoc} Peers that the auth callout has admitted are submitted to it again; they stay connected until it responds. */
     @Override
     public CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known) {
         ClaimedUser claim = configured.claim(credentials);
@@ -72,7 +72,7 @@ public final class CalloutAuthenticator implements Authenticator {
                         : new AuthResult.Rejected("authentication error - the auth callout has not admitted it"));
     }
 
-    /** Whether the claim is to one of {@code auth_users}. Where a rule has found a user, that counts, and not what the peer says. */
+    /** Whether the claimed user is one of {@code auth_users}. A user that a rule has matched takes precedence over what the peer says. */
     private boolean isOfService(ClaimedUser claim) {
         UserIdentity user = claim.identity();
         String name = user == null ? claim.credentials().displayName() : user.name();

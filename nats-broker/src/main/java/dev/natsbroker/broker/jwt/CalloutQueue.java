@@ -15,20 +15,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many requests are open at an auth callout. After a reload it is asked about all of its users, and requests that wait at the service
- * would time out. Thread-safe.
+ * Limits the number of concurrent requests to an auth callout. After a reload all of its users are reauthenticated, and requests queued at the
+ * service would time out. Thread-safe.
  */
 public final class CalloutQueue {
     static final int OPEN_MAX = 8;
 
-    /** Bounds how long a silent or slow service lets users keep their old rights. */
+    /** Bounds how long a silent or slow service lets users keep their old permissions. */
     static final Duration WAIT_MAX = Duration.ofMinutes(1);
 
     /** The last request of each chain. */
     private final AtomicReferenceArray<@Nullable CompletableFuture<AuthResult>> tails =
             new AtomicReferenceArray<>(OPEN_MAX);
 
-    /** The turn of the newest request about each login; the JWT that an auth callout has granted tells logins apart. */
+    /** The turn of the newest request about each login; the JWT that an auth callout has granted identifies a login. */
     private final Map<LoginProof, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
 
     private final AtomicInteger added = new AtomicInteger();

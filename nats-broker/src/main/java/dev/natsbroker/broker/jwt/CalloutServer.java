@@ -9,16 +9,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server needs to ask services about clients.
+ * The server's side of auth callouts.
  *
  * @param key its key, with the seed
  * @param xkey its curve key, for services that want requests encrypted
  * @param name its name
  * @param version the nats-server version that it is compatible with
- * @param cluster the name of its cluster; null if it stands alone
- * @param requests the way to the services
- * @param slow signs and checks signatures, which takes a part of a millisecond each
- * @param afterReload holds the requests about those who are connected, of all ports and reloads
+ * @param cluster the name of its cluster; null if it is standalone
+ * @param requests sends the requests to the services
+ * @param slow signs and checks signatures, which takes a fraction of a millisecond each
+ * @param afterReload queues the requests for connected peers, across all ports and reloads
  */
 public record CalloutServer(
         NKey key,

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks services about clients and reads the answers. Whether the service may say that, the caller decides. Immutable.
+ * Sends auth callout requests and parses the responses. The caller decides whether the service is authorized to grant the result. Immutable.
  *
  * @see <a href="https://github.com/nats-io/nats-architecture-and-design/blob/main/adr/ADR-26.md">ADR-26</a>
  */
@@ -27,35 +27,35 @@ final class Callouts {
             new PermissionOptions(new SubjectRules(null, List.of(SUBJECT)), SubjectRules.allowAll(), null);
     private static final byte[] NO_HEADERS = {};
 
-    /** What every token begins with: the encoded first characters of a JSON object. Anything else is sealed. */
+    /** The prefix of every JWT: the encoded first characters of a JSON object. Any other response is encrypted. */
     private static final String TOKEN_PREFIX = "eyJ";
 
     /**
-     * A service.
+     * An auth callout service.
      *
-     * @param account the account in which it listens
-     * @param issuer the key that requests are about
-     * @param xkey its public curve key; null if it gets requests in plain text
+     * @param account the account in which it subscribes
+     * @param issuer the key that is the subject of requests
+     * @param xkey its public curve key; null if it gets requests in plaintext
      */
     record Service(String account, String issuer, @Nullable String xkey) {}
 
     /**
-     * An answer that lets the client in. It is about this client and for this server, and has not expired.
+     * A response that accepts the client. It is about this client and for this server, and has not expired.
      *
      * @param envelope what the service has signed
      * @param user the user that the client becomes
-     * @param text the token of that user
+     * @param text the JWT of that user
      * @param isSealed whether only the owner of the service's curve key can have sent it
      */
     record Answer(Token envelope, Token user, String text, boolean isSealed) {
-        /** The name that the service gives the user, or else the one that the peer has said. */
+        /** The user name from the service, or else the one that the peer has sent. */
         @Nullable
         String nameOr(Credentials credentials) {
             return user.name().isEmpty() ? credentials.displayName() : user.name();
         }
     }
 
-    /** The service has answered with an error. */
+    /** The service has responded with an error. */
     private static final class ServiceError extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -75,10 +75,10 @@ final class Callouts {
     }
 
     /**
-     * Asks about a client.
+     * Sends the auth callout request for a client.
      *
-     * @param entry the user whose JWT it has shown; null outside of operator mode
-     * @param accept decides whether the answer holds, or throws {@link InvalidTokenException}
+     * @param entry the user whose JWT it has presented; null outside of operator mode
+     * @param accept decides whether the response is valid, or throws {@link InvalidTokenException}
      */
     CompletionStage<AuthResult> ask(
             Service service,
@@ -169,7 +169,7 @@ final class Callouts {
         return new Answer(envelope, grantedUser, granted, isSealed);
     }
 
-    /** The key was made for this login: an answer of another one cannot be used again. */
+    /** The key was generated for this login, so a response for another login cannot be replayed. */
     private void requireAbout(String user, Token token) {
         if (!token.subject().equals(user)) {
             throw new InvalidTokenException("the answer is about another user");
@@ -179,7 +179,7 @@ final class Callouts {
         }
     }
 
-    /** The same user in the account of a service, to which only the server may send requests. */
+    /** The user without the permission to send auth callout requests: in the service's account only the server may send them. */
     static UserIdentity withoutRequests(UserIdentity user) {
         return user.withPermissions(Permissions.without(user.permissions(), REQUESTS));
     }

@@ -12,9 +12,9 @@ import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * What a claim has to be, and how it is read. The rules are those of Go's JSON decoder, with which nats-server and {@code nsc} read the same JWT:
- * names match in any letter case, and a claim that is repeated is read over the earlier one. A claim of the wrong type is rejected, because it
- * would read as missing, which often allows everything. Immutable.
+ * The required type of a claim, and how it is parsed. The rules are those of Go's JSON decoder, with which nats-server and {@code nsc} read
+ * the same JWT: names match case-insensitively, and a repeated claim is decoded on top of the earlier one. A claim of the wrong type is
+ * rejected, because it would read as missing, which often allows everything. Immutable.
  */
 interface ClaimShape {
     ClaimShape STRING = new Scalar("a JSON string", JsonNode::isString);
@@ -24,9 +24,9 @@ interface ClaimShape {
     ClaimShape STRINGS = new ListOf(STRING);
 
     /**
-     * Reads the value at which {@code json} stands.
+     * Reads the value at the current position of {@code json}.
      *
-     * @param before what the JWT has said about this claim so far; may be changed
+     * @param before the claim's value so far; may be modified
      * @param what names the claim in errors
      * @return a missing node for no value
      * @throws InvalidTokenException if it has another shape
@@ -61,7 +61,7 @@ interface ClaimShape {
         }
     }
 
-    /** An object of known claims, which come out in lower case; others are left out. */
+    /** An object of known claims, which are returned in lower case; others are dropped. */
     record Fields(Map<String, ClaimShape> shapes) implements ClaimShape {
         static final Fields NONE = new Fields(Map.of());
 
@@ -109,7 +109,7 @@ interface ClaimShape {
             }
         }
 
-        /** Go takes exactly two other letters for those of ASCII; Java's own folding would also take the Turkish forms of i. */
+        /** Go folds exactly two non-ASCII letters to ASCII; Java's own folding would also fold the Turkish forms of i. */
         private static String fold(String key) {
             char[] letters = key.replace(LONG_S, 's').replace(KELVIN_SIGN, 'k').toCharArray();
             for (int i = 0; i < letters.length; i++) {
@@ -138,7 +138,7 @@ interface ClaimShape {
         }
     }
 
-    /** An array. Of a repeated one the last has its length, and each member is read over the earlier one in its place. */
+    /** An array. A repeated array takes the length of the last one, and each element is decoded on top of the earlier one at its index. */
     record ListOf(ClaimShape members) implements ClaimShape {
         @Override
         public JsonNode read(JsonParser json, JsonNode before, String what) {
@@ -155,7 +155,7 @@ interface ClaimShape {
         }
     }
 
-    /** An array to which a repetition adds. */
+    /** An array to which a repetition appends. */
     record Accumulated(ClaimShape members) implements ClaimShape {
         @Override
         public JsonNode read(JsonParser json, JsonNode before, String what) {
@@ -165,7 +165,7 @@ interface ClaimShape {
         }
     }
 
-    /** A claim that null takes back. */
+    /** A claim that null resets. */
     record Resettable(ClaimShape shape) implements ClaimShape {
         @Override
         public JsonNode read(JsonParser json, JsonNode before, String what) {

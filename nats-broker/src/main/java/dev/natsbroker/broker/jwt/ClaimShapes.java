@@ -18,7 +18,7 @@ import tools.jackson.core.JsonToken;
 final class ClaimShapes {
     static final Fields HEADER = Fields.NONE.with(STRING, "typ", "alg");
 
-    /** What tells the kind and the version. */
+    /** The claims that identify the kind and the version. */
     static final Fields IDENTIFICATION = Fields.NONE
             .with(STRING, "type")
             .with(Fields.NONE.with(STRING, "type").with(NUMBER, "version"), "nats");
@@ -26,7 +26,7 @@ final class ClaimShapes {
     private static final Fields REGISTERED =
             Fields.NONE.with(STRING, "iss", "sub", "aud", "name").with(NUMBER, "iat", "nbf", "exp");
 
-    /** In {@code nats} since version 2, beside it before. */
+    /** Claims that are inside {@code nats} since version 2, and were beside it before. */
     private static final Fields MOVED = Fields.NONE.with(STRINGS, "tags").with(STRING, "issuer_account");
 
     private static final ClaimShape ANYTHING = new Scalar("JSON", value -> true);

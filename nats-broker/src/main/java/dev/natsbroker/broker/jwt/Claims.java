@@ -71,7 +71,7 @@ record Claims(JsonNode json, boolean signsHeader) {
                 return object;
             }
         } catch (IllegalArgumentException | JacksonException e) {
-            // below, with what is no object
+            // reported below, like any value that is not an object
         }
         throw new InvalidTokenException("a part is no JSON object in base64");
     }

@@ -11,13 +11,14 @@ import org.jspecify.annotations.Nullable;
  * Checks requests that change accounts, for all kinds of resolvers. Immutable.
  *
  * @param trusted the keys of trusted operators
- * @param options those in force
+ * @param options the current options
  */
 public record ClaimsCheck(List<String> trusted, BrokerOptions options) {
     /**
-     * Checks the new token of an account. Anybody may have signed that of an unknown account, as with nats-server: nobody can log in to it.
+     * Checks the new JWT of an account. As in nats-server, the JWT of an unknown account may have any issuer: no client can authenticate in
+     * it.
      *
-     * @param account the account that it has to be about; null for any
+     * @param account the expected account; null for any
      * @throws IllegalArgumentException if it is not valid, or would lock the users of an account out
      */
     public void requireUpdate(@Nullable String account, String text) {
@@ -39,7 +40,7 @@ public record ClaimsCheck(List<String> trusted, BrokerOptions options) {
         }
     }
 
-    /** Who sends an update should learn what would be left out of it, and the account keeps what it had. */
+    /** The sender of an update should learn what would be skipped, and the account keeps its previous JWT. */
     private static void requireUsableMappings(AccountOptions account) {
         for (MappingOptions mapping : account.mappings()) {
             String problem = AccountSet.problemOf(mapping);
@@ -77,7 +78,7 @@ public record ClaimsCheck(List<String> trusted, BrokerOptions options) {
                 "resolver_preload would bring " + account + " back: remove it there and reload first");
     }
 
-    /** Whom a request for deletion names as its sender; empty if it cannot be read. */
+    /** The issuer of a delete request; empty if the request cannot be parsed. */
     public static String senderOf(String text) {
         try {
             return Token.read(text, Token.Kind.GENERIC).subject();

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jwt;
 
-/** An update of an account that can be read, but whose claims break the rules of JWTs. */
+/** An account update that can be parsed, but whose claims violate the JWT rules. */
 public final class InvalidClaimsException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 

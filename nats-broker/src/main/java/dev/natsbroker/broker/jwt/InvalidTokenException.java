@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jwt;
 
-/** A token cannot be used. The message is for the log; it shows nothing secret. No stack trace: it is an answer, not a fault. */
+/** A JWT is invalid. The message is for the log and contains no secrets. No stack trace: this is an expected error, not a fault. */
 final class InvalidTokenException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the body of an HTTP answer as text, unless it is too long for the token of an account. Called by one thread at a time. */
+/** Collects an HTTP response body as a string, unless it is too long for an account JWT. Called by one thread at a time. */
 final class LimitedText implements HttpResponse.BodySubscriber<String> {
     static final int BYTES_MAX = 1 << 20;
 

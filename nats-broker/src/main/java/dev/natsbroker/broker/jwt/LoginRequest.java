@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Asks a service whether a client may connect.
+ * An auth callout request.
  *
- * @param subject whom the request is about: the issuer of the answer
- * @param user a key made for this login, which the answer has to be about
+ * @param subject the subject of the request, which is the issuer of the response
+ * @param user a key generated for this login, which must be the subject of the response
  * @param credentials what the client has sent
- * @param entry the user whose JWT it has shown; null outside of operator mode
- * @param server the server that asks
+ * @param entry the user whose JWT it has presented; null outside of operator mode
+ * @param server the requesting server
  * @param seconds the time now, since 1970
- * @param expires when the client will have given up
+ * @param expires when the client will have timed out
  */
 record LoginRequest(
         String subject,
@@ -36,7 +36,7 @@ record LoginRequest(
      * A server, as the service sees it.
      *
      * @param version the nats-server version that it is compatible with
-     * @param cluster null if it stands alone
+     * @param cluster null if it is standalone
      * @param xkey its public curve key; null if nothing is encrypted
      */
     record ServerDescription(

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jwt;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Stands for the resolver {@code MEMORY}, which knows no accounts but those of the configuration. */
+/** The source of the {@code MEMORY} resolver, which knows only the accounts in the configuration. */
 final class NoAccountSource implements AccountSource {
     @Override
     public CompletableFuture<String> find(String account) {

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Rejects options that do not go with operator mode, in the words of nats-server: they would look like a guard and have no effect. */
+/** Rejects options that conflict with operator mode, with nats-server's messages: they would look like a protection but have no effect. */
 final class OperatorConflicts {
     private OperatorConflicts() {}
 
@@ -43,12 +43,12 @@ final class OperatorConflicts {
         operators.forEach(OperatorConflicts::requireVersion);
     }
 
-    /** The options in force have the accounts of the JWTs, and may be reloaded. */
+    /** The current options have the accounts of the JWTs, and may be reloaded. */
     private static boolean isFromJwt(AccountOptions account) {
         return isAccountKey(account.name()) && account.users().isEmpty();
     }
 
-    /** The single user of the port is allowed, as with nats-server. */
+    /** The single user of the port is allowed, as in nats-server. */
     private static void requireAccountKeys(LeafNodeOptions leafNodes) {
         require(leafNodes.users().size() <= 1, "operator mode does not allow specifying users in leafnode config");
         require(
@@ -88,7 +88,7 @@ final class OperatorConflicts {
                 "system_account in config and operator JWT must be identical");
     }
 
-    /** An operator that asks for a later server may use claims that this one would not enforce. */
+    /** An operator that requires a later server version may use claims that this one would not enforce. */
     private static void requireVersion(Token operator) {
         String wanted = operator.nats().path("assert_server_version").asString("");
         if (wanted.isEmpty()) {

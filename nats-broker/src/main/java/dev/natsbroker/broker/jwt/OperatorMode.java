@@ -17,24 +17,24 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The accounts that the trusted operators vouch for. Immutable.
+ * The accounts that trusted operators have signed. Immutable.
  *
- * @param trusted the public keys that may vouch for accounts
+ * @param trusted the public keys that may sign accounts
  * @param accounts by public key
- * @param options the options, with these accounts in the place of configured ones
- * @param changesAt when they will be others although no token changes, in seconds since 1970; 0 for never
+ * @param options the options, with these accounts in place of configured ones
+ * @param changesAt when they change even though no JWT does, in seconds since 1970; 0 for never
  */
 public record OperatorMode(
         List<String> trusted, Map<String, TrustedAccount> accounts, BrokerOptions options, long changesAt) {
     /**
-     * Reads the tokens that {@code options} hold. Accounts that cannot be trusted are left out: nobody can log in to them.
+     * Reads the JWTs that {@code options} hold. Untrusted accounts are skipped: no client can authenticate in them.
      *
      * @param seconds the time now, since 1970
-     * @param log receives what is left out, and why
-     * @param disk holds the accounts of a resolver with a folder
-     * @param tokens reads the tokens, and knows those of the last time
-     * @param finder has found accounts; null if nobody looks for them
-     * @throws IllegalArgumentException if a token of an operator cannot be read, or operator mode does not go with other options
+     * @param log receives what is skipped, and why
+     * @param disk holds the accounts of a resolver with a directory
+     * @param tokens parses the JWTs, and caches those of the previous pass
+     * @param finder supplies the resolved accounts; null if there is no such resolver
+     * @throws IllegalArgumentException if a JWT of an operator cannot be read, or operator mode conflicts with other options
      */
     public static OperatorMode of(
             BrokerOptions options,
@@ -78,7 +78,7 @@ public record OperatorMode(
         Map<String, AccountOptions> merged = set.options();
         tokens.endPass();
         if (systemAccount != null) {
-            merged.computeIfPresent(systemAccount, (key, system) -> system.withJetStream(null)); // it never has it
+            merged.computeIfPresent(systemAccount, (key, system) -> system.withJetStream(null)); // the system account never has JetStream
             if (!texts.containsKey(systemAccount) && canArriveLater(systemAccount, given)) {
                 merged.put(systemAccount, AccountOptions.of(systemAccount));
             }
@@ -93,19 +93,19 @@ public record OperatorMode(
                 set.changesAt());
     }
 
-    /** The token of an account; empty if it is not in force. */
+    /** The JWT of an account; empty if it is not in effect. */
     public String tokenOf(String account) {
         TrustedAccount known = accounts.get(account);
         return known == null ? "" : known.text();
     }
 
-    /** Whether users may log in to {@code account}, as far as {@code resolver_pinned_accounts} is concerned. */
+    /** Whether users may authenticate in {@code account}, as far as {@code resolver_pinned_accounts} is concerned. */
     boolean welcomes(String account) {
         Set<String> pinned = options.authorization().operator().pinnedAccounts();
         return pinned.isEmpty() || pinned.contains(account) || account.equals(options.systemAccount());
     }
 
-    /** Those of the configuration, over which those win that were found, or sent to the server. */
+    /** All account JWTs; those that were resolved or sent to the server override the configured ones. */
     private static Map<String, String> all(OperatorOptions given, Disk disk, Map<String, String> found) {
         Map<String, String> all = new TreeMap<>(given.accounts());
         all.putAll(found);
@@ -123,8 +123,8 @@ public record OperatorMode(
     }
 
     /**
-     * A new server gets the JWT of the system account from other servers, and needs that account to ask them. Until then it has one that nobody
-     * can log in to.
+     * A new server gets the JWT of the system account from other servers, and needs that account to request it. Until then it has a
+     * placeholder in which no client can authenticate.
      */
     private static boolean canArriveLater(String systemAccount, OperatorOptions given) {
         return NKey.isPublicKey(NKey.Type.ACCOUNT, systemAccount) && (given.resolver() != null || given.asksServers());

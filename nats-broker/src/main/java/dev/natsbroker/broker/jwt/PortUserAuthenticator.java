@@ -9,7 +9,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.util.concurrent.CompletionStage;
 
-/** In operator mode: the users that a port has in the configuration, whose accounts are the operator's and may end. Immutable. */
+/** Authenticates a port's configured users in operator mode, where their accounts belong to the operator and may expire or be deleted. Immutable. */
 public record PortUserAuthenticator(Authenticator configured, OperatorMode mode, BrokerClock clock)
         implements Authenticator {
     @Override

@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Accounts that were looked up or preloaded. Whoever has them can send newer tokens, but no other accounts. */
+/** Accounts that were looked up or preloaded. Updates may replace their JWTs with newer ones, but cannot add accounts. */
 public final class ResolvedAccounts implements AccountRegistry {
     private final AccountResolver finder;
     private final boolean isCache;

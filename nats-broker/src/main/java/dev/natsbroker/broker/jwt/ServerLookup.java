@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Asks whoever knows accounts in the system account: other servers, or a client that offers the same service. */
+/** Looks up accounts by requests in the system account, which other servers or a client that provides the same service answer. */
 final class ServerLookup implements AccountSource {
     private final ScatterGather surveys;
     private final Duration timeout;
@@ -44,7 +44,7 @@ final class ServerLookup implements AccountSource {
         return new String(answer, StandardCharsets.UTF_8).strip();
     }
 
-    /** Those who know an account may be away. */
+    /** The servers that know an account may be offline. */
     @Override
     public boolean hasAll() {
         return false;

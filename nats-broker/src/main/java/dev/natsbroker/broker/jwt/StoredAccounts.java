@@ -16,7 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The accounts that operators send to the running server, and take away: a folder keeps them. Thread-safe: logins add accounts, too. */
+/** The accounts that operators push to and delete from the running server, stored in a directory. Thread-safe: logins add accounts, too. */
 public final class StoredAccounts implements AccountRegistry {
     private final AccountFolder folder;
     private final Supplier<Map<String, String>> preloaded;
@@ -30,8 +30,8 @@ public final class StoredAccounts implements AccountRegistry {
 
     /**
      * @param limit how many accounts there may be, with the preloaded ones; 0 for any number
-     * @param preloaded the tokens of {@code resolver_preload}, over which those of the folder win
-     * @param onChange puts the accounts in force that the folder holds
+     * @param preloaded the JWTs of {@code resolver_preload}, which those in the directory override
+     * @param onChange applies the accounts in the directory
      */
     public StoredAccounts(
             Disk disk,
@@ -45,7 +45,7 @@ public final class StoredAccounts implements AccountRegistry {
         this.limit = limit;
     }
 
-    /** What {@code nsc push} and {@code nsc pull} ask for. */
+    /** The requests of {@code nsc push} and {@code nsc pull}. */
     @Override
     public List<String> requests() {
         return List.of(
@@ -64,7 +64,7 @@ public final class StoredAccounts implements AccountRegistry {
         return all;
     }
 
-    /** Reads one file only: anybody can cause this by a login. */
+    /** Reads only one file: any client can trigger this by connecting. */
     @Override
     public String tokenOf(String account) {
         return locked(() -> {
@@ -100,9 +100,9 @@ public final class StoredAccounts implements AccountRegistry {
     }
 
     /**
-     * Takes those tokens of another server that a trusted operator has signed later than what this one has, or has deleted.
+     * Merges another server's JWTs: accepts those that a trusted operator signed later than the JWT that this server has, or has deleted.
      *
-     * @return how many it has taken
+     * @return the number of accepted JWTs
      * @throws IllegalArgumentException if the server cannot work with them, or the limit has left some out
      */
     public int merge(Collection<String> offered, List<String> trusted) {
@@ -123,7 +123,7 @@ public final class StoredAccounts implements AccountRegistry {
         });
     }
 
-    /** Most of what other servers offer is here already, and can be passed over without a check of its signature. */
+    /** Most JWTs that other servers offer are already stored, and can be skipped without verifying their signatures. */
     private boolean isKept(String text) {
         try {
             return text.equals(tokenOf(Token.readAgain(text, Token.Kind.ACCOUNT).subject()));
@@ -132,7 +132,7 @@ public final class StoredAccounts implements AccountRegistry {
         }
     }
 
-    /** Puts those tokens in force for which there is room; returns their number. */
+    /** Applies the JWTs that fit within the limit; returns their number. */
     private int save(Map<String, String> tokens) throws IOException {
         Set<String> counted = new HashSet<>();
         if (limit > 0) {
@@ -175,11 +175,11 @@ public final class StoredAccounts implements AccountRegistry {
         try {
             return Token.readAccount(null, text);
         } catch (IllegalArgumentException e) {
-            return null; // one damaged file must not keep the other accounts back
+            return null; // one damaged file must not block the other accounts
         }
     }
 
-    /** Takes a change back that the server cannot work with: its next start would fail. */
+    /** Rolls back a change that the server cannot work with: its next start would fail. */
     private void putInForce(Map<String, @Nullable String> before) throws IOException {
         try {
             onChange.run();

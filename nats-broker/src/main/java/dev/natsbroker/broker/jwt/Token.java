@@ -8,16 +8,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What somebody has signed about a key: a JWT in three parts, whose signature was found right. Immutable.
+ * A JWT whose signature was verified: signed claims about a key. Immutable.
  *
  * @param issuer the public key that has signed
  * @param subject the public key that it is about
- * @param audience whom it is for; empty for anybody
- * @param name a name for people
+ * @param audience its audience; empty for any
+ * @param name a human-readable name
  * @param issuedAt when it was signed, in seconds since 1970
- * @param notBefore from when it holds, 0 for always
- * @param expires until when it holds, 0 for always
- * @param nats the fields that only NATS knows: those of {@link ClaimShapes}, in the form of version 2 whatever the version of the JWT
+ * @param notBefore the start of its validity; 0 for none
+ * @param expires the end of its validity; 0 for none
+ * @param nats the NATS-specific claims: those of {@link ClaimShapes}, in the form of version 2 whatever the version of the JWT
  */
 record Token(
         String issuer,
@@ -30,7 +30,7 @@ record Token(
         JsonNode nats) {
     private static final int LENGTH_MAX = 1 << 20;
 
-    /** The kinds of tokens, with the key that each is about, and the keys that may sign it. */
+    /** The kinds of JWTs, with the key that each is about, and the keys that may sign it. */
     enum Kind {
         OPERATOR(NKey.Type.OPERATOR),
         ACCOUNT(NKey.Type.ACCOUNT),
@@ -38,7 +38,7 @@ record Token(
         ACTIVATION(NKey.Type.ACCOUNT),
         /** A request of an operator. Those of {@code nsc} name no type. */
         GENERIC(NKey.Type.OPERATOR),
-        /** The answer of a service that decides who may connect. */
+        /** The response of an auth callout. */
         AUTHORIZATION_RESPONSE(NKey.Type.USER);
 
         private final NKey.Type subject;
@@ -69,9 +69,9 @@ record Token(
     }
 
     /**
-     * Reads a token and checks its signature, but neither who has signed it nor its times.
+     * Parses a JWT and verifies its signature, but checks neither its issuer nor its validity period.
      *
-     * @throws InvalidTokenException if it is no such token
+     * @throws InvalidTokenException if it is not such a JWT
      */
     static Token read(String text, Kind kind) {
         String[] parts = parts(text);
@@ -85,10 +85,10 @@ record Token(
     }
 
     /**
-     * Reads the token of an account that somebody has sent.
+     * Parses an account JWT that was sent to the server.
      *
-     * @param account the account that it has to be about; null for any
-     * @throws IllegalArgumentException if it is no such token
+     * @param account the expected account; null for any
+     * @throws IllegalArgumentException if it is not such a JWT
      */
     static Token readAccount(@Nullable String account, String text) {
         Token token;
@@ -103,7 +103,7 @@ record Token(
         return token;
     }
 
-    /** Reads a token whose signature was found right before: checking it again for many clients would hold up their event loops. */
+    /** Parses a JWT whose signature was verified earlier: verifying it again for many clients would block their event loops. */
     static Token readAgain(String text, Kind kind) {
         String[] parts = parts(text);
         return of(Claims.read(parts[0], parts[1], kind).json(), kind);
@@ -155,7 +155,7 @@ record Token(
         }
     }
 
-    /** Whether it holds at this time, in seconds since 1970. */
+    /** Whether it is valid at this time, in seconds since 1970. */
     boolean isValidAt(long seconds) {
         return seconds >= notBefore && !isExpiredAt(seconds);
     }

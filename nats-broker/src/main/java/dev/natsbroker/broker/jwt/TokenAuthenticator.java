@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets in users whose tokens an account has signed that a trusted operator vouches for. An account may have a service that decides who they
- * become. Immutable.
+ * Authenticates users whose JWT is signed by an account that a trusted operator has signed. An account may have an auth callout that decides
+ * their identity. Immutable.
  */
 public final class TokenAuthenticator implements Authenticator {
     private final TokenUsers users;
@@ -30,9 +30,9 @@ public final class TokenAuthenticator implements Authenticator {
     private final Executor slow;
 
     /**
-     * @param server asks the services of accounts; null for a mere check of options
-     * @param finder looks up accounts that {@code mode} lacks; null if nobody does
-     * @param slow checks signatures, which takes a part of a millisecond each
+     * @param server sends the auth callout requests of accounts; null when options are only checked
+     * @param finder looks up accounts that {@code mode} lacks; null if there is no resolver
+     * @param slow checks signatures, which takes a fraction of a millisecond each
      */
     public TokenAuthenticator(
             OperatorMode mode,
@@ -54,7 +54,7 @@ public final class TokenAuthenticator implements Authenticator {
         return mode;
     }
 
-    /** Whether users of the account can log in without a look elsewhere. */
+    /** Whether users of the account can authenticate without an account lookup. */
     boolean knowsAccount(String publicKey) {
         return users.knowsAccount(publicKey);
     }
@@ -92,7 +92,7 @@ public final class TokenAuthenticator implements Authenticator {
         }
     }
 
-    /** Has the user's account looked up if it is new. {@code decision} is made in any case, by the authenticator that knows it then. */
+    /** Has the user's account looked up if it is new. {@code decision} runs in any case, with the authenticator that is current afterwards. */
     private CompletionStage<AuthResult> whenAccountIsKnown(
             Token user, Function<TokenAuthenticator, CompletionStage<AuthResult>> decision) {
         String account = TokenUsers.accountNamedBy(user);
@@ -122,7 +122,10 @@ public final class TokenAuthenticator implements Authenticator {
                                         next.decided(answer, account, credentials, identity)))));
     }
 
-    /** Whom the service of {@code asked} has made of {@code entry}: a user of that account, or of one that it may send clients to. */
+    /**
+     * The identity that the auth callout of {@code asked} has granted to {@code entry}: a user of that account, or of one of its allowed
+     * accounts.
+     */
     private UserIdentity decided(
             Callouts.Answer answer, TrustedAccount asked, Credentials credentials, UserIdentity entry) {
         if (!answer.isSealed() && !asked.owns(answer.envelope().issuer())) {
@@ -142,7 +145,7 @@ public final class TokenAuthenticator implements Authenticator {
         }
     }
 
-    /** The user of an auth callout keeps the need of a proxy that it came with, and in events that JWT's name and tags, as with nats-server. */
+    /** As in nats-server, a user granted by an auth callout keeps the proxy requirement of the presented JWT and, in events, its name and tags. */
     private static UserIdentity succeeding(UserIdentity before, UserIdentity user) {
         SignedUser shown = Objects.requireNonNull(before.signed());
         SignedUser granted = Objects.requireNonNull(user.signed());
@@ -181,7 +184,7 @@ public final class TokenAuthenticator implements Authenticator {
         return new AuthResult.Accepted(proof instanceof LoginProof.Callout ? succeeding(known, identity) : identity);
     }
 
-    /** The account whose auth callout has admitted a peer must stand by the JWT that was presented, which may have expired since. */
+    /** The account whose auth callout has admitted a peer must still accept the JWT that was presented, which may have expired since. */
     private void requireStillSent(Token presented, TrustedAccount target) {
         TrustedAccount asked = mode.accounts().get(TokenUsers.accountNamedBy(presented));
         if (asked == null || !asked.signsUsersWith(presented.issuer()) || asked.hasRevoked(presented)) {

@@ -12,9 +12,9 @@ final class TokenLimits {
     private TokenLimits() {}
 
     /**
-     * The limits of a user whom an auth callout has granted: 0 or nothing stands for no limit, since nats-server does not read them there.
+     * The limits of a user granted by an auth callout: 0 or absent means unlimited, since nats-server does not read them there.
      *
-     * @param expires when the user has to leave, in seconds since 1970; 0 for never
+     * @param expires when the user is disconnected, in seconds since 1970; 0 for never
      * @param accountExpires the same for all users of its account
      */
     static UserLimits ofGranted(JsonNode claims, long expires, long accountExpires) {
@@ -26,14 +26,14 @@ final class TokenLimits {
                 read.endsWithAccount());
     }
 
-    /** The same for a JWT that the peer has presented: 0 or nothing allows nothing, as with nats-server. */
+    /** The limits of a JWT that the peer has presented: 0 or absent allows nothing, as in nats-server. */
     static UserLimits ofPresented(JsonNode claims, long expires, long accountExpires) {
         long first = end(expires, accountExpires);
         return new UserLimits(limit(claims.path("subs")), limit(claims.path("payload")), first, first != expires);
     }
 
     /**
-     * Whether the claims have any permission or limit, which the user of a scoped signing key must leave to the scope. As with nats-server an
+     * Whether the claims have any permission or limit, which the user of a scoped signing key must leave to the scope. As in nats-server an
      * empty list counts, and so does -1 for no limit.
      */
     static boolean areGiven(JsonNode claims) {
@@ -46,7 +46,7 @@ final class TokenLimits {
                 || !claims.path("times_location").asString("").isEmpty();
     }
 
-    /** Where the user may connect from; empty for anywhere. Older tools write one text with commas. */
+    /** Where the user may connect from; empty for anywhere. Older tools write one comma-separated string. */
     static List<String> networks(JsonNode claims) {
         JsonNode source = claims.path("src");
         return source.isString()
@@ -57,12 +57,12 @@ final class TokenLimits {
                 : TokenPermissions.texts(source);
     }
 
-    /** The first of several ends, in seconds since 1970; 0 stands for none. */
+    /** The earliest of several expiry times, in seconds since 1970; 0 means none. */
     static long end(long... ends) {
         return LongStream.of(ends).filter(seconds -> seconds != 0).min().orElse(0);
     }
 
-    /** A limit of a user or an account. Only -1 stands for none: other negative numbers allow nothing. */
+    /** A limit of a user or an account. Only -1 means unlimited: other negative numbers allow nothing. */
     static int limit(JsonNode number) {
         long value = number.asLong(0);
         return value == AccountLimits.UNLIMITED

@@ -9,11 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Reads the fields {@code pub}, {@code sub} and {@code resp}, by which tokens say what a user may do. */
+/** Reads the permission claims {@code pub}, {@code sub} and {@code resp}. */
 final class TokenPermissions {
     private TokenPermissions() {}
 
-    /** The permissions, or null if the token says nothing of them. */
+    /** The permissions, or null if the JWT has none. */
     static @Nullable PermissionOptions read(JsonNode fields) {
         SubjectRules publish = rules(fields.path("pub"));
         SubjectRules subscribe = rules(fields.path("sub"));

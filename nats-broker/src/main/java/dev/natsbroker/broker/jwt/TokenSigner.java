@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Signs what the server says about itself.
+ * Signs the JWTs that the server issues.
  *
  * @param server its key, with the seed
  */
@@ -17,7 +17,7 @@ record TokenSigner(NKey server) {
     private static final String HEADER =
             encode("{\"typ\":\"JWT\",\"alg\":\"ed25519-nkey\"}".getBytes(StandardCharsets.UTF_8));
 
-    /** A token with the claims that {@code claims} writes beside {@code iss}. */
+    /** A JWT with the claims that {@code claims} writes beside {@code iss}. */
     String sign(Consumer<JsonGenerator> claims) {
         byte[] json = GoJson.compact((JsonWritable) out -> {
             out.writeStartObject();

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The users for whom accounts vouch. Immutable.
+ * Validates users against the accounts that signed them. Immutable.
  *
  * @param accounts the accounts by public key
- * @param isWelcome whether users may log in to the account with a public key
+ * @param isWelcome whether users may authenticate in the account with a public key
  */
 record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelcome, BrokerClock clock) {
     /** The public key of the account that a user says it belongs to. */
@@ -26,13 +26,13 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
         return named.isEmpty() ? user.issuer() : named;
     }
 
-    /** Whether the account is there and has not expired. */
+    /** Whether the account exists and has not expired. */
     boolean knowsAccount(String publicKey) {
         TrustedAccount account = accounts.get(publicKey);
         return account != null && !account.token().isExpiredAt(clock.now().getEpochSecond());
     }
 
-    /** The account that the user belongs to, if it stands by what it has signed. */
+    /** The user's account, provided that it still accepts the user's JWT. */
     TrustedAccount accountOf(Token user) {
         long now = clock.now().getEpochSecond();
         if (!isWelcome.test(accountNamedBy(user))) {
@@ -75,13 +75,13 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
         }
     }
 
-    /** What the user may do: it stands in its token, or in the template of the key that has signed it. */
+    /** The user's permissions and limits: from its JWT, or from the template of the key that signed it. */
     static JsonNode claims(Token user, TrustedAccount account) {
         JsonNode template = account.signingKeys().get(user.issuer());
         return template == null || template.isMissingNode() ? user.nats() : template;
     }
 
-    /** Who a peer is that has shown {@code user}, if that may connect as the peer does. */
+    /** The identity of a peer that has presented {@code user}, if that user may connect the way the peer does. */
     UserIdentity identity(Token user, TrustedAccount account, Credentials credentials, LoginProof proof) {
         JsonNode claims = claims(user, account);
         requireAllowed(claims, credentials);
@@ -95,7 +95,7 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
         }
         PermissionOptions options = granted == null ? account.defaultPermissions() : granted;
         long end = TokenLimits.end(user.expires(), UserTimes.endOfWindow(claims, clock.now()));
-        // Whoever can read the JWT of a bearer can log in with it.
+        // Anyone who can read a bearer JWT can authenticate with it.
         String shown = proof instanceof LoginProof.Jwt jwt && !isBearer(user, account) ? jwt.text() : null;
         UserIdentity identity = UserIdentity.of(
                         user.subject(),
@@ -122,12 +122,12 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
                 TokenPermissions.texts(user.nats().path("tags")));
     }
 
-    /** Whether the token alone lets the user in. */
+    /** Whether the JWT alone authenticates the user. */
     static boolean isBearer(Token user, TrustedAccount account) {
         return claims(user, account).path("bearer_token").asBoolean(false);
     }
 
-    /** Whether the user may only come by a trusted proxy. */
+    /** Whether the user may connect only through a trusted proxy. */
     static boolean needsProxy(JsonNode claims) {
         return claims.path("proxy_required").asBoolean(false);
     }

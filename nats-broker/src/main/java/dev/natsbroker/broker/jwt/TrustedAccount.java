@@ -9,14 +9,14 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /**
- * What the token of an account says about its users. Immutable.
+ * The claims of an account JWT that concern its users. Immutable.
  *
- * @param token the token
- * @param text the token as it was signed
- * @param signingKeys further keys that may sign users, each with the template that its users get, or a missing node
- * @param defaultPermissions for users whose tokens say nothing
- * @param isStrict whether only these further keys may sign users, and the account's own key may not
- * @param service decides about those who log in to the account; null if there is none
+ * @param token the JWT
+ * @param text the JWT as it was signed
+ * @param signingKeys signing keys that may sign users, each with the template that its users get, or a missing node
+ * @param defaultPermissions for users whose JWTs have no permissions
+ * @param isStrict whether only the signing keys may sign users, and the account's own key may not
+ * @param service the account's auth callout; null if there is none
  */
 record TrustedAccount(
         Token token,
@@ -53,7 +53,7 @@ record TrustedAccount(
         return token.subject();
     }
 
-    /** Whether this is the account's own key, or one of its further ones. */
+    /** Whether this is the account's own key, or one of its signing keys. */
     boolean owns(String publicKey) {
         return publicKey.equals(key()) || signingKeys.containsKey(publicKey);
     }
@@ -63,12 +63,12 @@ record TrustedAccount(
         return isStrict ? signingKeys.containsKey(publicKey) : owns(publicKey);
     }
 
-    /** The service that decides about this user; null if the token does. */
+    /** The auth callout that decides about this user; null if the JWT does. */
     Callouts.@Nullable Service serviceFor(String user) {
         return authorization("auth_users").contains(user) ? null : service;
     }
 
-    /** Whether its service may make a client a user of this other account. */
+    /** Whether its auth callout may place a client in this other account. */
     boolean maySendTo(String account) {
         List<String> allowed = authorization("allowed_accounts");
         return allowed.contains(account) || allowed.contains(ANY_ACCOUNT);
@@ -78,12 +78,12 @@ record TrustedAccount(
         return TokenPermissions.texts(token.nats().path("authorization").path(field));
     }
 
-    /** Whether users without a signature of their own may log in. */
+    /** Whether bearer JWTs are allowed, which need no signature of the nonce. */
     boolean allowsBearers() {
         return !token.nats().path("limits").path("disallow_bearer").asBoolean(false);
     }
 
-    /** Whether the account has taken back what it had signed about a user by then. */
+    /** Whether the account has revoked this user JWT, by its key or for all users, at or after its issue time. */
     boolean hasRevoked(Token user) {
         JsonNode revocations = token.nats().path("revocations");
         return isRevoked(revocations.path(user.subject()), user) || isRevoked(revocations.path("*"), user);

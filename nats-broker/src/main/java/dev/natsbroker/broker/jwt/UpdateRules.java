@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What nats-server demands of the claims of an account, beyond {@link AccountRules}. They hold for updates, whose sender can correct them. A token
- * that is found elsewhere may have been stored before, and loses only the parts that cannot be used.
+ * nats-server's rules for account claims, beyond {@link AccountRules}. They apply to updates, whose sender can correct them. A JWT from
+ * another source may have been stored earlier, and loses only its unusable parts.
  */
 final class UpdateRules {
     private static final int PERCENT_MAX = 100;

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills in the subjects that a scoped signing key gives to its users: {@code {{name()}}}, {@code {{subject()}}}, {@code {{account-name()}}},
- * {@code {{account-subject()}}}, {@code {{tag(x)}}} and {@code {{account-tag(x)}}}. A tag with several values stands for as many subjects.
+ * Expands the subject templates of a scoped signing key for a user: {@code {{name()}}}, {@code {{subject()}}}, {@code {{account-name()}}},
+ * {@code {{account-subject()}}}, {@code {{tag(x)}}} and {@code {{account-tag(x)}}}. A tag with several values expands to as many subjects.
  *
  * @param account the account
  * @param user the user
@@ -22,7 +22,7 @@ record UserTemplate(Token account, Token user) {
     private static final int SUBJECTS_MAX = 4096;
     private static final List<String> EVERYTHING = List.of(">");
 
-    /** @throws InvalidTokenException if a function is unknown, a list grows too long, or a denied subject cannot be filled in */
+    /** @throws InvalidTokenException if a function is unknown, a list grows too long, or a denied subject cannot be expanded */
     PermissionOptions fill(PermissionOptions template) {
         return new PermissionOptions(rules(template.publish()), rules(template.subscribe()), template.responses());
     }
@@ -56,7 +56,7 @@ record UserTemplate(Token account, Token user) {
         }
     }
 
-    /** What a subject stands for; nothing if the user has no such value. */
+    /** The expansions of a subject; none if the user has no such value. */
     private List<String> subjects(String template) {
         List<String> filled = List.of(template);
         for (Matcher next = PLACEHOLDER.matcher(template); next.find(); ) {
@@ -100,7 +100,7 @@ record UserTemplate(Token account, Token user) {
         };
     }
 
-    /** Whether a value can stand in a subject without giving more than the template meant. */
+    /** Whether a value can be inserted into a subject without granting more than the template intended. */
     private static boolean isToken(String value) {
         return !value.isEmpty() && value.chars().noneMatch(c -> c <= ' ' || c == '*' || c == '>');
     }

@@ -12,7 +12,7 @@ final class UserTimes {
     private UserTimes() {}
 
     /**
-     * When the last of the windows ends that the user is in now, in seconds since 1970; 0 if there are no windows.
+     * The latest end of the time windows that are open now, in seconds since 1970; 0 if there are no windows.
      *
      * @param claims the fields {@code times} and {@code times_location}
      * @throws InvalidTokenException if no window is open, or one cannot be read

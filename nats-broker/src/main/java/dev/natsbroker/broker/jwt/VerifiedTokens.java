@@ -4,14 +4,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Reads tokens, and remembers those whose signatures were right: whenever one account changes, the tokens of all are read again. What the last
- * pass over all accounts did not read is forgotten. Used by one thread at a time.
+ * Parses JWTs and caches those with a verified signature, because all account JWTs are read again whenever one account changes. Entries that
+ * the last pass over all accounts did not read are evicted. Used by one thread at a time.
  */
 public final class VerifiedTokens {
     private Map<String, Token> ofLastPass = Map.of();
     private final Map<String, Token> ofThisPass = new HashMap<>();
 
-    /** @throws InvalidTokenException if it is no such token */
+    /** @throws InvalidTokenException if it is not such a JWT */
     Token read(String text, Token.Kind kind) {
         Token known = ofThisPass.containsKey(text) ? ofThisPass.get(text) : ofLastPass.get(text);
         if (known == null) {

@@ -1,5 +1,5 @@
 /**
- * Operator mode: the tokens by which operators vouch for accounts, and accounts for users.
+ * Operator mode: operators sign account JWTs, and accounts sign user JWTs.
  *
  * @see <a href="https://docs.nats.io/running-a-nats-service/configuration/securing_nats/jwt">Decentralized JWT authentication</a>
  */

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import org.apiguardian.api.API;
 
 /**
- * The meters of a broker, under their name of version 0.1.0.
+ * The meters of a broker, under their name in version 0.1.0.
  *
  * @deprecated use {@link dev.natsbroker.broker.monitoring.meters.BrokerMeters}
  */

@@ -10,7 +10,7 @@ import java.util.List;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** What monitoring reads of a running broker. Thread-safe; reading changes nothing. */
+/** The read-only view of a running broker, for monitoring. Thread-safe. */
 @API(status = API.Status.STABLE)
 public interface BrokerView {
     /** The nats-server version that the broker is compatible with. */
@@ -25,13 +25,13 @@ public interface BrokerView {
     /** The server's name. */
     String serverName();
 
-    /** The options in force. */
+    /** The current options. */
     BrokerOptions options();
 
-    /** When the options in force were loaded, as the wall clock counts now. */
+    /** When the current options were loaded, in terms of the current wall clock. */
     Instant optionsLoadedAt();
 
-    /** When the broker started, as the wall clock counts now: ages stay right when it is set. */
+    /** When the broker started, in terms of the current wall clock, so that ages stay correct when the clock is set. */
     Instant startedAt();
 
     /** The time now, by the broker's clock. */
@@ -65,7 +65,7 @@ public interface BrokerView {
     @API(status = API.Status.INTERNAL)
     Accounts accounts();
 
-    /** The JWT of an operator's account, whose signature was found right; empty for other accounts. */
+    /** The JWT of an operator's account, whose signature was verified; empty for other accounts. */
     default String accountToken(String account) {
         return "";
     }
@@ -82,12 +82,12 @@ public interface BrokerView {
     @Nullable
     JetStreamView jetStream();
 
-    /** The other servers, or null on a server that stands alone. */
+    /** The other servers, or null on a standalone server. */
     default @Nullable ServersView servers() {
         return null;
     }
 
-    /** What operators have to know if memory ran out recently, else null. */
+    /** A warning for operators if the JVM ran out of memory recently; otherwise null. */
     default @Nullable String memoryTrouble() {
         return null;
     }
@@ -95,6 +95,6 @@ public interface BrokerView {
     /** Whether clients are accepted. */
     boolean isRunning();
 
-    /** Whether the broker is on its way out. */
+    /** Whether the broker is in lame duck mode. */
     boolean isLameDuck();
 }

@@ -5,11 +5,11 @@ import dev.natsbroker.broker.account.Interest;
 import java.util.Collection;
 
 /**
- * Figures of the subscription indexes of one or more accounts.
+ * Statistics of the subscription indexes of one or more accounts.
  *
  * @param numCache subjects in the match caches of all event loops
  * @param numMatches subjects that publishers looked up
- * @param cacheHitRate share of them that a loop's cache answered, 0 to 1
+ * @param cacheHitRate share of them served from a loop's cache, 0 to 1
  * @param maxFanout the most receivers of a cached subject
  * @param avgFanout their mean number
  */

@@ -4,7 +4,7 @@ import java.util.List;
 import org.apiguardian.api.API;
 
 /**
- * What is wrong with JetStream, under its name of version 0.1.0.
+ * Lists JetStream's problems, under its name in version 0.1.0.
  *
  * @deprecated use {@link dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems}
  */
@@ -13,7 +13,7 @@ import org.apiguardian.api.API;
 public final class JetStreamProblems {
     private JetStreamProblems() {}
 
-    /** One line for each problem, for people; empty if all is well. Waits up to two seconds for the streams. */
+    /** One human-readable line for each problem; empty if there are none. Waits up to two seconds for the streams. */
     public static List<String> describe(JetStreamView view) {
         return dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems.describe(view);
     }

@@ -7,12 +7,12 @@ import dev.natsbroker.broker.jetstream.info.ApiStats;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** What monitoring reads of JetStream. Thread-safe; reading changes nothing. */
+/** The read-only view of JetStream, for monitoring. Thread-safe. */
 @API(status = API.Status.STABLE)
 @SuppressWarnings("deprecation")
 public interface JetStreamView extends FirstJetStreamView {
     /**
-     * The streams and where they are kept.
+     * The JetStream engine.
      *
      * @hidden
      */
@@ -39,7 +39,7 @@ public interface JetStreamView extends FirstJetStreamView {
     }
 
     /**
-     * The server's part in a JetStream cluster; null if it stands alone.
+     * The server's part in a JetStream cluster; null if it is standalone.
      *
      * @hidden
      */

@@ -4,12 +4,12 @@ import dev.natsbroker.broker.cluster.PeerStatistics;
 
 /** Connections that were closed for one reason, by their kind. */
 public record LostConnections(long clients, long routes, long gateways, long leafs) {
-    /** Those that did not take their messages. */
+    /** Connections closed as slow consumers. */
     public static LostConnections slow(BrokerView view) {
         return of(view.clients().slowConsumers(), statistics(view).slow());
     }
 
-    /** Those that did not answer PINGs. */
+    /** Connections closed as stale, for not answering PINGs. */
     public static LostConnections stale(BrokerView view) {
         return of(view.clients().staleConnections(), statistics(view).stale());
     }
@@ -23,7 +23,7 @@ public record LostConnections(long clients, long routes, long gateways, long lea
         return new LostConnections(clients, servers.routes(), servers.gateways(), servers.leafNodes());
     }
 
-    /** All of them. */
+    /** The sum over all kinds. */
     public long total() {
         return clients + routes + gateways + leafs;
     }

@@ -14,20 +14,20 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How often the event loops looked subjects up.
+ * Statistics of the event loops' subject lookups.
  *
- * @param hits answered by a loop's cache
- * @param misses answered by the account's index
+ * @param hits lookups served from a loop's cache
+ * @param misses lookups served from the account's index
  * @param cached subjects in the caches; one counts for each loop that has it
- * @param receivers of all these subjects together
- * @param receiversMax of one of them
+ * @param receivers the total receivers of the cached subjects
+ * @param receiversMax the most receivers of one cached subject
  */
 public record MatchCounts(long hits, long misses, long cached, long receivers, int receiversMax) {
     private static final MatchCounts NONE = new MatchCounts(0, 0, 0, 0, 0);
-    /** A loop that is busier than that is left out: the page is not worth the wait. */
+    /** A loop that takes longer to respond is omitted: the page is not worth the wait. */
     private static final long ANSWER_MILLIS_MAX = 200;
 
-    /** Asks each loop, since its caches belong to its thread. Waits for them, so it must not be called on one of them. */
+    /** Queries each loop, since its caches belong to its thread. Blocks, so it must not be called on an event loop. */
     public static MatchCounts of(BrokerView view, Collection<Account> accounts) {
         List<CompletableFuture<MatchCounts>> answers = new ArrayList<>();
         for (LoopContext loop : view.loops()) {
@@ -42,7 +42,7 @@ public record MatchCounts(long hits, long misses, long cached, long receivers, i
             return CompletableFuture.supplyAsync(() -> countedBy(loop, accounts), owner)
                     .completeOnTimeout(NONE, ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            return CompletableFuture.completedFuture(NONE); // the broker stops
+            return CompletableFuture.completedFuture(NONE); // the broker is stopping
         }
     }
 
@@ -50,7 +50,7 @@ public record MatchCounts(long hits, long misses, long cached, long receivers, i
         try {
             return answer.join();
         } catch (CompletionException e) {
-            return NONE; // the loop ended before it came to the question
+            return NONE; // the loop terminated before it ran the query
         }
     }
 

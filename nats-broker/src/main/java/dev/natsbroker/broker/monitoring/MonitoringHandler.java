@@ -14,14 +14,14 @@ import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
 
 /**
- * Answers HTTP requests with pages. Any method is taken for GET, as nats-server does. Requests are handled on the one thread of
- * the server; {@link #attach} may be called from any.
+ * Answers HTTP requests with pages. Any method is treated as GET, as nats-server does. Requests are handled on the one thread of the server;
+ * {@link #attach} may be called from any.
  */
 final class MonitoringHandler {
     private static final int NOT_FOUND = 404;
     private static final int SERVER_ERROR = 500;
 
-    /** The form that HTTP asks for (RFC 9110, 5.6.7): the day has two digits. */
+    /** The date format that HTTP requires (RFC 9110, 5.6.7): the day has two digits. */
     private static final DateTimeFormatter HTTP_DATE =
             DateTimeFormatter.ofPattern("EEE, dd MMM uuuu HH:mm:ss 'GMT'", Locale.ENGLISH);
 
@@ -30,7 +30,7 @@ final class MonitoringHandler {
     private final String basePath;
     private final Pages.Factory factory;
 
-    /** Made for the first request, so that a start does not pay for it. */
+    /** Created on the first request, to keep startup fast. */
     private @Nullable Pages pages;
 
     private volatile @Nullable Attached attached;
@@ -81,7 +81,7 @@ final class MonitoringHandler {
         return send(render(page, mark < 0 ? "" : uri.substring(mark + 1)), request, response);
     }
 
-    /** What a path has after the base path, null for a path elsewhere. */
+    /** The part of a path after the base path; null for a path outside it. */
     private static @Nullable String below(String basePath, String path) {
         if (basePath.equals("/")) {
             return path;
@@ -121,7 +121,7 @@ final class MonitoringHandler {
                 : response.sendByteArray(Mono.just(page.body()));
     }
 
-    /** Who answers for the paths at and below {@code path} that are not NATS's own. */
+    /** The handler for the paths at and below {@code path} that are not NATS's own. */
     private record Attached(
             String path,
             BiFunction<? super HttpServerRequest, ? super HttpServerResponse, ? extends Publisher<Void>> fallback) {}

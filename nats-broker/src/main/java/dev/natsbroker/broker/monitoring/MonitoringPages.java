@@ -5,7 +5,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The monitoring pages of a broker without HTTP, under their name of version 0.1.0.
+ * The monitoring pages of a broker without HTTP, under their name in version 0.1.0.
  *
  * @deprecated use {@link dev.natsbroker.broker.monitoring.pages.MonitoringPages}
  */
@@ -29,7 +29,7 @@ public final class MonitoringPages {
         return pages.has(path);
     }
 
-    /** Answers a request; see {@link Pages#render(String, String)}. */
+    /** Renders a page; see {@link Pages#render(String, String)}. */
     public @Nullable Page render(String path, String query) {
         return pages.render(path, query);
     }

@@ -21,8 +21,8 @@ import reactor.netty.http.server.HttpServerResponse;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Serves {@link Pages} over HTTP or HTTPS, on a thread of its own so that slow readers of pages never meet clients.
- * Paths that are not NATS's own go to what is attached; without that they are not found. Thread-safe.
+ * Serves {@link Pages} over HTTP or HTTPS, on a thread of its own so that slow HTTP readers never delay NATS clients. Paths that are not
+ * NATS's own go to the attached handler, or get status 404 without one. Thread-safe.
  */
 @API(status = API.Status.STABLE)
 public final class MonitoringServer implements AutoCloseable {
@@ -30,7 +30,7 @@ public final class MonitoringServer implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     /** A browser keeps its connection that long between two requests. */
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
-    /** A request that has begun must go on within this time. */
+    /** The timeout between two reads of a request. */
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     private static final int REQUEST_LINE_MAX = 16 << 10;
@@ -52,7 +52,7 @@ public final class MonitoringServer implements AutoCloseable {
     /**
      * Listens on the port that the broker's {@link MonitorOptions} name.
      *
-     * @throws BindFailedException if the port cannot be opened, or HTTPS is asked for without a certificate
+     * @throws BindFailedException if the port cannot be opened, or HTTPS is configured without a certificate
      */
     public static MonitoringServer start(BrokerView view, ServerLog log, Pages.Factory pages) {
         BrokerOptions options = view.options();
@@ -126,8 +126,8 @@ public final class MonitoringServer implements AutoCloseable {
     }
 
     /**
-     * Hands requests for {@code path} and what lies below it to {@code fallback}, unless NATS has a page there. Replaces what was
-     * attached before, whatever its path.
+     * Hands requests for {@code path} and the paths below it to {@code fallback}, unless NATS has a page there. Replaces what was attached
+     * before, whatever its path.
      */
     public void attach(
             String path,
@@ -135,12 +135,12 @@ public final class MonitoringServer implements AutoCloseable {
         handler.attach(path, fallback);
     }
 
-    /** The address that is listened on. */
+    /** The listen address. */
     public InetSocketAddress address() {
         return (InetSocketAddress) server.address();
     }
 
-    /** Closes the port and all connections, and waits for the end of the thread. */
+    /** Closes the port and all connections, and waits for the thread to terminate. */
     @Override
     public void close() {
         server.disposeNow(CLOSE_TIMEOUT);

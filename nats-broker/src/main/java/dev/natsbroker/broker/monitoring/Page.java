@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import org.apiguardian.api.API;
 
-/** An answer of monitoring: what an HTTP response carries, without HTTP. Immutable. */
+/** A monitoring response: status, content type and body, independent of HTTP. Immutable. */
 @API(status = API.Status.STABLE)
 public final class Page {
     public static final String JSON = "application/json";
@@ -38,7 +38,7 @@ public final class Page {
         return new Page(OK, HTML, html.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** A file that lies beside this class. */
+    /** A page from a resource in this class's package. */
     public static Page resource(String name, String contentType) {
         try (InputStream resource = Page.class.getResourceAsStream(name)) {
             if (resource == null) {

@@ -11,7 +11,7 @@ public interface Pages {
     boolean has(String path);
 
     /**
-     * Answers a request; a parameter that makes no sense gives an answer with status 400.
+     * Renders a page; an invalid parameter yields status 400.
      *
      * @param query the part of a URI after the question mark, empty if there is none
      * @return null if there is no page at this path
@@ -20,7 +20,7 @@ public interface Pages {
     Page render(String path, String query);
 
     /**
-     * Answers whoever asks without HTTP; such requests are not counted.
+     * Renders a page for a request that did not come over HTTP; such requests are not counted.
      *
      * @hidden
      */
@@ -28,13 +28,13 @@ public interface Pages {
     @Nullable
     Page render(String path, Query query);
 
-    /** Makes the pages of one broker. */
+    /** Creates the pages of one broker. */
     @FunctionalInterface
     interface Factory {
         /**
          * The pages of {@code view}.
          *
-         * @param log where failed health checks are noted
+         * @param log where failed health checks are logged
          * @param basePath the path of the index page, {@code /} or without a slash at its end
          */
         Pages pagesOf(BrokerView view, ServerLog log, String basePath);

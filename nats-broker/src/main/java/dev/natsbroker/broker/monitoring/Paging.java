@@ -2,7 +2,7 @@ package dev.natsbroker.broker.monitoring;
 
 import java.util.List;
 
-/** Cuts pages out of lists. */
+/** Returns pages of lists. */
 public final class Paging {
     private Paging() {}
 

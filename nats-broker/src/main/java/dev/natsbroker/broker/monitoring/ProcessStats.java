@@ -27,7 +27,7 @@ public final class ProcessStats {
     private final AtomicReference<@Nullable Sample> last = new AtomicReference<>();
 
     /**
-     * The figures of a process.
+     * The statistics of a process.
      *
      * @param nanoTime a monotonic reading
      * @param cpuNanos processor time used up to now
@@ -37,7 +37,7 @@ public final class ProcessStats {
         this(nanoTime, cpuNanos, ageNanos, ProcessStats::residentBytesOfThisProcess);
     }
 
-    /** The same for a process that is not this one. */
+    /** Statistics of a process other than this one. */
     public ProcessStats(
             LongSupplier nanoTime, LongSupplier cpuNanos, LongSupplier ageNanos, LongSupplier residentBytes) {
         this.residentBytes = residentBytes;
@@ -60,7 +60,7 @@ public final class ProcessStats {
                 ManagementFactory.getRuntimeMXBean().getUptime());
     }
 
-    /** Resident memory in bytes; where the system does not tell, the memory of the heap. */
+    /** Resident memory in bytes; the heap size if the operating system does not report it. */
     public long residentBytes() {
         return residentBytes.getAsLong();
     }
@@ -70,7 +70,7 @@ public final class ProcessStats {
             try {
                 return residentBytes(Files.readString(STATUS));
             } catch (IOException e) {
-                return heapBytes(); // a figure for operators must not make the page fail
+                return heapBytes(); // a failed statistic must not fail the page
             }
         }
         return heapBytes();
@@ -91,8 +91,8 @@ public final class ProcessStats {
     }
 
     /**
-     * Processor time in percent of one processor, with one digit after the point: since the last request that is at least a
-     * second ago, at first since the process began.
+     * CPU usage in percent of one processor, with one decimal: since the last request that is at least a second old, initially since the
+     * process started.
      */
     public double cpuPercent() {
         Sample before = last.get();

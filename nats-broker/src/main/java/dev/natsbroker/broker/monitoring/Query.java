@@ -8,11 +8,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The query parameters of a request, read as Go reads them: the first value of a name counts, what cannot be decoded is
- * dropped, and numbers and truth values have the forms of Go's {@code strconv}, whose error texts operators know.
+ * The query parameters of a request, read as Go reads them: the first value of a name counts, undecodable parameters are dropped, and numbers
+ * and booleans have the formats of Go's {@code strconv}, whose error texts operators know.
  */
 public final class Query {
-    /** What {@code subs} asks for. */
+    /** The values of the {@code subs} parameter. */
     public enum Subscriptions {
         NONE,
         SUBJECTS,
@@ -69,7 +69,7 @@ public final class Query {
         return values.getOrDefault(name, "");
     }
 
-    /** The truth value, false if there is none. */
+    /** The boolean value, false if there is none. */
     public boolean flag(String name) {
         String text = text(name);
         return switch (text) {
@@ -95,7 +95,7 @@ public final class Query {
         }
     }
 
-    /** The number in 64 bits without sign, 0 if there is none. */
+    /** The unsigned 64-bit number, 0 if there is none. */
     public long unsigned(String name) {
         String text = text(name);
         if (text.isEmpty()) {
@@ -116,7 +116,7 @@ public final class Query {
         }
     }
 
-    /** What {@code subs} asks for: {@code detail} or a truth value. */
+    /** The value of {@code subs}: {@code detail} or a boolean. */
     public Subscriptions subscriptions() {
         if (text("subs").toLowerCase(Locale.ROOT).equals("detail")) {
             return Subscriptions.DETAIL;

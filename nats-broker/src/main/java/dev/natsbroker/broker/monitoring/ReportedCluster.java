@@ -3,7 +3,7 @@ package dev.natsbroker.broker.monitoring;
 import dev.natsbroker.broker.config.BrokerOptions;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster that a server names to clients and operators, whose tools file everything under it. */
+/** The cluster name that a server reports to clients and operators, whose tools group everything by it. */
 public final class ReportedCluster {
     private ReportedCluster() {}
 

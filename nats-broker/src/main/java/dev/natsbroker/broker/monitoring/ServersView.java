@@ -11,7 +11,7 @@ import java.util.List;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** What monitoring reads of the other servers. Thread-safe. */
+/** The read-only view of the connections to other servers, for monitoring. Thread-safe. */
 @API(status = API.Status.STABLE)
 public interface ServersView {
     /** The name of the cluster; null without one. */
@@ -33,14 +33,14 @@ public interface ServersView {
     /**
      * The connections to the other servers of the cluster.
      *
-     * @param withSubscriptions whether to list what they listen to
+     * @param withSubscriptions whether to list their subscriptions
      * @hidden
      */
     @API(status = API.Status.INTERNAL)
     List<RouteFigures> routes(boolean withSubscriptions);
 
     /**
-     * Tries the configured routes that are down without waiting for the end of their pauses: for tests whose clock stands still.
+     * Reconnects the configured routes that are down without waiting for their backoff, for tests with a stopped clock.
      *
      * @hidden
      */
@@ -50,7 +50,7 @@ public interface ServersView {
     /**
      * The leaf node connections.
      *
-     * @param withSubscriptions whether to list what the other servers listen to
+     * @param withSubscriptions whether to list their subscriptions
      * @hidden
      */
     @API(status = API.Status.INTERNAL)
@@ -59,7 +59,7 @@ public interface ServersView {
     /**
      * The connections to other clusters.
      *
-     * @param withSubscriptions whether to list what these listen to
+     * @param withSubscriptions whether to list their subscriptions
      * @hidden
      */
     @API(status = API.Status.INTERNAL)
@@ -74,7 +74,7 @@ public interface ServersView {
     PeerTraffic traffic();
 
     /**
-     * What was counted of all connections since the start.
+     * The counters of all connections since the start.
      *
      * @hidden
      */
@@ -84,7 +84,7 @@ public interface ServersView {
     }
 
     /**
-     * The leaf node connections that have ended last, oldest first.
+     * The most recently closed leaf node connections, oldest first.
      *
      * @hidden
      */
@@ -93,9 +93,9 @@ public interface ServersView {
         return List.of();
     }
 
-    /** How many other servers were cut off because they did not take their messages. */
+    /** How many other servers were disconnected as slow consumers. */
     long slowPeers();
 
-    /** How many other servers were given up because they did not answer. */
+    /** How many other servers were disconnected as stale. */
     long stalePeers();
 }

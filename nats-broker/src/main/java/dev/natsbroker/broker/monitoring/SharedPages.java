@@ -4,7 +4,7 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/** The pages of one broker, made for whoever needs them first, so that a start does not pay for them. Thread-safe. */
+/** The pages of one broker, created on first use to keep startup fast. Thread-safe. */
 public final class SharedPages implements Pages.Factory {
     private final Pages.Factory factory;
     private final ReentrantLock making = new ReentrantLock();
@@ -29,7 +29,7 @@ public final class SharedPages implements Pages.Factory {
         }
     }
 
-    /** The same for those who do not serve them over HTTP. */
+    /** The pages for callers that do not serve them over HTTP. */
     public Pages pagesOf(BrokerView view, ServerLog log) {
         return pagesOf(
                 view, log, MonitoringHandler.normalized(view.options().monitor().basePath()));

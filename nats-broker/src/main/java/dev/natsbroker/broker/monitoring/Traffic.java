@@ -4,10 +4,7 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.LoopCounters;
 
-/**
- * Messages and bytes of all event loops together. The loops count without synchronisation, so the sums are at most a moment
- * old.
- */
+/** Messages and bytes of all event loops together. The loops count without synchronization, so the sums may be slightly stale. */
 public record Traffic(long inMessages, long inBytes, long outMessages, long outBytes) {
     public static Traffic of(BrokerView view) {
         Traffic sum = new Traffic(0, 0, 0, 0);

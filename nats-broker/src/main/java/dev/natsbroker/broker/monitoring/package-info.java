@@ -1,4 +1,4 @@
-/** The monitoring port: its HTTP server, what it shows of a broker, and what its pages have in common. */
+/** The monitoring port: its HTTP server, the views of a broker, and the types that its pages share. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.monitoring;

@@ -36,8 +36,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the services of a broker, and takes them through its life: started, reloaded, in lame duck mode, stopped. These changes are rare and
- * touch several services, so they are made one at a time under a lock.
+ * Opens the services of a broker and drives their life cycle: start, reload, lame duck mode and stop. These changes are rare and touch several
+ * services, so they are made one at a time under a lock.
  */
 public final class BrokerRuntime {
     private final ReentrantLock lifecycle = new ReentrantLock();
@@ -82,7 +82,7 @@ public final class BrokerRuntime {
     }
 
     /**
-     * Makes the checks of a start without opening a port or the store.
+     * Runs the startup checks without opening a port or the store.
      *
      * @throws IllegalArgumentException if the options cannot be used
      */
@@ -154,7 +154,7 @@ public final class BrokerRuntime {
         }
     }
 
-    /** What the broker shows of itself. */
+    /** The read-only view of the broker. */
     public BrokerView view() {
         return state;
     }
@@ -164,7 +164,7 @@ public final class BrokerRuntime {
         return state.monitoring();
     }
 
-    /** Applies what differs from the options in force; see {@link Service#prepareReload}. */
+    /** Applies what differs from the current options; see {@link Service#prepareReload}. */
     public void reload(BrokerOptions given) {
         locked(() -> apply(given));
         auth.lookUpAgain();
@@ -187,7 +187,7 @@ public final class BrokerRuntime {
         difference.reloaded().forEach(change -> server.log().info("Reloaded: " + change));
     }
 
-    /** Begins a graceful shutdown, unless one has begun. */
+    /** Starts a graceful shutdown, unless one has begun. */
     public void enterLameDuckMode() {
         locked(() -> {
             if (state.isRunning() && !state.isLameDuck()) {
@@ -199,7 +199,7 @@ public final class BrokerRuntime {
         });
     }
 
-    /** Stops at once, unless the broker has stopped. */
+    /** Stops immediately, unless already stopped. */
     public void stop() {
         locked(() -> {
             if (stopped.getCount() > 0) {

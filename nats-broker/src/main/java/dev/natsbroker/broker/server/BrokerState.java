@@ -24,7 +24,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What a broker shows of itself to its services, to monitoring and to the application. {@link BrokerRuntime} writes; any thread may read. */
+/** The broker's state as its services, monitoring and the application see it. {@link BrokerRuntime} writes; any thread may read. */
 final class BrokerState implements BrokerView, Service {
     private final BrokerClock clock;
     private final String serverId;

@@ -24,7 +24,10 @@ import dev.natsbroker.broker.transport.TlsSetup;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Checks options and loads what they name, without changing anything. A start, a reload and a configuration test all reject the same. */
+/**
+ * Validates options and loads the files that they refer to, without changing anything. Startup, reload and the configuration test share these
+ * checks.
+ */
 final class ConfigurationCheck {
 
     private ConfigurationCheck() {}
@@ -32,7 +35,7 @@ final class ConfigurationCheck {
     /**
      * The configuration that the options describe.
      *
-     * @param logins the state that logins keep across reloads; null for a mere test
+     * @param logins the authentication state that survives reloads; null for a configuration test
      * @throws IllegalArgumentException if the options contradict each other or name something that cannot be used
      */
     static ServerConfiguration load(BrokerOptions given, Environment environment, @Nullable LoginServices logins) {

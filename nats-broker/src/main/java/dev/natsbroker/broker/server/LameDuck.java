@@ -14,8 +14,8 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A stop that gives clients time to move on: a grace period, then one client after the other is closed, evenly over the rest of
- * the configured time but at most a second apart, then the broker stops. Runs on the timers of the first event loop.
+ * Lame duck mode: after a grace period, closes the clients one by one, evenly over the rest of the configured duration but at most a second
+ * apart, then stops the broker. Runs on the timers of the first event loop.
  */
 final class LameDuck {
     private static final long STEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
@@ -68,7 +68,7 @@ final class LameDuck {
         first.execute(() -> first.timers().after(nanos, task));
     }
 
-    /** A loop cannot wait for its own end, so another thread stops the broker. */
+    /** A loop cannot wait for its own termination, so another thread stops the broker. */
     private void stopBroker() {
         Thread thread = new Thread(stop, "nats-lame-duck");
         thread.setDaemon(true);

@@ -8,7 +8,7 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.service.ClientAddresses;
 import java.util.List;
 
-/** The lines of a start that operators and test harnesses know. */
+/** Logs the startup lines that operators and test harnesses rely on. */
 final class StartBanner {
     private final BrokerView broker;
     private final ServerLog log;
@@ -59,7 +59,7 @@ final class StartBanner {
         log.info("Server is ready");
     }
 
-    /** Whether INFO never comes before the handshake, so that no client can stay in plain text. */
+    /** Whether INFO never comes before the handshake, so that no client can stay unencrypted. */
     private static boolean isHandshakeAlwaysFirst(TlsOptions tls) {
         HandshakeFirst first = tls.handshakeFirst();
         return first.mode() != HandshakeFirst.Mode.OFF && first.fallback().isZero();

@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators can change by requests.
+ * The changes that operators can make through system requests.
  *
  * @param reload reads the configuration again, and fails with the reason if that cannot be used; null if there is none to read
  * @param accounts the accounts of operator mode that may change; null if there are none

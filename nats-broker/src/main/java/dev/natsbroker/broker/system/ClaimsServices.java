@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Takes and gives the tokens of accounts, as {@code nsc push} and {@code nsc pull} ask for. Used by one thread. */
+/** Stores and returns account JWTs for {@code nsc push} and {@code nsc pull}. Used by one thread. */
 final class ClaimsServices {
     private static final int OK = 200;
     private static final int FAILED = 500;
@@ -27,7 +27,7 @@ final class ClaimsServices {
 
     /**
      * @param operators the keys of trusted operators
-     * @param options those in force
+     * @param options the current options
      */
     ClaimsServices(
             AccountRegistry accounts,
@@ -91,7 +91,7 @@ final class ClaimsServices {
         return new ClaimsCheck(operators.get(), options.get());
     }
 
-    /** All tokens, each with its account before it, and an empty message at the end. */
+    /** All JWTs, each prefixed with its account, followed by an empty message. */
     private List<byte[]> pack() {
         List<byte[]> messages = new ArrayList<>();
         accounts.all()

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Asks the other servers from time to time for the tokens of accounts, because this one may have been away when an operator sent them. Owned by
- * the lane; files are read and written by the worker.
+ * Periodically requests account JWTs from the other servers, because this one may have been offline when an operator pushed them. Owned by the
+ * lane; files are read and written by the worker.
  */
 final class ClaimsSync implements LaneReceiver {
     private static final byte[] PACK = (SystemRequest.PREFIX + "CLAIMS.PACK").getBytes(StandardCharsets.US_ASCII);
@@ -47,7 +47,7 @@ final class ClaimsSync implements LaneReceiver {
         this.inbox = ("$SYS._INBOX." + view.serverId() + ".claims").getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Any thread. */
+    /** Callable from any thread. */
     void start(Duration interval) {
         system.interest().add(new Subscription(ways.intake().sinkOf(this), inbox, null, new byte[] {'c'}));
         ways.lane().execute(() -> askAfter(interval));
@@ -66,7 +66,7 @@ final class ClaimsSync implements LaneReceiver {
         ways.lane().execute(() -> ways.publishers().apply(system).publish(request));
     }
 
-    /** Lines of {@code account|token}; an empty message is the last of a server. */
+    /** Lines of {@code account|token}; an empty message ends a server's response. */
     @Override
     public void receive(Message message) {
         int headers = message.headersLength();

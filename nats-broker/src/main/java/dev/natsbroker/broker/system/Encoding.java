@@ -12,11 +12,11 @@ import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** How an answer or report is compressed for a client that has sent {@code Accept-Encoding}. */
+/** How a response or report is compressed for a client that has sent {@code Accept-Encoding}. */
 enum Encoding {
-    /** It has not sent the header. */
+    /** The client has not sent the header. */
     NONE,
-    /** It accepts nothing that this server has. */
+    /** The client accepts no encoding that this server supports. */
     IDENTITY,
     GZIP,
     /** Snappy's framing format, which readers of S2 understand as well. */
@@ -56,7 +56,7 @@ enum Encoding {
         try (GZIPOutputStream out = new GZIPOutputStream(bytes)) {
             out.write(json);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // memory does not fail
+            throw new UncheckedIOException(e); // writing to memory does not fail
         }
         return bytes.toByteArray();
     }

@@ -11,25 +11,25 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Knows whether anybody listens to events, so that they cost nothing while nobody does. Thread-safe. */
+/** Tracks whether events have subscribers, so that they cost nothing while they have none. Thread-safe. */
 final class EventInterest implements InterestListener {
     private static final byte[] FIGURES = KnownServers.FIGURES.getBytes(StandardCharsets.UTF_8);
 
     private final Runnable onFirst;
     private final Runnable onFigures;
-    /** Subjects and queue groups that are listened to. Guarded by the account's interest, which calls one at a time. */
+    /** The subscribed subjects and queue groups. Guarded by the account's interest, which makes one call at a time. */
     private final Set<InterestKey> listeners = new HashSet<>();
 
     private volatile boolean present;
 
-    /** By which this server listens to the others: no reason for events. */
+    /** The sink through which this server subscribes to other servers' events; it does not count as interest. */
     private volatile @Nullable MessageSink ignored;
 
     /**
-     * Both are called while the interest changes, and must not wait.
+     * Both callbacks run while the interest changes, and must not block.
      *
-     * @param onFirst is called when somebody begins to listen
-     * @param onFigures is called when one more listens to the figures of all servers, as each server does
+     * @param onFirst is called for the first subscriber
+     * @param onFigures is called for each new subscriber to the statistics of all servers, which includes every server
      */
     EventInterest(Runnable onFirst, Runnable onFigures) {
         this.onFirst = onFirst;
@@ -52,7 +52,7 @@ final class EventInterest implements InterestListener {
         }
         String subject = new String(subscription.subject(), StandardCharsets.UTF_8);
         if (subject.equals(SystemRequest.OLD_CLAIMS_UPDATE)) {
-            return false; // a request among the subjects of events, to which servers listen themselves
+            return false; // a request subject among the event subjects, to which the servers themselves subscribe
         }
         return Subjects.collides(subject, "$SYS.SERVER.>") || Subjects.collides(subject, "$SYS.ACCOUNT.>");
     }

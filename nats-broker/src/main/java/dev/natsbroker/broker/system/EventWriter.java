@@ -8,9 +8,9 @@ import java.util.function.Supplier;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Writes what all events begin with: type, id, time and server. Thread-safe.
+ * Writes events with their common fields: type, id, time and server. Thread-safe.
  *
- * @param ids makes unique ids; must be thread-safe
+ * @param ids generates unique ids; must be thread-safe
  */
 record EventWriter(BrokerView view, ServerIdentity server, Supplier<String> ids) {
     private static final String TYPE_PREFIX = "io.nats.server.advisory.v1.";
@@ -29,7 +29,7 @@ record EventWriter(BrokerView view, ServerIdentity server, Supplier<String> ids)
         });
     }
 
-    /** The server and an account: the subject says what has happened to it. */
+    /** An event with only the server and an account; its subject says what has happened. */
     byte[] writeAccount(String account) {
         return GoJson.compact((JsonWritable) json -> {
             json.writeStartObject();
@@ -40,7 +40,7 @@ record EventWriter(BrokerView view, ServerIdentity server, Supplier<String> ids)
         });
     }
 
-    /** The server alone: it says by the subject what it does. */
+    /** An event with only the server; its subject says what has happened. */
     byte[] writeServer() {
         return GoJson.compact(server);
     }

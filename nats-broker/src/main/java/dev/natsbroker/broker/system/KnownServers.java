@@ -18,17 +18,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The other servers that share the system account: those of the cluster by their routes, all others by the figures that they publish. Messages
- * are received on the lane; any thread may count.
+ * Tracks the other servers that share the system account: those of the cluster by their routes, all others by the statistics that they
+ * publish. Messages are received on the lane; any thread may count.
  */
 final class KnownServers implements LaneReceiver {
-    /** Where servers publish their figures. */
+    /** Where servers publish their statistics. */
     static final String FIGURES = "$SYS.SERVER.*.STATSZ";
 
     private static final String SHUTDOWN = "$SYS.SERVER.*.SHUTDOWN";
     private static final byte[] SID = {'k'};
 
-    /** Figures come every ten seconds. */
+    /** Statistics come every ten seconds. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(45);
 
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -46,10 +46,10 @@ final class KnownServers implements LaneReceiver {
     }
 
     /**
-     * Begins to listen in {@code system}; {@code sink} brings the events here.
+     * Subscribes in {@code system}; {@code sink} delivers the events here.
      *
-     * @param newServer is called for a server that was not heard of before
-     * @param lostServer gets the id of one that has fallen silent without saying that it leaves
+     * @param newServer is called for a previously unknown server
+     * @param lostServer gets the id of a server that has gone silent without announcing its shutdown
      */
     void follow(Account system, MessageSink sink, Runnable newServer, Consumer<String> lostServer) {
         onNew = newServer;
@@ -99,7 +99,7 @@ final class KnownServers implements LaneReceiver {
         sweepLater();
     }
 
-    /** How many there are, with this one. */
+    /** The number of servers, including this one. */
     int count() {
         Set<String> all = routed();
         all.addAll(heardNanos.keySet());

@@ -5,7 +5,7 @@ import dev.natsbroker.broker.system.RequestOptions.Table;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The monitoring pages that can be asked for by a request, and the options that it may have. */
+/** The monitoring pages that are available through system requests, and their options. */
 enum PageService {
     VARZ("/varz", new Table("VarzEventOptions")),
     CONNZ(
@@ -65,7 +65,7 @@ enum PageService {
     IPQUEUESZ("/ipqueuesz", new Table("IpqueueszEventOptions").flags("all").text("filter", "queues")),
     PROFILEZ("/profilez", new Table("ProfilezEventOptions").text("name", "name").numbers("debug", "duration")),
     RAFTZ("/raftz", new Table("RaftzEventOptions").text("account", "acc").text("group", "group")),
-    /** The traffic of accounts, which servers are asked for by the account's name. */
+    /** The traffic of accounts, requested by account name. */
     STATZ(
             "/accstatz",
             new Table("AccountStatzEventOptions").names("accounts", "acc").flag("include_unused", "unused", "true"));

@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Learns from the events of other servers how many clients each account has there, so that limits of accounts hold for all servers together. Owned by
+ * Learns from the events of other servers how many clients each account has there, so that account limits apply across all servers. Owned by
  * the lane.
  */
 final class PeerAccounts implements LaneReceiver {
@@ -26,14 +26,14 @@ final class PeerAccounts implements LaneReceiver {
     private final String ownId;
     private final BrokerClock clock;
 
-    /** @param ownId the id of this server, whose events are no news */
+    /** @param ownId the id of this server, whose events are ignored */
     PeerAccounts(Accounts accounts, String ownId, BrokerClock clock) {
         this.clock = clock;
         this.accounts = accounts;
         this.ownId = ownId;
     }
 
-    /** Begins to learn from events in {@code system}; {@code sink} brings them here. */
+    /** Subscribes to the events in {@code system}; {@code sink} delivers them here. */
     void follow(Account system, MessageSink sink) {
         for (String subject : new String[] {CONNECTIONS, SHUTDOWN}) {
             system.interest().add(new Subscription(sink, subject.getBytes(StandardCharsets.UTF_8), null, SID));
@@ -64,7 +64,7 @@ final class PeerAccounts implements LaneReceiver {
         }
     }
 
-    /** The server with this id is gone, and its connections count no longer. */
+    /** Discards the connection counts of a server that is gone. */
     void forget(String server) {
         accounts.all().forEach(account -> account.elsewhere().set(server, 0));
         accounts.all().forEach(account -> account.leafNodes().reported(server, 0, clock.nanoTime()));

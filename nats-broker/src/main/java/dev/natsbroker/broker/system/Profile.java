@@ -7,7 +7,7 @@ import dev.natsbroker.broker.monitoring.Query;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to {@code PROFILEZ}. nats-server sends profiles of Go's runtime; of these a JVM has only the stacks.
+ * The response to {@code PROFILEZ}. nats-server sends profiles of Go's runtime; of these a JVM has only the stacks.
  *
  * @param profile the bytes of the profile, or null
  * @param error why there is none; empty if there is one

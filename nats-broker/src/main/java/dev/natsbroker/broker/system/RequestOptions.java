@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** What the body of a request says: which servers are asked, and the parameters of the page that is asked for. */
+/** The body of a system request: the server filter, and the parameters of the requested page. */
 final class RequestOptions {
     private final Map<String, String> parameters = new HashMap<>();
     private String serverName = "";
@@ -25,15 +25,15 @@ final class RequestOptions {
     private RequestOptions() {}
 
     /**
-     * Reads a body; an empty one asks every server for the usual page.
+     * Parses a body; an empty one requests the default page from every server.
      *
-     * @throws dev.natsbroker.broker.json.GoJsonException with the text for the sender
+     * @throws dev.natsbroker.broker.json.GoJsonException with the message for the sender
      */
     static RequestOptions read(byte[] body, JsonFields<RequestOptions, RequestOptions> fields) {
         return GoJsonReader.read(body, GoJsonReader.Unknown.IGNORE, fields, new RequestOptions());
     }
 
-    /** Whether the server of {@code view} is among those that are asked. */
+    /** Whether the server of {@code view} matches the filter. */
     boolean concerns(BrokerView view) {
         BrokerOptions options = view.options();
         String ownDomain = options.jetStream().domain();
@@ -54,16 +54,16 @@ final class RequestOptions {
         return Query.of(parameters);
     }
 
-    /** Sets a parameter whatever the body says. */
+    /** Sets a parameter, overriding the body. */
     void put(String parameter, String value) {
         parameters.put(parameter, value);
     }
 
-    /** The names that options have in requests, and the parameters of the page that they stand for. */
+    /** Maps the option names of requests to page parameters. */
     static final class Table {
         private final JsonFields.Builder<RequestOptions, RequestOptions> fields;
 
-        /** The options that choose servers; {@code goType} is what error texts call the body. */
+        /** Starts with the server filter options; {@code goType} is the body's name in error messages. */
         Table(String goType) {
             fields = JsonFields.<RequestOptions, RequestOptions>of(goType)
                     .optional("server_name", JsonType.TEXT, o -> o.serverName, (o, value) -> o.serverName = value)
@@ -99,7 +99,7 @@ final class RequestOptions {
             return this;
         }
 
-        /** A number that stands for one of {@code values}. */
+        /** A number that selects one of {@code values}. */
         Table choice(String name, String... values) {
             fields.optional(name, JsonType.INT, o -> 0L, (o, value) -> {
                 boolean isKnown = value >= 0 && value < values.length;
@@ -113,7 +113,7 @@ final class RequestOptions {
             return this;
         }
 
-        /** A list of names, which the page takes with commas between them. */
+        /** A list of names, which the page takes comma-separated. */
         Table names(String name, String parameter) {
             fields.optional(
                     name, JsonType.TEXTS, o -> List.of(), (o, value) -> o.put(parameter, String.join(",", value)));

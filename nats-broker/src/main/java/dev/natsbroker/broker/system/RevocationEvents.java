@@ -6,7 +6,7 @@ import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import tools.jackson.core.JsonGenerator;
 
-/** Tells the system account of certificates that OCSP speaks against. Thread-safe. */
+/** Publishes system events for certificates that fail OCSP validation. Thread-safe. */
 record RevocationEvents(SystemEvents events) implements RevocationWatcher {
     @Override
     public void linkInvalid(X509Certificate peer, X509Certificate link, String status) {

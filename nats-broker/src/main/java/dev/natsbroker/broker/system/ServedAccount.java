@@ -10,9 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** One account whose requests are answered. Owned by the lane, but for its subscriptions, which come and go by the thread that serves it. */
+/**
+ * An account whose system requests are served. Owned by the lane, except for its subscriptions, which the thread that serves the accounts adds
+ * and removes.
+ */
 final class ServedAccount implements LaneReceiver {
-    /** Requests of one account that may wait; who asks for more has to ask again. */
+    /** The maximum pending requests of one account; a client has to retry any beyond that. */
     private static final int WAITING_MAX = 256;
 
     private static final byte[] SID = {'s'};
@@ -23,7 +26,7 @@ final class ServedAccount implements LaneReceiver {
     private final List<Subscription> subscriptions = new ArrayList<>();
     private int waiting;
 
-    /** @param publishers asked only when there is an answer: most of many accounts never ask for one */
+    /** @param publishers called only when there is a response: most accounts never send a request */
     ServedAccount(SystemServices services, Account account, Function<Account, Publisher> publishers) {
         this.services = services;
         this.account = account;
@@ -50,7 +53,7 @@ final class ServedAccount implements LaneReceiver {
         }
     }
 
-    /** A request was dealt with, perhaps without an answer. */
+    /** Completes a request, possibly without a response. */
     void finish(SystemRequest request, byte[] headers, List<byte[]> answers) {
         waiting--;
         if (request.reply().length > 0) {

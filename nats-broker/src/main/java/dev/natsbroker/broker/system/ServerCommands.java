@@ -10,9 +10,9 @@ import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.protocol.CloseReason;
 import org.jspecify.annotations.Nullable;
 
-/** What operators can have done by a request: a reload, and the end of a connection. Thread-safe. */
+/** The commands that operators can send as requests: reloading, and closing a connection. Thread-safe. */
 final class ServerCommands {
-    /** Which connection a command is about. */
+    /** The connection that a command targets. */
     private static final class Target {
         private static final JsonFields<Target, Target> FIELDS = JsonFields.<Target, Target>of("KickClientReq")
                 .field("cid", JsonType.UINT64, target -> target.cid, (target, value) -> target.cid = value)
@@ -30,7 +30,7 @@ final class ServerCommands {
         this.reload = reload;
     }
 
-    /** Follows the command of this name, or returns null if there is none. */
+    /** Executes the command with this name, or returns null if there is none. */
     @Nullable
     SystemResponse follow(String name, byte[] body) {
         return switch (name) {

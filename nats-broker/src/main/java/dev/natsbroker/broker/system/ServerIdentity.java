@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.core.JsonGenerator;
 
-/** Writes the object {@code server}, by which every answer and event says where it comes from. Thread-safe. */
+/** Writes the {@code server} object that identifies the sender of every response and event. Thread-safe. */
 final class ServerIdentity implements JsonWritable {
-    /** What a server of the compatible version says that it can do once it has JetStream. */
+    /** The capability flags that nats-server of the compatible version reports with JetStream enabled. */
     private static final int JETSTREAM_FLAGS = 7;
 
     private final BrokerView view;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
 
-/** Figures of the server and of accounts, which are both answers and events. Thread-safe. */
+/** Statistics of the server and its accounts, for both responses and events. Thread-safe. */
 final class ServerStats {
     private final BrokerView view;
     private final EventWriter events;
@@ -30,7 +30,7 @@ final class ServerStats {
         this.pages = pages;
     }
 
-    /** How the server does. Not to be called on a lane. */
+    /** The server's statistics. Not to be called on a lane. */
     byte[] statsz() {
         return GoJson.compact((JsonWritable) json -> {
             json.writeStartObject();

@@ -19,12 +19,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The figures by which a server shows that it lives.
+ * The statistics that a server publishes as its heartbeat.
  *
  * @param mem resident memory in bytes
  * @param cpu processor time in percent of one processor
  * @param activeAccounts the system account, and those with clients, leaf nodes or streams here
- * @param activeServers servers that this one knows, itself included: tools wait for so many answers
+ * @param activeServers servers that this one knows, itself included: tools wait for this many responses
  */
 record Statsz(
         Instant start,

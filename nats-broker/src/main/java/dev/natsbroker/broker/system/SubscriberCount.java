@@ -19,11 +19,11 @@ import tools.jackson.databind.JsonNode;
  * Counts the clients' subscriptions that a message would reach.
  *
  * @param account the name of the account that they belong to
- * @param subject may have wildcards: then the subscriptions count that lie within it
+ * @param subject may have wildcards: then the subscriptions that it covers count
  * @param queue only members of this queue group count; null for all subscriptions
  */
 record SubscriberCount(String account, byte[] subject, byte @Nullable [] queue) {
-    /** Reads {@code subject [queue]}, as a client asks. */
+    /** Reads {@code subject [queue]}, the format of client requests. */
     static SubscriberCount ofText(String account, byte[] body) {
         String[] words = new String(body, StandardCharsets.UTF_8).strip().split("\\s+", -1);
         return new SubscriberCount(account, bytes(words[0]), words.length == 1 ? null : bytes(words[1]));
@@ -47,7 +47,7 @@ record SubscriberCount(String account, byte[] subject, byte @Nullable [] queue) 
         return word.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The question as servers ask each other. */
+    /** The request in the format that servers exchange. */
     byte[] json() {
         return GoJson.compact((JsonWritable) json -> {
             json.writeStartObject();

@@ -17,17 +17,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Tells how many subscribers a subject has: a client those of all servers, and another server those of this one. Owned by the lane; the worker
- * counts.
+ * Reports the number of subscribers to a subject: across all servers to a client, and on this server to another server. Owned by the lane; the
+ * worker counts.
  */
 final class SubscriberQueries implements LaneReceiver {
-    /** Where clients ask. */
+    /** The subject for client requests. */
     static final String OF_CLIENTS = "$SYS.DEBUG.SUBSCRIBERS";
 
-    /** Where servers ask each other. */
+    /** The subject for requests between servers. */
     static final String OF_SERVERS = SystemRequest.PREFIX + "ACCOUNT.NSUBS";
 
-    /** Servers without clients of the account keep silent, and which ones have clients is known only late: so this time is always waited for. */
+    /**
+     * Always waited for in full: servers without clients of the account do not respond, and which servers have clients is known only with a
+     * delay.
+     */
     private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final BrokerView view;
@@ -35,7 +38,7 @@ final class SubscriberQueries implements LaneReceiver {
     private final SystemServices.Ways ways;
     private final String inboxPrefix;
 
-    /** The sums so far, by the reply subject of their survey. */
+    /** The running sums, by the reply subject of their query. */
     private final Map<String, Long> sums = new HashMap<>();
 
     private long surveys;
@@ -51,7 +54,7 @@ final class SubscriberQueries implements LaneReceiver {
         return request.subject().equals(OF_CLIENTS) || request.subject().equals(OF_SERVERS);
     }
 
-    /** Any thread. */
+    /** Callable from any thread. */
     void start() {
         if (view.options().hasOtherServers()) {
             system.interest()
@@ -59,7 +62,7 @@ final class SubscriberQueries implements LaneReceiver {
         }
     }
 
-    /** Calls {@code finish} once, on the lane, with the answer or with none. */
+    /** Calls {@code finish} once, on the lane, with the response or with none. */
     void answer(SystemRequest request, Consumer<List<byte[]>> finish) {
         if (request.subject().equals(OF_CLIENTS)) {
             answerClient(request, finish);
@@ -85,8 +88,8 @@ final class SubscriberQueries implements LaneReceiver {
             finish.accept(List.of());
             return;
         }
-        // A nats-server expects one answer from each server with clients of the account, so a 0 of another would
-        // displace one.
+        // A nats-server expects one answer from each server with clients of the account, so a 0 from any other server
+        // would displace one.
         countHere(question, here -> finish.accept(here.isPresent() ? answerOf(here.getAsInt()) : List.of()));
     }
 
@@ -109,7 +112,7 @@ final class SubscriberQueries implements LaneReceiver {
                 .after(TIMEOUT_NANOS, () -> finish.accept(answerOf(Objects.requireNonNull(sums.remove(inbox)))));
     }
 
-    /** Sends the question; one of those who take it is this server itself. */
+    /** Sends the request; this server is one of its receivers. */
     private boolean reachesOthers(SubscriberCount question, byte[] inbox) {
         OutboundMessage request = new OutboundMessage()
                 .to(bytes(OF_SERVERS))
@@ -118,7 +121,7 @@ final class SubscriberQueries implements LaneReceiver {
         return ways.publishers().apply(system).publish(request) > 1;
     }
 
-    /** The number of another server. */
+    /** Receives the count of another server. */
     @Override
     public void receive(Message message) {
         SystemRequest answer = new SystemRequest(system, message);

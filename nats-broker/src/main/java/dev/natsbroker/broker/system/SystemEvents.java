@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * Tells the system account what happens: clients and leaf nodes that come and go, accounts whose connections change, the server's own figures, its end.
- * Thread-safe.
+ * Publishes system events: connects and disconnects of clients and leaf nodes, changed connection counts of accounts, the server's statistics,
+ * and its shutdown. Thread-safe.
  */
 final class SystemEvents implements ClientWatcher, LeafWatcher {
     private static final long FIRST_BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long BEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** After this many beats, all accounts with connections are reported again. */
+    /** After this many heartbeats, all accounts with connections are reported again. */
     private static final int BEATS_PER_ROUND = 3;
 
     private static final long GATHERING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -49,21 +49,21 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     private final ServerStats figures;
     private final Executor worker;
     private final EventInterest interest = new EventInterest(this::begin, this::tellFiguresSoon);
-    /** Accounts whose connections have changed since they were last told of. Owned by the lane, as what follows. */
+    /** Accounts whose connections have changed since they were last reported. Owned by the lane, as are the following fields. */
     private final Set<String> changed = new LinkedHashSet<>();
 
     private boolean beating;
     private int beats;
     private boolean areFiguresDue;
 
-    /** Figures after its last word would make the others count this server again. */
+    /** Statistics sent after the shutdown event would make other servers count this one again. */
     private boolean hasLeft;
 
     /**
-     * Events for {@code system}; {@link #follow} begins them.
+     * Events for {@code system}; {@link #follow} starts them.
      *
-     * @param publishers the ways to accounts from {@code lane}
-     * @param worker reads figures that take long
+     * @param publishers publish from {@code lane} to each account
+     * @param worker collects statistics that are slow to read
      */
     SystemEvents(
             Account system,
@@ -86,7 +86,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         events.view().accounts().watchLeafNodes(this::leafNodesChanged);
     }
 
-    /** Subscriptions that {@code sink} makes from now on are no reason for events. */
+    /** Subscriptions that {@code sink} makes from now on do not count as interest in events. */
     void ignore(MessageSink sink) {
         interest.ignore(sink);
     }
@@ -144,7 +144,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         refusedByService(client.client().origin(), account, reason);
     }
 
-    /** Who runs the service may not be able to read the server's log, which is the only other place that says why. */
+    /** The operator of the auth callout may have no access to the server's log, which is the only other place that has the reason. */
     @Override
     public void refusedByService(SenderInfo peer, Account account, String reason) {
         Instant stop = events.view().now();
@@ -154,7 +154,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
                         disconnect(peer, account.name(), PeerTraffic.NONE, stop, reason)));
     }
 
-    /** Servers listen to some events of each other all the time, but not to these, of which there may be thousands in a second. */
+    /** Servers always subscribe to some of each other's events, but not to these, of which there may be thousands per second. */
     private void publishIfHeard(String subject, Supplier<byte[]> event) {
         byte[] bytes = subject.getBytes(StandardCharsets.UTF_8);
         Matches<Subscription> listeners = system.interest().match(bytes, 0, bytes.length);
@@ -234,7 +234,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         }
     }
 
-    /** Many clients may come at once: an account is reported after a moment, for all of them. The default account never is. */
+    /** Many clients may connect at once, so an account is reported after a short delay, once for all of them. The default account never is. */
     private void changed(String account) {
         if (account.equals(Account.DEFAULT_NAME)) {
             return;
@@ -253,13 +253,13 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
             if (event != null) {
                 lane.execute(() -> {
                     publisher.publish("$SYS.ACCOUNT." + account + ".SERVER.CONNS", event);
-                    publisher.publish("$SYS.SERVER.ACCOUNT." + account + ".CONNS", event); // its old name
+                    publisher.publish("$SYS.SERVER.ACCOUNT." + account + ".CONNS", event); // the legacy subject
                 });
             }
         }));
     }
 
-    /** {@inheritDoc} As with nats-server, that is an event in a super-cluster only. */
+    /** {@inheritDoc} As in nats-server, that is an event in a super-cluster only. */
     @Override
     public void extended(Account account) {
         if (interest.isPresent() && events.view().options().gateway().enabled()) {
@@ -271,7 +271,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
 
     // ---- the server ----
 
-    /** Somebody begins to listen. */
+    /** Called when events get their first subscriber. */
     private void begin() {
         lane.execute(() -> {
             if (!beating) {
@@ -297,7 +297,10 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         lane.timers().after(BEAT_NANOS, this::beat);
     }
 
-    /** Another server may not know this one yet. Many may come at once: the figures leave after a moment, for all of them. Any thread. */
+    /**
+     * Publishes the statistics for a server that may not know this one yet. Many servers may join at once, so they are sent after a short
+     * delay, once for all. Callable from any thread.
+     */
     void tellFiguresSoon() {
         lane.execute(() -> {
             if (!areFiguresDue) {
@@ -310,7 +313,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         });
     }
 
-    /** By the worker, as the events of accounts: nats-server complains of a server whose events are not in the order of their numbers. */
+    /** Runs on the worker, like the account events: nats-server complains about a server whose events are out of sequence. */
     private void tellFigures() {
         worker.execute(() -> {
             byte[] event = figures.statsz();
@@ -322,7 +325,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         });
     }
 
-    /** The server is about to leave; returns once the event is on its way. */
+    /** Announces that the server is leaving; returns once the event is sent. */
     void leaving(String how) {
         if (interest.isPresent()) {
             lane.ask(() -> {
@@ -335,7 +338,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         }
     }
 
-    /** Publishes an event of this server, if anybody listens; {@code event} is the end of its subject. */
+    /** Publishes an event of this server, if it has a subscriber; {@code event} is the end of its subject. */
     void tell(String event, String type, Consumer<JsonGenerator> members) {
         if (interest.isPresent()) {
             lane.execute(() -> publisher.publish(ofServer(event), events.write(type, members)));

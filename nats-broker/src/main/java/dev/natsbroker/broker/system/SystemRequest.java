@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A request for the server, copied out of its message. Immutable. */
 final class SystemRequest {
-    /** What the subjects of requests begin with, but for {@link SubscriberQueries#OF_CLIENTS} and {@link #OLD_CLAIMS_UPDATE}. */
+    /** The prefix of request subjects, except for {@link SubscriberQueries#OF_CLIENTS} and {@link #OLD_CLAIMS_UPDATE}. */
     static final String PREFIX = "$SYS.REQ.";
 
-    /** Where account servers of the time before {@link #PREFIX} send the token of an account. */
+    /** The legacy subject, older than {@link #PREFIX}, on which account servers send account JWTs. */
     static final String OLD_CLAIMS_UPDATE = "$SYS.ACCOUNT.*.CLAIMS.UPDATE";
 
     private static final String OLD_PREFIX = "$SYS.";
@@ -59,7 +59,7 @@ final class SystemRequest {
         return index < tokens.length ? tokens[index] : "";
     }
 
-    /** Where the answer goes; empty for nowhere. */
+    /** The reply subject; empty if there is none. */
     byte[] reply() {
         return reply;
     }
@@ -68,17 +68,17 @@ final class SystemRequest {
         return body;
     }
 
-    /** Whether a monitoring page is asked for: the answer may be large. */
+    /** Whether a monitoring page is requested, so that the response may be large. */
     boolean isForPage() {
         return PageService.named(token(2)) != null;
     }
 
-    /** How the sender wants the answer compressed. */
+    /** How the sender wants the response compressed. */
     Encoding encoding() {
         return Encoding.accepted(acceptedEncoding);
     }
 
-    /** Who asks; null if that is not known. */
+    /** The sender; null if unknown. */
     @Nullable
     MessageSender origin() {
         return origin;

@@ -25,11 +25,11 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Answers requests, each for itself. That may take long and ask lanes and event loops, so it must not be called on one of these. Used by one
- * thread at a time.
+ * Builds the response to each system request. That may be slow and query lanes and event loops, so it must not be called on one of those. Used
+ * by one thread at a time.
  */
 final class SystemResponder {
-    /** What stands for all servers or accounts in the place of a name. */
+    /** The token that addresses all servers or accounts in place of a name. */
     private static final String ALL = "PING";
 
     private static final JsonFields<RequestOptions, RequestOptions> SERVERS =
@@ -61,7 +61,7 @@ final class SystemResponder {
         return server;
     }
 
-    /** The messages that answer; none if this server has nothing to say. */
+    /** The response messages; none if this server does not respond. */
     List<byte[]> answers(SystemRequest request) {
         if (claims != null && request.token(0).equals("CLAIMS")) {
             return claims.answer(request.token(1), null, request.body());
@@ -120,7 +120,7 @@ final class SystemResponder {
             return null;
         }
         if (!request.account().isSystem()) {
-            options.put("acc", request.account().name()); // whatever it asks for, it is shown its own connections
+            options.put("acc", request.account().name()); // whatever it requests, an account sees only its own connections
         }
         return encoded(read(service, options));
     }
@@ -139,7 +139,7 @@ final class SystemResponder {
         String name = request.token(2);
         if (name.equals("CONNS")) {
             Account found = view.accounts().find(account);
-            // All servers are asked, and those without clients of the account keep silent.
+            // All servers get the request; those without clients of the account do not respond.
             return found == null || found.connections() == 0 ? null : figures.connections(account);
         }
         PageService service = name.equals("INFO") ? PageService.ACCOUNTZ : PageService.named(name);
@@ -162,7 +162,7 @@ final class SystemResponder {
         return switch (service) {
             case ACCOUNTZ -> encoded(SystemResponse.of(data.path("account_detail")));
             case JSZ -> encoded(ofJetStream(account, data));
-            // Many servers are asked, and those without connections of the account keep silent.
+            // Many servers get the request; those without connections of the account do not respond.
             case STATZ -> data.path("account_statz").isEmpty() ? null : encoded(answer);
             default -> encoded(answer);
         };
@@ -183,7 +183,7 @@ final class SystemResponder {
     /** Null if another server answers. */
     private @Nullable SystemResponse read(PageService service, RequestOptions options) {
         if (service == PageService.RAFTZ && !view.options().hasJetStreamCluster()) {
-            return SystemResponse.of(JsonNodeFactory.instance.objectNode()); // a lone server has no groups
+            return SystemResponse.of(JsonNodeFactory.instance.objectNode()); // a standalone server has no groups
         }
         if (service == PageService.PROFILEZ) {
             return Profile.read(pages.get(), options.query());

@@ -8,9 +8,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
- * What a request gets: data, an error, or nothing but the name of the server that has done it.
+ * The response to a system request: data, an error, or only the identity of the server that executed it.
  *
- * @param data null where the answer has no such member
+ * @param data null where the response has no such member
  * @param code like a status of HTTP; 0 without an error
  * @param error why there is no data; empty without an error
  */
@@ -18,7 +18,7 @@ record SystemResponse(@Nullable JsonNode data, int code, String error) {
     private static final int BAD_REQUEST = 400;
     private static final int FAILED = 500;
 
-    /** What was asked for is done. */
+    /** The request was executed. */
     static final SystemResponse DONE = new SystemResponse(null, 0, "");
 
     static SystemResponse of(JsonNode data) {
@@ -30,7 +30,7 @@ record SystemResponse(@Nullable JsonNode data, int code, String error) {
         return new SystemResponse(null, BAD_REQUEST, why);
     }
 
-    /** A command cannot be followed. */
+    /** A command cannot be executed. */
     static SystemResponse refused(String why) {
         return new SystemResponse(null, FAILED, why);
     }
@@ -40,7 +40,7 @@ record SystemResponse(@Nullable JsonNode data, int code, String error) {
         return new SystemResponse(JsonNodeFactory.instance.nullNode(), FAILED, why);
     }
 
-    /** The whole answer of {@code server}. */
+    /** The complete response of {@code server}. */
     byte[] encode(ServerIdentity server) {
         return GoJson.compact((JsonWritable) json -> write(json, server));
     }

@@ -25,19 +25,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers requests to the server: what operators ask in the system account, and what every account may ask about itself. Requests come in
- * and answers leave on the control lane; in between a thread of their own works on them, one after the other.
+ * Serves system requests: those of operators in the system account, and those that every account may send about itself. Requests are received
+ * and responses sent on the control lane; a dedicated thread processes them in between, one at a time.
  */
 public final class SystemServices {
 
-    /** What every account may ask for; an answer shows nothing of other accounts. */
+    /** The requests that every account may send; their responses reveal nothing about other accounts. */
     private static final List<byte[]> OF_ACCOUNTS =
             subjectsOf(List.of("ACCOUNT.PING.CONNZ", "ACCOUNT.PING.STATZ", "SERVER.PING.CONNZ"));
 
-    /** What only the server of the client that asks can know. */
+    /** The requests that only the requesting client's own server can answer. */
     private static final List<byte[]> USER_INFO = subjectsOf(List.of("USER.INFO"));
 
-    /** The server that is asked for subscribers asks the others itself. */
+    /** The server that gets a subscriber query asks the other servers itself. */
     private static final List<byte[]> LOCAL_OF_SYSTEM =
             List.of(USER_INFO.get(0), SubscriberQueries.OF_CLIENTS.getBytes(StandardCharsets.UTF_8));
 
@@ -64,12 +64,12 @@ public final class SystemServices {
             List.of("CONNZ", "SUBSZ", "LEAFZ", "JSZ", "INFO", "STATZ", "CONNS");
 
     /**
-     * The ways of requests and answers.
+     * The threads and channels for requests and responses.
      *
-     * @param lane where both pass
-     * @param intake brings requests there
-     * @param publishers the ways from there to the accounts
-     * @param worker works on requests and figures, one at a time
+     * @param lane receives the requests and sends the responses
+     * @param intake delivers requests to the lane
+     * @param publishers publish from the lane to each account
+     * @param worker processes requests and collects statistics, one at a time
      */
     public record Ways(Lane lane, LaneIntake intake, Function<Account, Publisher> publishers, Executor worker) {}
 
@@ -88,8 +88,8 @@ public final class SystemServices {
     /**
      * Services that no account can use yet.
      *
-     * @param pages made when they are first asked for
-     * @param ids makes unique ids for events; must be thread-safe
+     * @param pages created on first use
+     * @param ids generates unique ids for events; must be thread-safe
      * @param administration what requests can change
      */
     public SystemServices(
@@ -127,7 +127,7 @@ public final class SystemServices {
         this.subscribers = system == null ? null : new SubscriberQueries(view, system, ways);
     }
 
-    /** Begins to answer, and to tell what happens. */
+    /** Starts serving requests and publishing events. */
     public void start() {
         view.loops().forEach(loop -> loop.router().tracing().reportTo(traces));
         if (subscribers != null) {
@@ -164,7 +164,7 @@ public final class SystemServices {
         servers.follow(system, sink, own::tellFiguresSoon, peers::forget);
     }
 
-    /** Serves the accounts that there are now, and no others. Called by one thread at a time. */
+    /** Serves exactly the accounts that exist now. Called by one thread at a time. */
     public void serveAccounts() {
         Accounts accounts = view.accounts();
         if (accounts.systemAccount() == null) {
@@ -214,19 +214,19 @@ public final class SystemServices {
         return subjects;
     }
 
-    /** The server leaves: {@code how} is the last token of the event's subject. */
+    /** Announces that the server is leaving; {@code how} is the last token of the event's subject. */
     public void leaving(String how) {
         if (events != null) {
             events.leaving(how);
         }
     }
 
-    /** Turns what leaf nodes do into events. */
+    /** Publishes events for leaf nodes. */
     public LeafWatcher leafWatcher() {
         return events == null ? LeafWatcher.NONE : events;
     }
 
-    /** Works on a request. Called on the lane. */
+    /** Starts processing a request. Called on the lane. */
     void begin(ServedAccount sender, SystemRequest request) {
         if (subscribers != null && SubscriberQueries.isFor(request)) {
             subscribers.answer(request, payloads -> sender.finish(request, Encoding.NONE.headers(), payloads));
@@ -235,13 +235,13 @@ public final class SystemServices {
         if (events != null
                 && request.reply().length == 0
                 && request.subject().equals(SystemRequest.PREFIX + "SERVER.PING")) {
-            events.tellFiguresSoon(); // so the meta leader of nats-servers asks who is there
+            events.tellFiguresSoon(); // this is how nats-server's meta leader discovers the servers
         }
         ways.worker().execute(() -> {
             Encoding encoding = request.isForPage() ? request.encoding() : Encoding.NONE;
             List<byte[]> payloads =
                     answers(request).stream().map(encoding::encode).toList();
-            // One after the other: answers are large, and whoever asks for many has to take them.
+            // One at a time: responses are large, and a client that requests many must read them.
             ways.lane()
                     .ask(() -> {
                         sender.finish(request, encoding.headers(), payloads);

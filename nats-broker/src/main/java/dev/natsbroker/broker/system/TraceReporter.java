@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes the reports on traced messages, away from the event loops, and publishes them. Thread-safe. */
+/** Writes message trace reports off the event loops, and publishes them. Thread-safe. */
 final class TraceReporter implements TraceReports {
-    /** Clients can ask for traces faster than reports are written. */
+    /** Clients can request traces faster than reports are written. */
     private static final long WAITING_BYTES_MAX = 32L << 20;
 
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -67,7 +67,7 @@ final class TraceReporter implements TraceReports {
                 .body(encoding.headers(), encoding.encode(trace.report(server)));
         int size = report.view().bodyLength();
         int max = view.options().limits().maxPayloadBytes();
-        if (size > max) { // it would end a leaf node connection
+        if (size > max) { // an oversized report would close a leaf node connection
             dropped(trace, "it has " + size + " bytes and max_payload is " + max + "; send Accept-Encoding: gzip");
         } else {
             publisher.publish(report);

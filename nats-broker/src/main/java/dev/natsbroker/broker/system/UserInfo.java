@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * What a client learns of itself: its user, its account, and what it may do there. Client libraries wait a second for it, also when the server
+ * The response to a client's user info request: its user, account and permissions. Client libraries wait a second for it, also when the server
  * has just started, so it is written without the JSON mapper.
  *
  * @param permissions null without restrictions
- * @param leftNanos how long the client may stay; 0 for ever
+ * @param leftNanos the time until the client's authentication expires; 0 for never
  */
 record UserInfo(SenderInfo client, @Nullable Permissions permissions, long leftNanos) {
-    /** The whole answer of {@code server}. */
+    /** The complete response of {@code server}. */
     byte[] encode(ServerIdentity server) {
         return GoJson.streamed(json -> {
             json.writeStartObject();
@@ -47,7 +47,7 @@ record UserInfo(SenderInfo client, @Nullable Permissions permissions, long leftN
         }
     }
 
-    /** Both directions are always named. */
+    /** Publish and subscribe permissions are always both written. */
     private static void writePermissions(JsonGenerator json, Permissions granted) {
         json.writeObjectPropertyStart("permissions");
         writeRules(json, "publish", granted.options().publish());

@@ -1,5 +1,5 @@
 /**
- * What the server itself answers and tells: requests to {@code $SYS.REQ.>}, and events in the system account.
+ * The server's system services and events: requests to {@code $SYS.REQ.>}, and events in the system account.
  *
  * @see <a href="https://docs.nats.io/running-a-nats-service/configuration/sys_accounts">System events and services</a>
  */

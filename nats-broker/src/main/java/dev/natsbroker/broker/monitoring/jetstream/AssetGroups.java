@@ -4,8 +4,8 @@ import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 
 /**
- * The names of {@code stream_raft_group} and {@code consumer_raft_groups}. Tools take all that have one name for the replicas of one stream or
- * consumer, so each gets its own: that of the shared group, and a hash of what it is.
+ * The names of {@code stream_raft_group} and {@code consumer_raft_groups}. Tools treat all entries with the same name as replicas of one
+ * stream or consumer, so each asset gets its own name: that of the shared group plus a hash of the asset.
  */
 final class AssetGroups {
     private static final String SINGLE_REPLICA = "S-R1F";

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.monitoring.jetstream;
 import dev.natsbroker.broker.json.OmitEmpty;
 
 /**
- * Something that is wrong with JetStream.
+ * A JetStream health problem.
  *
  * @param type {@code JETSTREAM} for the server or {@code STREAM}
  * @param account the account of the stream, empty for the server

@@ -16,12 +16,12 @@ import java.util.function.BiPredicate;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
-/** What is wrong with JetStream: the same list for {@code /healthz}, {@code /jsz} and the application's health. */
+/** Lists JetStream's problems, identically for {@code /healthz}, {@code /jsz} and the application's health. */
 @API(status = API.Status.STABLE)
 public final class JetStreamProblems {
     private JetStreamProblems() {}
 
-    /** One line for each problem, for people; empty if all is well. Waits up to two seconds for the streams. */
+    /** One human-readable line for each problem; empty if there are none. Waits up to two seconds for the streams. */
     public static List<String> describe(JetStreamView view) {
         LaneInquiry inquiry = new LaneInquiry();
         Map<StreamEntry, StreamFigures> figures = inquiry.ask(allStreams(view.engine()), StreamFigures::of);
@@ -47,7 +47,7 @@ public final class JetStreamProblems {
     }
 
     /**
-     * All problems: of the server, of stored streams and of those that {@code figures} tell of.
+     * All problems: of the server, of stored streams, and of the streams in {@code figures}.
      *
      * @hidden
      */
@@ -68,7 +68,7 @@ public final class JetStreamProblems {
     }
 
     /**
-     * What keeps the server from being current with the meta group, or else with the streams that {@code wanted} asks for.
+     * What keeps the server from being current with the meta group, or else with the streams that {@code wanted} selects.
      *
      * @hidden
      */
@@ -92,7 +92,7 @@ public final class JetStreamProblems {
     }
 
     /**
-     * What a restart may mend.
+     * Write failures, which a restart may fix.
      *
      * @hidden
      */
@@ -104,7 +104,11 @@ public final class JetStreamProblems {
                 .toList();
     }
 
-    /** @hidden */
+    /**
+     * The problem of a full disk, if a lane has one.
+     *
+     * @hidden
+     */
     @API(status = API.Status.INTERNAL)
     public static List<JetStreamProblem> fullDisk(Collection<LaneFigures> lanes) {
         return lanes.stream().anyMatch(lane -> lane.journal().full())
@@ -114,7 +118,7 @@ public final class JetStreamProblems {
     }
 
     /**
-     * The stored streams that are not served because they cannot be read; of those that {@code wanted} asks for.
+     * The unreadable stored streams that {@code wanted} selects.
      *
      * @hidden
      */
@@ -134,7 +138,7 @@ public final class JetStreamProblems {
     }
 
     /**
-     * Streams that are served, but not as they should be.
+     * The problems of streams that are served.
      *
      * @hidden
      */
@@ -148,7 +152,7 @@ public final class JetStreamProblems {
     private static void addProblems(StreamEntry entry, StreamFigures stream, List<JetStreamProblem> problems) {
         String account = entry.account().name();
         StoreDamage damage = stream.damage();
-        if (damage != null && !damage.reports().isEmpty()) { // what an earlier life has told of is no news
+        if (damage != null && !damage.reports().isEmpty()) { // damage that an earlier run has reported is not new
             String text =
                     "is damaged: " + damage.messages() + " messages lost, " + damage.bytes() + " bytes unreadable";
             problems.add(JetStreamProblem.ofStream(account, entry.name(), text, String.join("; ", damage.reports())));
@@ -163,7 +167,7 @@ public final class JetStreamProblems {
     }
 
     /**
-     * A lane that does not answer.
+     * The problem of a lane that does not respond.
      *
      * @hidden
      */

@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What JetStream's meters show at one moment: sums over all streams and consumers, and the largest of them by name. Immutable.
+ * A snapshot for JetStream's meters: sums over all streams and consumers, and the largest of them by name. Immutable.
  *
  * @param accounts streams and consumers by account
- * @param lanes the lanes that answered, by number
- * @param problems how many there are
+ * @param lanes the lanes that responded, by number
+ * @param problems the number of problems
  * @hidden
  */
 public record JetStreamStats(
@@ -60,7 +60,7 @@ public record JetStreamStats(
     }
 
     /**
-     * What is measured of a consumer.
+     * The metrics of a consumer.
      *
      * @hidden
      */
@@ -78,7 +78,7 @@ public record JetStreamStats(
     /** A stream with its consumers. */
     private record Whole(StreamFigures stream, Map<String, ConsumerFigures> consumers) {}
 
-    /** Asks all lanes; waits up to two seconds. Of a lane that does not answer it tells what {@code before} told. */
+    /** Queries all lanes; waits up to two seconds. For a lane that does not respond, reuses the values of {@code before}. */
     public static JetStreamStats of(JetStreamView view, JetStreamMeterOptions limits, JetStreamStats before) {
         JetStream engine = view.engine();
         LaneInquiry inquiry = new LaneInquiry();

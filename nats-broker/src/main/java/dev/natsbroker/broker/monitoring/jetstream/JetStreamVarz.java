@@ -15,7 +15,7 @@ import dev.natsbroker.broker.monitoring.JetStreamView;
 import java.math.BigInteger;
 import org.jspecify.annotations.Nullable;
 
-/** JetStream as {@code /varz} shows it, and as {@code /jsz} begins. */
+/** JetStream as {@code /varz} shows it, and the first part of {@code /jsz}. */
 public record JetStreamVarz(
         Config config, Stats stats, @OmitEmpty @Nullable MetaCluster meta, Limits limits) {
     public static JetStreamVarz of(JetStreamView view) {
@@ -27,7 +27,7 @@ public record JetStreamVarz(
                 Limits.of(view.engine().options().limits()));
     }
 
-    /** As in a server's statistics: without the folder of the store, which concerns nobody outside. */
+    /** A copy for the server's statistics, without the store directory, which is of no concern outside the server. */
     public JetStreamVarz withoutStoreDirectory() {
         return new JetStreamVarz(
                 new Config(
@@ -46,7 +46,7 @@ public record JetStreamVarz(
     }
 
     /**
-     * What was configured.
+     * The configuration.
      *
      * @param syncInterval in nanoseconds; without effect with {@code syncAlways}
      * @param compressOk as nats-server shows it: whether both sizes were configured
@@ -78,7 +78,7 @@ public record JetStreamVarz(
         }
     }
 
-    /** What is used. An account shows its limits where the server shows what is reserved. */
+    /** The usage. For an account, the reserved fields show its limits. */
     record Stats(
             long memory,
             long storage,
@@ -115,13 +115,13 @@ public record JetStreamVarz(
                     totals.api(0));
         }
 
-        /** No limit is -1, which nats-server shows without a sign. */
+        /** Unlimited is -1, which nats-server shows as an unsigned number. */
         private static BigInteger unsigned(long value) {
             return new BigInteger(Long.toUnsignedString(value));
         }
     }
 
-    /** What streams and consumers may ask for; durations in nanoseconds. What was not configured is left out. */
+    /** The limits for streams and consumers; durations in nanoseconds. Unconfigured limits are omitted. */
     record Limits(
             @OmitEmpty int maxRequestBatch,
             @OmitEmpty int maxAckPending,

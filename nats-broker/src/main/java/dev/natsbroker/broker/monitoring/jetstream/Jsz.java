@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The page {@code /jsz}: JetStream of the server.
  *
  * @param total the number of accounts with JetStream, whatever is shown of them
- * @param own what nats-server does not show
+ * @param own the fields that nats-server does not have
  */
 record Jsz(
         @JsonUnwrapped JetStreamVarz.Stats stats,
@@ -34,7 +34,7 @@ record Jsz(
     /**
      * Sums over all accounts.
      *
-     * @param streamsLeader shown with {@code raft}: those that are led here, all on a lone server
+     * @param streamsLeader shown with {@code raft}: those that are led here, all on a standalone server
      */
     record Totals(
             int streams,
@@ -71,11 +71,11 @@ record Jsz(
     record ConsumerGroup(String name, String raftGroup) {}
 
     /**
-     * What nats-server does not show.
+     * The fields that nats-server does not have.
      *
      * @param sync {@code always}: an acknowledged message is on the disk; {@code lazy}: it is there after {@code sync_interval}
-     * @param journal how the writing goes
-     * @param problems what is wrong
+     * @param journal the journal statistics
+     * @param problems the current problems
      * @param catchingUp the replicas of this server that catch up or are repaired
      * @param unservedAccounts accounts that have stored streams, but no JetStream by the configuration
      */
@@ -91,9 +91,9 @@ record Jsz(
     /**
      * The journals of all lanes together.
      *
-     * @param syncTime nanoseconds that the device was waited for
-     * @param maxSyncTime the longest of these waits
-     * @param waiting answers that wait for the disk
+     * @param syncTime nanoseconds spent in fsync
+     * @param maxSyncTime the longest fsync
+     * @param waiting responses that wait for the disk
      * @param overloaded whether checkpoints do not keep up, or the disk is full
      */
     record Journal(

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.monitoring.jetstream;
 import dev.natsbroker.broker.monitoring.Query;
 
 /**
- * What is asked of {@code /jsz}.
+ * The options of a {@code /jsz} request.
  *
  * @param account only this account in detail; empty for those of {@code accounts}
  * @param accounts whether accounts are shown in detail
@@ -11,7 +11,7 @@ import dev.natsbroker.broker.monitoring.Query;
  * @param consumers whether consumers of the streams are
  * @param directConsumers whether consumers are shown that feed other streams
  * @param config whether configurations are shown
- * @param raft whether the answer says how many streams and consumers are led here, and names their groups
+ * @param raft whether the response says how many streams and consumers are led here, and names their groups
  * @param metaLeaderOnly whether only the meta leader answers
  * @param streamLeaderOnly whether only streams are shown that this server leads
  */

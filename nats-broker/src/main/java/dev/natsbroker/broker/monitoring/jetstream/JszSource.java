@@ -30,13 +30,13 @@ import org.jspecify.annotations.Nullable;
 public final class JszSource {
     private static final int BAD_REQUEST = 400;
 
-    /** What all but the meta leader say to {@code leader-only}. Over the system account they say nothing. */
+    /** The response of every server but the meta leader to {@code leader-only}. In the system account they do not respond. */
     public static final Page NOT_LEADER = Page.text(BAD_REQUEST, "filtered response: not leader");
 
     private final BrokerView view;
     private final UnaryOperator<String> accountNames;
 
-    /** @param accountNames gives the name for people of the account with an id */
+    /** @param accountNames maps an account id to its human-readable name */
     public JszSource(BrokerView view, UnaryOperator<String> accountNames) {
         this.view = view;
         this.accountNames = accountNames;

@@ -26,11 +26,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks streams on their lanes, and waits only so long: a lane that is stuck is reported, it does not hold up monitoring. One
- * inquiry for one page; used by one thread.
+ * Queries streams on their lanes with a timeout, so that a stuck lane is reported and does not block monitoring. One inquiry for one page;
+ * used by one thread.
  */
 public final class LaneInquiry {
-    /** How long all answers together may take. */
+    /** The timeout for all responses together. */
     static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private static final String CONTROL_LANE = "nats-control";
@@ -46,7 +46,7 @@ public final class LaneInquiry {
         this.deadline = System.nanoTime() + timeout.toNanos();
     }
 
-    /** The answers of these streams; without those that are being made or deleted, and those whose lane does not answer. */
+    /** The results for these streams, omitting those being created or deleted, and those whose lane does not respond. */
     public <T> Map<StreamEntry, T> ask(Collection<StreamEntry> entries, Function<StreamConsumers, T> question) {
         Map<StreamEntry, CompletableFuture<T>> asked = new LinkedHashMap<>();
         for (StreamEntry entry : entries) {
@@ -71,7 +71,7 @@ public final class LaneInquiry {
         return stream == null ? "" : stream.services().lane().toString();
     }
 
-    /** How the lanes work, by number; without those that do not answer. */
+    /** The statistics of the lanes by number, omitting lanes that do not respond. */
     public Map<Integer, LaneFigures> lanes(JetStream engine) {
         List<CompletableFuture<LaneFigures>> asked = engine.laneFigures();
         Map<Integer, LaneFigures> answers = new LinkedHashMap<>();
@@ -84,7 +84,7 @@ public final class LaneInquiry {
         return answers;
     }
 
-    /** The server's part in its JetStream cluster; null if it stands alone. One that is too busy to answer is not well. */
+    /** The server's state in its JetStream cluster; null if it is standalone. A server too busy to respond counts as unhealthy. */
     public @Nullable ClusterFigures cluster(JetStreamView view) {
         ClusterNode node = view.cluster();
         return node == null
@@ -92,7 +92,7 @@ public final class LaneInquiry {
                 : Objects.requireNonNullElse(await(node.figures(), CONTROL_LANE), ClusterFigures.UNFOUNDED);
     }
 
-    /** The streams that the server follows, of those that are wanted by their account and name. */
+    /** The streams that the server follows and that match the filter on account and name. */
     public List<FollowedStream> followed(JetStreamView view, BiPredicate<String, String> wanted) {
         ClusterNode node = view.cluster();
         List<FollowedStream> streams =
@@ -100,7 +100,7 @@ public final class LaneInquiry {
         return streams == null ? List.of() : streams;
     }
 
-    /** The answer; null if {@code lane} does not give it in time, or cannot. */
+    /** The result; null if {@code lane} fails or times out. */
     private <T> @Nullable T await(CompletableFuture<T> future, String lane) {
         try {
             return future.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
@@ -109,12 +109,12 @@ public final class LaneInquiry {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            // The stream was deleted while it was asked: it is not there any more.
+            // The stream was deleted during the query.
         }
         return null;
     }
 
-    /** The lanes that did not answer in time. */
+    /** The lanes that timed out. */
     public List<String> silentLanes() {
         return List.copyOf(silentLanes);
     }

@@ -18,8 +18,8 @@ import java.util.List;
  * @param quorumNeeded how many of them are a majority, or are enough for a rescue
  * @param rescue whether the quorum is lowered, and the group has not continued yet
  * @param pending requests to the API that wait for their turn on this server
- * @param pendingRequests those of them that ask for no info
- * @param pendingInfos the others
+ * @param pendingRequests the pending requests that are not info requests
+ * @param pendingInfos the pending info requests
  * @param snapshot this server's last checkpoint of the group
  */
 public record MetaCluster(
@@ -54,7 +54,7 @@ public record MetaCluster(
                 meta == null ? MetaSnapshot.NONE : MetaSnapshot.of(meta.status()));
     }
 
-    /** As in a server's statistics, where only the leader lists the others: tools report a replica that is not called current. */
+    /** A copy for the server's statistics, where only the leader lists the other servers: tools flag any replica that is not marked current. */
     MetaCluster forStatistics() {
         boolean isOfLeader = !leader.isEmpty()
                 && replicas.stream().noneMatch(other -> other.name().equals(leader));

@@ -18,13 +18,13 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The page {@code /raftz}: the groups that this server belongs to, under the system account, whose traffic they are. Thread-safe. */
+/** The page {@code /raftz}: the groups that this server belongs to, under the system account, which carries their traffic. Thread-safe. */
 public final class RaftzSource {
 
     private static final int NOT_FOUND = 404;
 
     /**
-     * One group; {@code streams} and {@code trouble} are what nats-server does not show.
+     * One group; {@code streams} and {@code trouble} do not exist in nats-server.
      *
      * @param pterm the term of the log's last entry
      * @param pindex its index
@@ -55,7 +55,7 @@ public final class RaftzSource {
             int streams,
             @OmitEmpty @Nullable String trouble) {}
 
-    /** The entries that a replica keeps, in the words of a stream's state. */
+    /** The entries that a replica retains, with the field names of a stream's state. */
     record Log(long messages, long bytes, long firstSeq, long lastSeq) {
         static Log of(GroupStatus.Stored stored) {
             long last = stored.last().index();
@@ -63,7 +63,7 @@ public final class RaftzSource {
         }
     }
 
-    /** Another server of a group; only the leader knows how far it is. */
+    /** Another server of a group; only the leader knows its progress. */
     record Peer(
             String name,
             boolean known,

@@ -6,11 +6,11 @@ import dev.natsbroker.broker.jetstream.store.StreamStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What monitoring counts of a stream.
+ * The statistics of a stream.
  *
- * @param consumers those that clients see
- * @param full whether the device has no space for more
- * @param failed whether a write has failed, so that the stream takes nothing more
+ * @param consumers the number of consumers visible to clients
+ * @param full whether the disk is full
+ * @param failed whether a write has failed, so that the stream rejects further writes
  * @param damage what could not be read, or null
  */
 public record StreamFigures(

@@ -1,4 +1,4 @@
-/** What the pages on JetStream show, and what is wrong with it. */
+/** The JetStream monitoring pages and health problems. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.monitoring.jetstream;

@@ -15,10 +15,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The figures of a broker as Micrometer meters named {@code nats.broker.…}. They are read when they are scraped; the message
- * path knows nothing of them.
+ * The metrics of a broker as Micrometer meters named {@code nats.broker.…}. They are read when they are scraped; the message path knows
+ * nothing of them.
  *
- * <p>{@link #close} removes those that come and go while the broker runs.
+ * <p>{@link #close} removes the meters that are added and removed while the broker runs.
  */
 public final class BrokerMeters implements MeterBinder, AutoCloseable {
     private final BrokerView view;

@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 
 /** {@code /jsz} as prometheus-nats-exporter turns it into metrics with {@code -jsz=all}. Used by one thread. */
 final class ExporterJetStreamSamples {
-    // The names of metrics, and where their values stand.
+    // The metric names, with the JSON fields of their values.
     private static final Map<String, String> OF_SERVER = Map.of(
             "server_total_streams", "/streams",
             "server_total_consumers", "/consumers",
@@ -48,7 +48,7 @@ final class ExporterJetStreamSamples {
     private final String serverName;
     private final Map<Series, Double> samples;
 
-    /** @param samples takes them */
+    /** @param samples receives the samples */
     ExporterJetStreamSamples(String prefix, String serverName, Map<Series, Double> samples) {
         this.prefix = prefix;
         this.serverName = serverName;
@@ -134,7 +134,7 @@ final class ExporterJetStreamSamples {
         }
     }
 
-    /** What is not replicated is led by this server. */
+    /** An unreplicated asset is led by this server. */
     private Tags leader(String of, JsonNode cluster) {
         String leader = text(cluster, "leader");
         boolean isHere = !cluster.isObject() || leader.equals(serverName);

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Meters with the names and labels of prometheus-nats-exporter. As that does, it reads the monitoring pages: when a meter is read, but not more
- * often than once in a second. What is new or gone shows in this scrape or the next one. Thread-safe.
+ * Meters with the names and labels of prometheus-nats-exporter. Like the exporter, it reads the monitoring pages: when a meter is read, but at
+ * most once a second. New and removed series show in this scrape or the next. Thread-safe.
  */
 final class ExporterMeters implements AutoCloseable {
     private static final Duration FRESH = Duration.ofSeconds(1);
@@ -40,7 +40,7 @@ final class ExporterMeters implements AutoCloseable {
         private final Meter meter;
         private volatile double value;
 
-        /** Registries for Prometheus take these endings from the name of a gauge, and add them to the names of other kinds. */
+        /** Prometheus registries strip these suffixes from the names of gauges, and append them to the names of other meter types. */
         Shown(Series series, double first) {
             value = first;
             String name = series.name();
@@ -70,14 +70,14 @@ final class ExporterMeters implements AutoCloseable {
         this.pages = new MonitoringPages(view, new NoLog(), "/");
     }
 
-    /** Registers the meters, or brings them up to date; whoever comes while another thread does so gets what was seen before. */
+    /** Registers or updates the meters; a concurrent caller gets the previous values. */
     void refresh() {
         if (isStale() && looking.tryLock()) {
             try {
                 if (!closed && isStale()) {
-                    lookedAt = view.now(); // first: what is registered below may be read at once
+                    lookedAt = view.now(); // first: the meters registered below may be read immediately
                     show(new ExporterSamples(pages, view.options().monitor().exporterMeters()).read());
-                    lookedAt = view.now(); // a slow look must not be repeated for the next meter
+                    lookedAt = view.now(); // a slow refresh must not be repeated for the next meter
                 }
             } finally {
                 looking.unlock();
@@ -115,7 +115,7 @@ final class ExporterMeters implements AutoCloseable {
         }
     }
 
-    /** A scrape is no health check whose failure belongs in the log. */
+    /** A scrape is not a health check, so its failures are not logged. */
     private static final class NoLog implements ServerLog {
         @Override
         public void write(Level level, String text) {}

@@ -28,7 +28,7 @@ final class ExporterSamples {
             "gateway_auth_timeout",
             "gateway_tls_timeout");
 
-    /** Texts that are shown as the label {@code value} of a 1. */
+    /** Strings that are exported as the label {@code value} of a metric with the value 1. */
     private static final Set<String> LABELS = Set.of("server_id", "server_name", "version", "domain", "leader", "name");
 
     /** Times that are shown in milliseconds since 1970. */
@@ -195,7 +195,7 @@ final class ExporterSamples {
         }
     }
 
-    /** The first is 0 for a server that is well, the second 1. */
+    /** The first metric is 0 for a healthy server, the second 1. */
     private void addHealth(String name, String query) {
         String status = text(page("/healthz", query), "status");
         add(name + "_status", server, status.equals("ok") ? 0 : 1);

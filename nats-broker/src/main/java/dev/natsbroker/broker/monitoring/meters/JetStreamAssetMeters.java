@@ -19,13 +19,13 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meters of single accounts, streams and consumers. Each reads the newest survey; which there are is set by {@link #show}, which
- * one thread calls at a time.
+ * The meters of individual accounts, streams and consumers. Each reads the latest statistics; {@link #show}, called by one thread at a time,
+ * determines which meters exist.
  */
 final class JetStreamAssetMeters {
     private static final String PREFIX = "nats.broker.jetstream.";
 
-    /** One figure of all things of a kind. */
+    /** One metric for all assets of a kind. */
     private record Figure<V>(MultiGauge gauge, ToDoubleFunction<V> value) {}
 
     private final MeterRegistry registry;
@@ -37,7 +37,7 @@ final class JetStreamAssetMeters {
     private Set<StreamKey> streams = Set.of();
     private Set<ConsumerKey> consumers = Set.of();
 
-    /** @param stats the newest survey at the time a meter is read */
+    /** @param stats the latest statistics at the time a meter is read */
     JetStreamAssetMeters(MeterRegistry registry, Supplier<JetStreamStats> stats) {
         this.registry = registry;
         this.stats = stats;
@@ -62,7 +62,7 @@ final class JetStreamAssetMeters {
         figures.add(new Figure<>(gauge, value));
     }
 
-    /** Registers the meters of what is new in {@code seen}, and removes those of what is gone. */
+    /** Registers meters for the new assets in {@code seen}, and removes those of deleted ones. */
     void show(JetStreamStats seen) {
         accounts = show(
                 accounts,

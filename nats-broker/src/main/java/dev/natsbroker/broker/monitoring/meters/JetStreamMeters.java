@@ -25,9 +25,9 @@ import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The figures of JetStream as meters {@code nats.broker.jetstream.…}. The lanes are asked when a meter is read, but not more often
- * than once in a second: one look serves all meters of a scrape. That look also finds streams and consumers that are new or gone;
- * theirs are there from this scrape or the next one on. Thread-safe.
+ * JetStream's metrics as meters {@code nats.broker.jetstream.…}. The lanes are queried when a meter is read, but at most once a second, so
+ * that one query serves all meters of a scrape. It also finds new and deleted streams and consumers, whose meters follow in this scrape or the
+ * next. Thread-safe.
  */
 final class JetStreamMeters implements AutoCloseable {
     private static final String PREFIX = "nats.broker.jetstream.";
@@ -134,7 +134,7 @@ final class JetStreamMeters implements AutoCloseable {
                 .register(registry));
     }
 
-    /** A figure of a lane; 0 while it does not answer. */
+    /** A metric of a lane; 0 while the lane does not respond. */
     private double lane(int number, ToDoubleFunction<LaneFigures> figure) {
         LaneFigures lane = current().lanes().get(number);
         return lane == null ? 0 : figure.applyAsDouble(lane);
@@ -154,7 +154,7 @@ final class JetStreamMeters implements AutoCloseable {
                 .register(registry));
     }
 
-    /** What was seen at most a second ago; whoever comes while another thread looks gets what was seen before. */
+    /** Statistics that are at most a second old; during another thread's refresh, the previous ones. */
     private JetStreamStats current() {
         if (!closed && isStale() && looking.tryLock()) {
             try {
@@ -179,7 +179,7 @@ final class JetStreamMeters implements AutoCloseable {
 
     private void look() {
         if (isStale()) {
-            lookedAt = broker.now(); // first: what is registered below may be read at once
+            lookedAt = broker.now(); // first: the meters registered below may be read immediately
             stats = JetStreamStats.of(view, options, stats);
             cluster = new LaneInquiry().cluster(view);
             assets.show(stats);

@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A server's part in its JetStream cluster as meters {@code nats.broker.jetstream.cluster.…}.
+ * A server's state in its JetStream cluster as meters {@code nats.broker.jetstream.cluster.…}.
  *
- * @param figures what was seen a moment ago
+ * @param figures the latest statistics
  */
 record ReplicationMeters(Supplier<ClusterFigures> figures) {
 

@@ -9,8 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
 /**
- * The traffic of all connections of a kind, closed ones included, so that it never becomes less. Of a closed connection it has what was
- * there when it was last looked at. Thread-safe: several registries may read at the same time.
+ * The traffic of all connections of a kind, including closed ones, so that it never decreases. A closed connection contributes its last
+ * observed values. Thread-safe: several registries may read concurrently.
  */
 final class TrafficTotal {
     private final ReentrantLock lock = new ReentrantLock();
@@ -19,7 +19,7 @@ final class TrafficTotal {
 
     private PeerTraffic closed = PeerTraffic.NONE;
 
-    /** The total, with what the open connections count now; one thread looks at them at a time, so that none counts twice. */
+    /** The total, including the current counts of the open connections; one thread reads them at a time, so that none counts twice. */
     PeerTraffic with(Supplier<List<PeerFigures>> connections) {
         lock.lock();
         try {

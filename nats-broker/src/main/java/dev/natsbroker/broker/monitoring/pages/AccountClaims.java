@@ -19,10 +19,10 @@ import tools.jackson.databind.node.MissingNode;
 record AccountClaims(JsonNode claims) {
     private static final long END_OF_9999 = 253_402_300_799L;
 
-    /** What is wrong with a JWT. */
+    /** A validation issue of a JWT. */
     record Issue(String description, boolean blocking, boolean timeCheck) {}
 
-    /** @param token one that is in force, and so well-formed; empty for none */
+    /** @param token one that is in effect, and so well-formed; empty for none */
     static AccountClaims of(String token) {
         return new AccountClaims(
                 token.isEmpty()
@@ -30,7 +30,7 @@ record AccountClaims(JsonNode claims) {
                         : GoJson.tree(Base64.getUrlDecoder().decode(token.split("\\.", -1)[1])));
     }
 
-    /** The name that people have for an account: that in its JWT, if it has one. */
+    /** The human-readable name of an account: the one in its JWT, if it has one. */
     static String nameOf(String account, BrokerView view) {
         return of(view.accountToken(account)).nameOr(account);
     }
@@ -61,7 +61,7 @@ record AccountClaims(JsonNode claims) {
         return expires != 0 && now.getEpochSecond() >= expires;
     }
 
-    /** Only its times can be wrong: a JWT with other faults does not come in force. */
+    /** Only the validity period can be wrong: a JWT with other faults never takes effect. */
     List<Issue> issuesAt(Instant now) {
         if (isExpiredAt(now)) {
             return List.of(new Issue("claim is expired", false, true));

@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 record AccountSharing(List<Export> exports, List<Import> imports) {
     static final AccountSharing NONE = new AccountSharing(List.of(), List.of());
 
-    /** What other accounts may import. */
+    /** An export of the account. */
     record Export(
             String subject,
             String type,
@@ -50,9 +50,9 @@ record AccountSharing(List<Export> exports, List<Import> imports) {
     }
 
     /**
-     * What another account exports, as this one uses it.
+     * An import of the account.
      *
-     * @param invalid never so: a server does not start with such an import
+     * @param invalid always false: a server does not start with such an import
      */
     record Import(
             String subject,
@@ -90,7 +90,7 @@ record AccountSharing(List<Export> exports, List<Import> imports) {
         }
     }
 
-    /** How a service is measured: the percentage of requests, and the subject of the results. */
+    /** The latency tracking of a service: the sampling percentage, and the subject of the results. */
     record Latency(int sampling, String results) {
         static @Nullable Latency of(@Nullable LatencyOptions options) {
             return options == null ? null : new Latency(options.samplingPercent(), options.subject());

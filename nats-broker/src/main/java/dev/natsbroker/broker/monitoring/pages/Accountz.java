@@ -23,8 +23,8 @@ public record Accountz(
     /**
      * One account.
      *
-     * @param expired never so without JWTs
-     * @param complete whether all is known of it, always so without JWTs
+     * @param expired always false without JWTs
+     * @param complete whether the account is fully resolved; always true without JWTs
      */
     record Detail(
             String accountName,
@@ -49,9 +49,9 @@ public record Accountz(
             InterestStats sublistStats) {}
 
     /**
-     * Where a mapping leads.
+     * A destination of a mapping.
      *
-     * @param weight the percentage up to and with this destination
+     * @param weight the cumulative percentage, including this destination
      * @hidden
      */
     public record Destination(

@@ -30,7 +30,7 @@ public final class AccountzSource {
         this.view = view;
     }
 
-    /** @param name the account that is asked for; empty for the names of all */
+    /** @param name the requested account; empty for the names of all */
     public Accountz read(String name) {
         if (name.isEmpty()) {
             List<String> names =

@@ -25,7 +25,7 @@ record Accstatz(String serverId, Instant now, List<Entry> accountStatz) {
             Data received,
             long slowConsumers) {}
 
-    /** Messages and bytes in all, and of those what went over connections of other servers. */
+    /** Total messages and bytes, and the part that went over connections to other servers. */
     record Data(long msgs, long bytes, Count gateways, Count routes, Count leafs) {
         /** @param byKind what went over the connections of a kind of server */
         static Data of(AccountTraffic.Count clients, Function<ConnectionKind, AccountTraffic.Count> byKind) {

@@ -11,13 +11,13 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Until when the server's certificate is valid. Reads the file once for each new set of options. Thread-safe. */
+/** The expiry of the server's certificate. Reads the file once for each new set of options. Thread-safe. */
 final class CertificateExpiry {
     private record Known(TlsOptions tls, @Nullable Instant notAfter) {}
 
     private volatile @Nullable Known known;
 
-    /** The end of the certificate in {@code tls}; null without a certificate file, or while it cannot be read. */
+    /** The expiry of the certificate in {@code tls}; null without a certificate file, or while it cannot be read. */
     @Nullable
     Instant of(@Nullable TlsOptions tls) {
         if (tls == null) {
@@ -41,7 +41,7 @@ final class CertificateExpiry {
                     (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
             return own.getNotAfter().toInstant();
         } catch (IOException | CertificateException e) {
-            return null; // the listener reports a file that is of no use; monitoring only leaves the field out
+            return null; // the listener reports an unusable file; monitoring only omits the field
         }
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param numConnections on this page
  * @param total before paging
- * @param connections null (and an empty id) when an account was asked for that does not exist
+ * @param connections null (and an empty id) if the requested account does not exist
  */
 record Connz(
         String serverId,
@@ -38,11 +38,11 @@ record Connz(
             @OmitEmpty List<String> tags,
             @OmitEmpty @Nullable ProxyKey proxy) {}
 
-    /** Where it comes from. */
+    /** The connection's id, kind and address. */
     record Origin(long cid, String kind, @OmitEmpty String type, String ip, int port) {}
 
     /**
-     * Since when it lives, or from when to when it did.
+     * The connection's times.
      *
      * @param rtt as a Go duration
      */
@@ -55,7 +55,7 @@ record Connz(
             String uptime,
             String idle) {}
 
-    /** What went over it; "in" is what the client sent. */
+    /** The connection's traffic; "in" is what the client sent. */
     record Use(
             long pendingBytes,
             long inMsgs,
@@ -65,23 +65,23 @@ record Connz(
             @OmitEmpty long stalls,
             int subscriptions) {}
 
-    /** What the client said about itself. */
+    /** The client's description of itself. */
     record Client(
             @OmitEmpty @Nullable String name,
             @OmitEmpty @Nullable String lang,
             @OmitEmpty @Nullable String version) {}
 
-    /** What the TLS handshake agreed on. */
+    /** The negotiated TLS parameters. */
     record Tls(
             String tlsVersion,
             String tlsCipherSuite,
             @OmitEmpty List<PeerCertificate> tlsPeerCerts,
             @OmitEmpty boolean tlsFirst) {}
 
-    /** A certificate that the client showed. */
+    /** A certificate that the client presented. */
     record PeerCertificate(String subject, String spkiSha256, String certSha256) {}
 
-    /** Who it is. The default account is not named. */
+    /** The authenticated user. The default account is not named. */
     record User(
             @OmitEmpty @Nullable String authorizedUser,
             @OmitEmpty @Nullable String account) {}

@@ -5,12 +5,12 @@ import dev.natsbroker.broker.monitoring.Query;
 import java.util.Locale;
 
 /**
- * What is asked of {@code /connz}.
+ * The options of a {@code /connz} request.
  *
  * @param auth whether users, accounts and certificates are shown
- * @param offset connections left out at the front, not negative
+ * @param offset the number of connections to skip, not negative
  * @param limit connections on a page, positive
- * @param cid the only connection that is asked for, 0 for all
+ * @param cid only the connection with this id; 0 for all
  * @param user only connections of this user; empty for all
  * @param account only connections of this account; empty for all
  * @param subject only connections with a subscription that overlaps this subject; empty for all
@@ -56,7 +56,7 @@ public record ConnzOptions(
     /**
      * Reads the parameters.
      *
-     * @param decoded called once all of them could be decoded, before those are refused that contradict each other
+     * @param decoded called once all parameters are decoded, before contradictory ones are rejected
      */
     public static ConnzOptions of(Query query, Runnable decoded) {
         boolean auth = query.flag("auth");

@@ -97,7 +97,7 @@ record ConnzRow(ClientSnapshot client, @Nullable Instant stop, String reason) {
         return client.traffic();
     }
 
-    /** The moment that ages are counted to: the end of a closed connection, else now. */
+    /** The reference time for ages: when the connection closed, or now if it is open. */
     Instant end(Instant now) {
         return stop == null ? now : stop;
     }

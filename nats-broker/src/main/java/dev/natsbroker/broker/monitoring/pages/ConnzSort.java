@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
 
-/** The orders of {@code /connz}. Most put the largest first; equal connections stand by their numbers. */
+/** The sort orders of {@code /connz}. Most are descending; ties are ordered by connection id. */
 enum ConnzSort {
     CID,
     START,
@@ -23,7 +23,7 @@ enum ConnzSort {
     REASON,
     RTT;
 
-    /** The order with this name; the empty name stands for the connection's number. */
+    /** The order with this name; the empty name means by connection id. */
     static ConnzSort named(String name) {
         if (name.isEmpty()) {
             return CID;

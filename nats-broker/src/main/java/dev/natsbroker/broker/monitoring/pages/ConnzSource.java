@@ -97,7 +97,7 @@ public final class ConnzSource {
                         .anyMatch(subscription -> Subjects.collides(subscription.subject(), options.subject()));
     }
 
-    /** One connection by its number, where an open one goes before a closed one, or all of a user. */
+    /** Selects one connection by id, preferring an open one to a closed one, or all connections of a user. */
     private static List<ConnzRow> select(List<ConnzRow> open, List<ConnzRow> closed, ConnzOptions options) {
         if (options.cid() != 0) {
             List<ConnzRow> found =

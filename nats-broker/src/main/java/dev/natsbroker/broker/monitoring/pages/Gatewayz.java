@@ -30,9 +30,9 @@ record Gatewayz(
             @OmitEmpty List<Interest> accounts) {}
 
     /**
-     * What the other cluster wants of an account.
+     * The other cluster's interest in an account.
      *
-     * @param interestMode always that in which a cluster gets only the subjects that it names
+     * @param interestMode always interest-only mode, in which a cluster receives only the subjects that it subscribes to
      */
     record Interest(
             String name,

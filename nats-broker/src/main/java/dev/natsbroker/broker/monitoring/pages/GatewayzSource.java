@@ -63,7 +63,7 @@ final class GatewayzSource {
                 inbound));
     }
 
-    /** The names of the accounts that are asked for. */
+    /** The names of the requested accounts. */
     private List<String> accounts(boolean all, String only) {
         return view.accounts().all().stream()
                 .map(Account::name)

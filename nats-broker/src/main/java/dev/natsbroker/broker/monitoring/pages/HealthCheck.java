@@ -23,8 +23,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers whether the server is well: whether it accepts clients, and whether JetStream serves all that is stored and takes writes.
- * What a client has done wrong, and what is full by its own limits, is no matter of health.
+ * Checks the server's health: whether it accepts clients, and whether JetStream serves all stored streams and accepts writes. Client errors,
+ * and assets that have reached their own limits, do not affect health.
  */
 public final class HealthCheck {
     private static final int OK = 200;
@@ -92,7 +92,7 @@ public final class HealthCheck {
         return problem == null ? List.of() : List.of(JetStreamProblem.ofServer(problem, ""));
     }
 
-    /** What is asked for in particular; empty for all. */
+    /** The requested account, stream and consumer; empty for all. */
     private record Asset(String account, String stream, String consumer) {
         static Asset of(Query query) {
             return new Asset(query.text("account"), query.text("stream"), query.text("consumer"));
@@ -109,7 +109,7 @@ public final class HealthCheck {
         problems.addAll(JetStreamProblems.failedWrites(engine));
         Collection<LaneFigures> lanes = inquiry.lanes(engine).values();
         if (!serverOnly) {
-            problems.addAll(JetStreamProblems.fullDisk(lanes)); // no restart gives it space
+            problems.addAll(JetStreamProblems.fullDisk(lanes)); // a restart does not free disk space
             List<JetStreamProblem> unreadable = JetStreamProblems.unreadable(engine, asset::includes);
             Healthz.Problem missing = unreadable.isEmpty() ? missing(engine, asset) : null;
             if (missing != null) {
@@ -140,7 +140,7 @@ public final class HealthCheck {
         return JetStreamProblems.ofStreams(inquiry.ask(streams, StreamFigures::of));
     }
 
-    /** What was asked for and is not there, or null. */
+    /** The problem if the requested asset does not exist, or null. */
     private static Healthz.@Nullable Problem missing(JetStream engine, Asset asset) {
         String name = asset.account();
         if (name.isEmpty()) {

@@ -14,7 +14,7 @@ record Healthz(
 
     static final Healthz OK = new Healthz("ok", null, List.of());
 
-    /** One of several errors; asked for with {@code details}. */
+    /** One of several errors; requested with {@code details}. */
     record Problem(
             String type,
             @OmitEmpty String account,
@@ -26,7 +26,7 @@ record Healthz(
         }
     }
 
-    /** JetStream is not as it should be. */
+    /** The response for an unhealthy JetStream. */
     static Healthz unavailable(List<Problem> problems, boolean details) {
         return details
                 ? new Healthz(ERROR, null, problems)

@@ -5,8 +5,8 @@ import dev.natsbroker.broker.monitoring.Page;
 import java.util.List;
 
 /**
- * The page that leads to the others. Above the links its script shows what the others tell; it gets that from them, as everybody may, so that
- * the page knows no more than they do.
+ * The index page, which links to the other pages. Above the links, its script shows a summary that it fetches from those pages like any HTTP
+ * client, so that it reveals no more than they do.
  */
 public final class IndexPage {
     public static final String STYLE = "/status.css";
@@ -51,7 +51,7 @@ public final class IndexPage {
 
     private final BrokerView view;
 
-    /** What leads from this page to the others: a relative path, so that it also works behind a proxy. */
+    /** The path from this page to the others; relative, so that it also works behind a proxy. */
     private final String pages;
 
     /**

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The pages that show the inside of the process, for those who look for a fault. */
+/** The pages that show process internals, for troubleshooting. */
 public final class InternalPages {
     private static final int OK = 200;
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -66,7 +66,7 @@ public final class InternalPages {
         return named;
     }
 
-    /** The queues of the event loops; those that are empty only if all are asked for. */
+    /** The queues of the event loops; empty ones only if all are requested. */
     public Page queues(Query query) {
         boolean all = query.flag("all");
         String filter = query.text("queues");

@@ -12,7 +12,7 @@ record Leafz(String serverId, Instant now, int leafnodes, List<Connection> leafs
      * One connection.
      *
      * @param isSpoke whether this server is the leaf node
-     * @param isIsolated whether the other server is not told of other leaf nodes
+     * @param isIsolated whether the other server does not receive the interest of other leaf nodes
      */
     record Connection(
             long id,

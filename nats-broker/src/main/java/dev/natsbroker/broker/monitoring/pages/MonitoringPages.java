@@ -26,7 +26,7 @@ public final class MonitoringPages implements Pages {
 
     private static final String SUBSZ = "/subsz";
 
-    /** Answers a request. */
+    /** Renders a page. */
     private interface Renderer {
         /** @param counted is called where nats-server counts a request over HTTP: for some pages once the parameters are read */
         Page render(Query query, Runnable counted);
@@ -39,7 +39,7 @@ public final class MonitoringPages implements Pages {
      * The pages of one broker.
      *
      * @param view the broker
-     * @param log where failed health checks are noted
+     * @param log where failed health checks are logged
      * @param basePath the path of the index page, {@code /} or without a slash at its end
      */
     public MonitoringPages(BrokerView view, ServerLog log, String basePath) {
@@ -98,7 +98,7 @@ public final class MonitoringPages implements Pages {
         });
     }
 
-    /** The first name of a page that has two. */
+    /** The primary name of a page that has two. */
     private static String named(String path) {
         return path.equals("/subscriptionsz") ? SUBSZ : path;
     }
@@ -113,7 +113,11 @@ public final class MonitoringPages implements Pages {
         return render(named(path), Query.parse(query), () -> requests.count(named(path)));
     }
 
-    /** @hidden */
+    /**
+     * Renders a page for a request that did not come over HTTP.
+     *
+     * @hidden
+     */
     @Override
     @API(status = API.Status.INTERNAL)
     public @Nullable Page render(String path, Query query) {

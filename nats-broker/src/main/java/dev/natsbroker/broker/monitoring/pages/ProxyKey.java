@@ -4,14 +4,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A proxy that vouches for connections.
+ * A trusted proxy.
  *
  * @param key its public NKey
  */
 record ProxyKey(String key) {
-    /** All that are trusted, as {@code /varz} shows them. */
+    /** All trusted proxies, as {@code /varz} shows them. */
     record Trusted(List<ProxyKey> trusted) {
-        /** Null without any. */
+        /** Null if there are no keys. */
         static @Nullable Trusted of(List<String> keys) {
             return keys.isEmpty()
                     ? null

@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** How often each page was asked for, by its path. Thread-safe. */
+/** The number of requests for each page, by path. Thread-safe. */
 public final class RequestCounts {
     private final Map<String, Long> byPath = new ConcurrentHashMap<>();
 

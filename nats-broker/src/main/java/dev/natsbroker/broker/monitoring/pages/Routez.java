@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The page {@code /routez}: the connections to the other servers of the cluster.
  *
- * @param exported subjects whose messages the others may have; left out if there is no rule
- * @param imported subjects whose messages are wanted from them; left out if there is no rule
+ * @param exported subjects whose messages may be sent to the other servers; omitted if there is no rule
+ * @param imported subjects whose messages are accepted from them; omitted if there is no rule
  */
 record Routez(
         String serverId,
@@ -25,7 +25,7 @@ record Routez(
         int numRoutes,
         List<Connection> routes) {
 
-    /** Subjects that are allowed, and exceptions. */
+    /** Allowed and denied subjects. */
     record Rules(@OmitEmpty List<String> allow, @OmitEmpty List<String> deny) {}
 
     /** One connection. The parts exist for the reader of this file only, JSON has all their fields on one level. */
@@ -40,7 +40,7 @@ record Routez(
             @OmitEmpty @Nullable String account,
             String compression) {}
 
-    /** Who is at the other end. */
+    /** The remote server. */
     record Peer(
             long rid,
             String remoteId,
@@ -50,10 +50,10 @@ record Routez(
             String ip,
             int port) {}
 
-    /** Since when, and how quickly it answers. */
+    /** The connection's times and round-trip time. */
     record Life(
             Instant start, Instant lastActivity, @OmitEmpty String rtt, String uptime, String idle) {}
 
-    /** What went over it. */
+    /** The connection's traffic. */
     record Use(long pendingSize, long inMsgs, long outMsgs, long inBytes, long outBytes, int subscriptions) {}
 }

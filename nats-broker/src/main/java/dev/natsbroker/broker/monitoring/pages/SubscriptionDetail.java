@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A subscription as {@code subs=detail} shows it.
  *
- * @param account left out where the connection tells it
+ * @param account omitted where the connection implies it
  * @param msgs delivered since SUB; counted for clients only
- * @param max messages after which it ends
+ * @param max the number of messages after which it unsubscribes
  * @param cid left out for the server's own
  */
 record SubscriptionDetail(
@@ -58,7 +58,7 @@ record SubscriptionDetail(
     /**
      * A subscription of another server.
      *
-     * @param sidPrefix what stands before subject and queue group in its name
+     * @param sidPrefix the prefix before subject and queue group in its id
      */
     static SubscriptionDetail ofPeer(PeerSubscription subscription, String sidPrefix, long cid) {
         String queue = subscription.queue();
@@ -66,7 +66,7 @@ record SubscriptionDetail(
         return new SubscriptionDetail(null, null, subscription.subject(), queue, sid, null, 0, cid);
     }
 
-    /** The same with its account, and the name that people have for that. */
+    /** A copy with its account and that account's human-readable name. */
     SubscriptionDetail in(String name, String tag) {
         return new SubscriptionDetail(name, tag, subject, qgroup, sid, msgs, max, cid);
     }

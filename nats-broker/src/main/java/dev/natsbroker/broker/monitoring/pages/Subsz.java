@@ -7,9 +7,9 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The page {@code /subsz}: what is subscribed to.
+ * The page {@code /subsz}: the subscriptions.
  *
- * @param total subscriptions that fit the question, before paging; 0 when they were not asked for
+ * @param total subscriptions that match the query, before paging; 0 if they were not requested
  */
 record Subsz(
         String serverId,

@@ -25,7 +25,7 @@ public final class SubszSource {
     private static final long DEFAULT_LIMIT = 1024;
 
     /**
-     * What is asked of {@code /subsz}.
+     * The options of a {@code /subsz} request.
      *
      * @param subscriptions whether they are listed
      * @param account only subscriptions of this account; empty for all
@@ -77,7 +77,7 @@ public final class SubszSource {
                 Paging.page(found, options.offset(), options.limit()));
     }
 
-    /** In an order that stays, for those who ask page by page: those of clients by connection, then the server's own by account. */
+    /** In a stable order, for paging: client subscriptions by connection, then the server's own by account. */
     private List<SubscriptionDetail> find(Options options, List<Account> accounts) {
         List<SubscriptionDetail> found = new ArrayList<>();
         Map<String, String> tags = new HashMap<>();
@@ -101,7 +101,7 @@ public final class SubszSource {
         return found;
     }
 
-    /** Streams, consumers, services and imports; not what stands for somebody on another server or in another account. */
+    /** Streams, consumers, services and imports; not proxies for subscribers on another server or in another account. */
     private static boolean isOfServer(MessageSink sink) {
         return !(sink instanceof ClientConnection || sink instanceof LinkSink || sink instanceof ShadowSink);
     }

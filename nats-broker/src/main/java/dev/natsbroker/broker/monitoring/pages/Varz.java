@@ -42,7 +42,7 @@ record Varz(
         @OmitEmpty @Nullable Instant tlsCertNotAfter,
         String product) {
 
-    /** Who the server is and where clients connect. */
+    /** The server's identity and client address. */
     record Server(
             String serverId,
             String serverName,
@@ -59,7 +59,7 @@ record Varz(
             @OmitEmpty List<String> wsConnectUrls) {}
 
     /**
-     * What connections may use and how they are watched.
+     * Connection limits and ping settings.
      *
      * @param pingInterval in nanoseconds
      */
@@ -69,7 +69,7 @@ record Varz(
     record Monitoring(String httpHost, int httpPort, String httpBasePath, int httpsPort) {}
 
     /**
-     * What a message may use.
+     * Message limits.
      *
      * @param authTimeout in seconds
      */
@@ -96,11 +96,11 @@ record Varz(
             long writeDeadline,
             @OmitEmpty String writeTimeout) {}
 
-    /** Since when the server runs. */
+    /** The start time and uptime. */
     record Time(Instant start, Instant now, String uptime) {}
 
     /**
-     * What the process uses of the machine.
+     * The resource usage of the process.
      *
      * @param mem resident memory in bytes
      * @param cpu percent of one processor
@@ -133,10 +133,10 @@ record Varz(
         }
     }
 
-    /** Connections that were slow. */
+    /** Counts of slow consumers, stale connections and stalled clients. */
     record Trouble(long slowConsumers, long staleConnections, long stalledClients) {}
 
-    /** The configuration in force. */
+    /** The current configuration. */
     record Configuration(
             Instant configLoadTime,
             String configDigest,
@@ -147,7 +147,7 @@ record Varz(
             @OmitEmpty List<JsonNode> trustedOperatorsClaim,
             @OmitEmpty @Nullable String systemAccount) {}
 
-    /** Waits for a turn at the disk, which nats-server hands out. Here each lane writes by itself, and never waits for one. */
+    /** nats-server's waits for its disk I/O semaphore. Here each lane writes independently and never waits for one. */
     record DiskWaits(long waiters, long waits, long waitTime, long maxWaitTime) {
         static final DiskWaits NONE = new DiskWaits(0, 0, 0, 0);
     }

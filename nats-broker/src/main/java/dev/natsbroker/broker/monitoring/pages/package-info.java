@@ -1,4 +1,4 @@
-/** The monitoring pages: what each shows, and where that comes from. */
+/** The monitoring pages and the sources of their data. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.monitoring.pages;

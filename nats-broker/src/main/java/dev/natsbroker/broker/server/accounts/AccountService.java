@@ -11,12 +11,12 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the accounts, their limits, mappings, exports and imports as the options say. */
+/** Keeps the accounts and their limits, mappings, exports and imports in line with the options. */
 public final class AccountService implements Service {
     private final AccountSetup setup;
     private final Sharing sharing;
 
-    /** @param clusterName the name of the server's cluster; null if it stands alone */
+    /** @param clusterName the name of the server's cluster; null if it is standalone */
     public AccountService(
             BrokerOptions options,
             Environment environment,

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the accounts as the options say. */
+/** Keeps the accounts in line with the options. */
 final class AccountSetup {
     private final Accounts accounts;
     private final RandomGenerator random;
@@ -33,7 +33,7 @@ final class AccountSetup {
         return accounts;
     }
 
-    /** Takes over limits and mappings, which are known to be usable, and forgets accounts that are gone. */
+    /** Applies the limits and mappings, which are already validated, and removes accounts that are gone. */
     void apply(BrokerOptions options) {
         accounts.defaultAccount()
                 .configure(
@@ -60,7 +60,7 @@ final class AccountSetup {
         }
     }
 
-    /** With those of JetStream's domains, unless the account maps the same subjects itself. */
+    /** Adds the mappings of JetStream domains, unless the account maps the same subjects itself. */
     private static List<MappingOptions> withDomain(BrokerOptions options, String account, List<MappingOptions> own) {
         List<MappingOptions> all = new ArrayList<>(own);
         DomainMappings.of(options, account).stream()

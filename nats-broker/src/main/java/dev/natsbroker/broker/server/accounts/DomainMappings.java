@@ -22,8 +22,8 @@ public final class DomainMappings {
         JetStreamOptions jetStream = options.jetStream();
         List<MappingOptions> mappings = new ArrayList<>();
         String own = jetStream.domain();
-        // A server without JetStream passes the requests on to those of its cluster; a leaf node leaves the prefix to
-        // its hub.
+        // A server without JetStream forwards the requests to the JetStream servers of its cluster; a leaf node leaves
+        // the prefix to its hub.
         if (own != null
                 && (jetStream.enabled()
                         || options.cluster().enabled()

@@ -34,12 +34,12 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Connects the accounts as their imports and exports say. Used by one thread at a time. */
+/** Connects the accounts according to their imports and exports. Used by one thread at a time. */
 final class Sharing {
     private static final byte[] SID = {'i'};
     private static final String JETSTREAM_API = "$JS.API.>";
 
-    /** What one account imports now. */
+    /** The current imports of one account. */
     private record Installed(List<ImportOptions> imports, List<ExportOptions> exports, List<Subscription> services) {}
 
     private final Accounts accounts;
@@ -54,7 +54,7 @@ final class Sharing {
     private final Map<Account, Subscription> jetStreamOfOthers = new HashMap<>();
     private final Map<Account, ServiceResponses> responses = new HashMap<>();
 
-    /** @param clusterName the name of the server's cluster; null if it stands alone */
+    /** @param clusterName the name of the server's cluster; null if it is standalone */
     Sharing(
             Accounts accounts,
             BrokerClock clock,
@@ -77,7 +77,7 @@ final class Sharing {
                         system, Hashes.shortName(serverId, SharedLatency.NAME_LENGTH), responders, clock, this::watch);
     }
 
-    /** Takes over valid options. Clients stay connected, and imports that have not changed go on without a gap. */
+    /** Applies validated options. Clients stay connected, and unchanged imports continue without interruption. */
     void apply(BrokerOptions options) {
         Map<String, AccountOptions> byName = options.accounts();
         installed.keySet().stream()
@@ -95,8 +95,8 @@ final class Sharing {
     }
 
     /**
-     * On a server without JetStream, requests to it go to the servers of the cluster that have it. These listen in the system account, if they
-     * are nats-servers.
+     * On a server without JetStream, forwards JetStream requests to the servers of the cluster that have it. If those are nats-servers, they
+     * subscribe in the system account.
      */
     private void shareJetStreamOfOthers(BrokerOptions options) {
         Account system = accounts.systemAccount();

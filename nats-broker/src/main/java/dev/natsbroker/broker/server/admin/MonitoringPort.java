@@ -5,7 +5,7 @@ import dev.natsbroker.broker.monitoring.SharedPages;
 import dev.natsbroker.broker.server.service.ServerContext;
 import dev.natsbroker.broker.server.service.Service;
 
-/** The HTTP port of the monitoring pages. It serves from its opening on, so that health checks get an answer during the start. */
+/** The HTTP port of the monitoring pages. It serves as soon as it is opened, so that health checks get a response during startup. */
 public record MonitoringPort(MonitoringServer http) implements Service {
 
     public static MonitoringPort open(ServerContext server, SharedPages pages) {

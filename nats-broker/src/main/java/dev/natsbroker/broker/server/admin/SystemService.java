@@ -55,7 +55,7 @@ public final class SystemService implements Service {
         services.leaving("SHUTDOWN");
     }
 
-    /** Before the control lane ends, which the worker may be waiting for. */
+    /** Runs before the control lane stops, because the worker may be waiting for that lane. */
     @Override
     public void close() {
         worker.shutdownNow();

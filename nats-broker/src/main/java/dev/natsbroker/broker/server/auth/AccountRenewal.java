@@ -10,7 +10,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Has the accounts of operator mode read again when time changes what they share. The timer is owned by the control lane. */
+/** Reloads the accounts of operator mode when the passing of time changes their imports and exports. The timer is owned by the control lane. */
 final class AccountRenewal {
     private static final int RETRY_SECONDS = 10;
 
@@ -30,12 +30,12 @@ final class AccountRenewal {
         this.renew = renew;
     }
 
-    /** Runs what takes too long for the lane. */
+    /** Runs work that is too slow for the lane. */
     Executor worker() {
         return worker;
     }
 
-    /** Waits for this time and for no other, in seconds since 1970; 0 for never. */
+    /** Schedules the next renewal in place of any other, in seconds since 1970; 0 for never. */
     void expectAt(long seconds) {
         control.lane().execute(() -> {
             control.lane().timers().cancel(timer);

@@ -23,7 +23,7 @@ public final class AuthService implements Service {
     private final AccountRenewal renewal;
     private volatile ServerConfiguration inForce;
 
-    /** @param reloadAccounts reloads the options in force, and with them the JWTs of the accounts */
+    /** @param reloadAccounts reloads the current options, and with them the JWTs of the accounts */
     public AuthService(
             ServerConfiguration initial,
             LoginServices logins,
@@ -41,7 +41,7 @@ public final class AuthService implements Service {
         }
     }
 
-    /** The rules in force. */
+    /** The current rules. */
     public ConnectionAdmission admission() {
         return inForce.admission();
     }
@@ -91,7 +91,7 @@ public final class AuthService implements Service {
         renewal.expectAt(operatorMode().map(OperatorMode::changesAt).orElse(0L));
     }
 
-    /** Its threads exist before the other services open, and so have to end even if one of those fails. */
+    /** Its threads exist before the other services open, so they must be stopped even if one of those fails. */
     public void stopWorkers() {
         logins.worker().shutdownNow();
         renewal.close();

@@ -31,14 +31,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What logins need beside the options, for the life of a server.
+ * The dependencies of authentication besides the options, for the lifetime of a server.
  *
  * @param serverId the server's public key
  * @param worker runs slow checks of passwords and signatures
- * @param requests the way to services that clients offer
- * @param callouts what the server needs to ask them about clients; null if it never does
- * @param tokens reads tokens
- * @param resolver looks up accounts that the server does not know; null if nobody does
+ * @param requests sends requests to services that clients provide
+ * @param callouts the server's side of auth callouts; null if it uses none
+ * @param tokens parses and verifies JWTs
+ * @param resolver looks up accounts that the server does not know; null if there is none
  */
 public record LoginServices(
         String serverId,
@@ -47,7 +47,7 @@ public record LoginServices(
         @Nullable CalloutServer callouts,
         VerifiedTokens tokens,
         @Nullable AccountResolver resolver) {
-    /** @param cluster the name of the server's cluster; null if it stands alone */
+    /** @param cluster the name of the server's cluster; null if it is standalone */
     public static LoginServices of(BrokerOptions given, Environment environment, Supplier<@Nullable String> cluster) {
         BrokerClock clock = environment.clock();
         RandomGenerator random = environment.random();
@@ -55,7 +55,7 @@ public record LoginServices(
         ServerRequests requests = new ServerRequests(random);
         if (given.authorization().callout() == null
                 && !given.authorization().operator().isEnabled()) {
-            // Only a server that signs something needs a whole key, which takes a while to make.
+            // Only a server that signs something needs a full key pair, which is slow to generate.
             return new LoginServices(
                     NKey.randomPublicKey(NKey.Type.SERVER, random), worker, requests, null, new VerifiedTokens(), null);
         }
@@ -134,9 +134,12 @@ public record LoginServices(
         return kept;
     }
 
-    /** How long others may take to decide: a little less than the clients' time, so that they learn that they were turned away. */
+    /**
+     * The timeout for auth callouts and resolvers: slightly below the clients' authentication timeout, so that they learn that they were
+     * rejected.
+     */
     private static Duration timeout(BrokerOptions options) {
-        // The arithmetic of Duration would initialise BigDecimal, which costs a start 10 ms.
+        // The arithmetic of Duration would initialize BigDecimal, which adds 10 ms to startup.
         return Duration.ofMillis(options.authTimeout().toMillis() * 9 / 10);
     }
 }

@@ -25,8 +25,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to services that clients offer to the server: requests leave on the control lane, and answers come back there. Until the broker has
- * started, and in accounts that do not exist, nobody answers.
+ * Sends the server's requests to services that clients provide, and receives the responses, on the control lane. Before the broker has
+ * started, and in accounts that do not exist, requests get no response.
  */
 final class ServerRequests implements ServiceRequests, ScatterGather {
     private static final byte[] NO_ANSWER = {};
@@ -36,7 +36,7 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
     private final RandomGenerator random;
     private volatile @Nullable Requester requester;
 
-    /** @param random makes inboxes that nobody can guess */
+    /** @param random generates unguessable inboxes */
     ServerRequests(RandomGenerator random) {
         this.random = random;
     }
@@ -69,7 +69,7 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
         return question.answer;
     }
 
-    /** What somebody waits for. Owned by the control lane. */
+    /** A pending request. Owned by the control lane. */
     private static final class Question {
         final CompletableFuture<byte[]> answer = new CompletableFuture<>();
         final @Nullable Duration timeout;
@@ -84,9 +84,9 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
         }
     }
 
-    /** What is asked and not answered yet. Owned by the control lane. */
+    /** Tracks the pending requests. Owned by the control lane. */
     private static final class Requester implements LaneReceiver {
-        /** An account in which something was asked, where the requester listens for answers. */
+        /** An account in which requests were sent, with the subscription for their responses. */
         private record Branch(Publisher publisher, Subscription inboxes) {}
 
         private final Accounts accounts;
@@ -132,7 +132,7 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
             }
         }
 
-        /** Behind another server or account any number may listen, so their answers cannot be counted. */
+        /** Any number of subscribers may be behind another server or account, so their responses cannot be counted. */
         private static boolean areAllHere(Matches<Subscription> listeners) {
             for (int i = 0; i < listeners.plainCount(); i++) {
                 if (!listeners.plain(i).sink().isReceiver()) {
@@ -143,7 +143,7 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
         }
 
         private Branch listen(Account account) {
-            branches.keySet().removeIf(known -> accounts.find(known.name()) != known); // it was deleted
+            branches.keySet().removeIf(known -> accounts.find(known.name()) != known); // the account was deleted
             Subscription inboxes = new Subscription(
                     intake.sinkOf(this), (INBOXES + '*').getBytes(StandardCharsets.US_ASCII), null, SID);
             account.interest().add(inboxes);
@@ -163,7 +163,7 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
             byte[] body = Arrays.copyOfRange(message.buffer(), payload, message.bodyOffset() + message.bodyLength());
             Question question = open.get(inbox);
             if (question == null) {
-                return; // it came too late, or twice
+                return; // a late or duplicate response
             }
             if (question.isUseful.test(body)) {
                 answer(inbox, body);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** The TCP port for clients. */
 public record ClientPort(ClientListener listener) implements Service {
 
-    /** @param tls null for plain text */
+    /** @param tls null for plaintext */
     public static ClientPort open(ServerContext server, @Nullable TlsSetup tls) {
         ListenOptions listen = server.options().listen();
         return new ClientPort(ClientListener.bind(

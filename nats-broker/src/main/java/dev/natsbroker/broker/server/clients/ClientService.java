@@ -21,10 +21,10 @@ public final class ClientService implements Service {
     private final Supplier<ConnectionAdmission> admission;
     private final ConnectUrls urls = new ConnectUrls();
 
-    /** Held for the time of a calculation only, so that event loops may take it. */
+    /** Held only briefly for a computation, so that event loops may take it. */
     private final ReentrantLock publishing = new ReentrantLock();
 
-    /** @param admission the rules in force, which say what INFO asks of clients */
+    /** @param admission the current rules, which determine what INFO requires of clients */
     public ClientService(BrokerView view, Supplier<ConnectionAdmission> admission) {
         this.view = view;
         this.admission = admission;

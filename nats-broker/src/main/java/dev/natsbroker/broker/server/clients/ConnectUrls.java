@@ -62,7 +62,7 @@ public final class ConnectUrls {
         return true;
     }
 
-    /** Addresses are listed from the first other server on, also when the last one has left: clients keep their list if INFO has none. */
+    /** Addresses are listed once another server has joined, even after the last one has left: clients keep their old list if INFO has none. */
     List<String> of(ConnectionType type) {
         List<String> ofOthers = others.of(type);
         return ofOthers.isEmpty() && !hasListedOthers

@@ -12,7 +12,7 @@ import dev.natsbroker.broker.protocol.ServerInfo;
 import dev.natsbroker.broker.runtime.CompatibleVersion;
 import java.util.List;
 
-/** Turns options into what the client connections work with. */
+/** Converts options to the settings of client connections. */
 final class Settings {
     private Settings() {}
 

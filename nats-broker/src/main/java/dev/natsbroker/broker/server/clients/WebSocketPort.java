@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The port for clients and leaf nodes that connect by WebSocket. */
 public record WebSocketPort(WebSocketListener listener) implements Service {
 
-    /** @param tls null for plain text */
+    /** @param tls null for plaintext */
     public static WebSocketPort open(ServerContext server, @Nullable TlsSetup tls) {
         WebSocketOptions options = server.options().webSocket();
         ServerLog log = server.log();

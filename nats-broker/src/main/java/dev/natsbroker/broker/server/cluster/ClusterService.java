@@ -49,7 +49,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The other servers within a broker: those of its cluster, and leaf nodes. Not made for a server that stands alone. */
+/** Manages the connections to other servers: routes, gateways and leaf nodes. Not created for a standalone server. */
 public final class ClusterService implements RouteEvents, GatewayEvents, ServersView, Service {
     /** In the INFO of routes: the name of a server that has joined the JetStream cluster of its hub, or is about to. */
     private static final String EXTENDS_FIELD = "jvm_extends";
@@ -67,7 +67,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     private volatile List<String> othersGatewayUrls = List.of();
 
     /**
-     * Opens the ports that the options ask for.
+     * Opens the configured ports.
      *
      * @param admission the rules that authenticate leaf nodes
      * @param slowLogins runs slow checks of passwords
@@ -140,7 +140,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         return opened;
     }
 
-    /** What the server says of itself to all other servers. */
+    /** The handshake data that this server sends to all other servers. */
     private PeerHandshake self() {
         BrokerOptions options = broker.options();
         return PeerHandshake.empty()
@@ -163,7 +163,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
                         .inform(info ->
                                 info.with("connect_urls", own.standard()).with("ws_connect_urls", own.webSocket()));
             }
-            if (!options.leafNodes().noAdvertise()) { // a nats-server takes exactly one
+            if (!options.leafNodes().noAdvertise()) { // nats-server accepts exactly one
                 routes.routes()
                         .inform(info -> info.with(
                                 "leafnode_urls",
@@ -211,7 +211,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         return () -> changes.forEach(Runnable::run);
     }
 
-    /** A server with an empty store follows those next to it: its disk may have been replaced. */
+    /** A server with an empty store follows its neighbors: its disk may have been replaced. */
     private Standing standing() {
         ClusterNode node = jetStreamCluster();
         if (node != null && node.hasCluster()) {
@@ -235,7 +235,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     public Topology topology() {
         BrokerOptions options = broker.options();
         boolean hasGateways = options.gateway().enabled();
-        // A leaf node that stands alone is known by its own name, as on its connection to the hub.
+        // A leaf node without a cluster is known by its own name, as on its connection to the hub.
         String name =
                 Objects.requireNonNullElse(hasGateways ? options.gateway().name() : clusterName(), broker.serverName());
         return new Topology(
@@ -247,7 +247,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
                 extension.awaitsHub());
     }
 
-    /** The same before the ports for other servers are open. */
+    /** The topology before the ports for other servers are open. */
     public static Topology topologyOf(BrokerOptions options) {
         return new Topology("", serversMin(options), 0, Set.of(), Topology.Gateways.NONE, options.extendsJetStream());
     }
@@ -275,7 +275,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         return routes == null ? Set.of() : routes.servers(withReplicas);
     }
 
-    /** Tells the others that this server will end, so that they send no clients here. */
+    /** Notifies the other servers that this one is shutting down, so that they send no clients here. */
     @Override
     public void enterLameDuckMode() {
         clients.urls().withdrawOwn();

@@ -13,8 +13,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store directory of a server that names none: {@code nats}, {@code nats-2} and so on in the system's temporary folder. Each holds a
- * file with the address of its server, by which the next start finds it again, and is locked while the server runs.
+ * The store directory of a server that configures none: {@code nats}, {@code nats-2} and so on in the system's temporary directory. Each holds
+ * a file with the address of its server, by which the next start finds it again, and is locked while the server runs.
  */
 final class DefaultStore implements AutoCloseable {
     private static final String OWNER = "server";
@@ -29,9 +29,9 @@ final class DefaultStore implements AutoCloseable {
     }
 
     /**
-     * Takes a directory if the options name none, and nothing otherwise.
+     * Claims a directory if the options configure none, and does nothing otherwise.
      *
-     * @throws IOException if none can be had
+     * @throws IOException if none is available
      */
     static DefaultStore of(BrokerOptions options, Disk disk) throws IOException {
         if (options.jetStream().storeDirectory() != null || disk != Disk.system()) {
@@ -41,7 +41,7 @@ final class DefaultStore implements AutoCloseable {
         return claim(first, nameOf(options));
     }
 
-    /** What a server is known by from one start to the next. Servers on any free port without a name take each other's places. */
+    /** The name that identifies a server across restarts. Unnamed servers on a random port are interchangeable. */
     private static String nameOf(BrokerOptions options) {
         ListenOptions listen = options.listen();
         String name = options.identity().serverName();
@@ -49,17 +49,17 @@ final class DefaultStore implements AutoCloseable {
     }
 
     /**
-     * Takes the directory that the server had the last time, or one that is nobody's.
+     * Claims the directory that the server used last time, or an unowned one.
      *
      * @param first the first of the directories
-     * @throws IOException if none can be had
+     * @throws IOException if none is available
      */
     static DefaultStore claim(Path first, String server) throws IOException {
         for (String wanted : new String[] {server, ""}) {
             for (int number = 1; number <= MOST; number++) {
                 Path directory = number == 1 ? first : first.resolveSibling(first.getFileName() + "-" + number);
                 if (wanted.equals(server) && !Files.exists(directory)) {
-                    break; // there are no more from earlier
+                    break; // no further directories exist from earlier runs
                 }
                 DefaultStore claimed = tryClaim(directory, wanted, server);
                 if (claimed != null) {
@@ -71,11 +71,11 @@ final class DefaultStore implements AutoCloseable {
                 "All of " + first + " to " + first + "-" + MOST + " belong to other servers: name a store_dir");
     }
 
-    /** Takes the directory if its file holds {@code wanted}; null if it does not, or may not be used. */
+    /** Claims the directory if its file holds {@code wanted}; null if it does not, or may not be used. */
     private static @Nullable DefaultStore tryClaim(Path directory, String wanted, String server) {
         try {
             if (!ownerOf(directory).equals(wanted)) {
-                return null; // without a lock, which its owner may be taking just now
+                return null; // not locked, because its owner may be locking it right now
             }
             Files.createDirectories(directory);
             StoreLock lock = StoreLock.take(directory);
@@ -108,7 +108,7 @@ final class DefaultStore implements AutoCloseable {
                 : options.toBuilder().storeDirectory(directory).build();
     }
 
-    /** Lets the next server with the same name have it. */
+    /** Releases the directory for the next server with the same name. */
     @Override
     public void close() {
         if (lock != null) {

@@ -205,7 +205,7 @@ public final class JetStreamService implements JetStreamView, Service {
         return () -> apply(next.options());
     }
 
-    /** Serves the accounts as the options say; waits until their stored streams take messages, or have stopped. */
+    /** Serves the accounts according to the options; waits until their stored streams accept messages, or have stopped. */
     private void apply(BrokerOptions options) {
         engine.reconfigure(defaultStore.in(options.jetStream()));
         disableAccountsWithoutJetStream(options);
@@ -224,7 +224,7 @@ public final class JetStreamService implements JetStreamView, Service {
         }
     }
 
-    /** An error of this server would come before the answer from there. */
+    /** An error from this server would arrive before the default domain's response. */
     private boolean leaveToDefaultDomain(Account account) {
         api.stopServing(account.name());
         return true;

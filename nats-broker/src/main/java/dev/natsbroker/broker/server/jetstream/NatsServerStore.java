@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What nats-server has left in the folder of JetStream: {@code ACCOUNT/streams/STREAM/meta.inf}. The two servers do not read each other's
- * files; an operator who has changed the server on the same volume must learn that, or he takes his streams for lost.
+ * Detects streams that nats-server has left in the JetStream directory: {@code ACCOUNT/streams/STREAM/meta.inf}. The two servers do not read
+ * each other's files; an operator who has switched servers on the same volume must be told, or the streams appear lost.
  */
 final class NatsServerStore {
 

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a broker needs to replicate streams. A server that stands alone loads nothing of it. */
+/** The components that replicate streams. A standalone server loads none of them. */
 final class Replication implements AutoCloseable {
 
     private final ServerContext server;

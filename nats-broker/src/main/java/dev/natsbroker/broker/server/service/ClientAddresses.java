@@ -14,8 +14,8 @@ public final class ClientAddresses {
     /**
      * The addresses of a port.
      *
-     * @param advertised {@code host[:port]} from the configuration; null for the address that is listened on
-     * @param host the address that is listened on
+     * @param advertised {@code host[:port]} from the configuration; null for the listen address
+     * @param host the listen address
      */
     public static List<String> of(@Nullable String advertised, String host, int port) {
         if (advertised != null) {
@@ -49,7 +49,7 @@ public final class ClientAddresses {
                     .map(ClientAddresses::text)
                     .toList();
         } catch (SocketException e) {
-            return List.of(); // then the listen address has to do
+            return List.of(); // fall back to the listen address
         }
     }
 

@@ -8,11 +8,11 @@ import dev.natsbroker.broker.link.PublishingThreads;
 import dev.natsbroker.broker.runtime.MemoryWatch;
 
 /**
- * The thread for what concerns the server as a whole and not one connection or stream: the API of JetStream, measurements of services, and
- * what accounts need beside their clients.
+ * The lane for server-wide work that belongs to no connection or stream: the JetStream API, service latency tracking, and the accounts'
+ * background work.
  *
  * @param lane runs the tasks
- * @param publishers the way from there to the clients; what was published leaves at the end of each batch of tasks
+ * @param publishers publishes from this lane to the clients; flushed at the end of each batch of tasks
  * @param failures logs what tasks throw
  */
 public record ControlLane(Lane lane, LanePublisher publishers, LaneFailures failures) {

@@ -6,7 +6,7 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.random.RandomGenerator;
 
 /**
- * What a broker gets from outside, and a test may replace.
+ * The broker's external dependencies, which tests may replace.
  *
  * @param clock the only source of time
  * @param random a thread-safe source of random numbers

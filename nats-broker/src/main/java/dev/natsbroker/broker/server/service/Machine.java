@@ -18,11 +18,11 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Gives a broker the sockets and threads of core messaging: those of the system, unless a subclass has others. There is no interface beside it,
- * because each type costs time at the start.
+ * Provides the sockets and threads of core messaging: the system's, unless a subclass overrides them. There is no separate interface, because
+ * each type adds startup time.
  */
 public class Machine {
-    /** That of a server; see {@link NatsBrokerBuilder#electionTimeout}. */
+    /** The default election timeout; see {@link NatsBrokerBuilder#electionTimeout}. */
     public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     private final Duration electionTimeout;
@@ -48,22 +48,22 @@ public class Machine {
         return new EventLoops("nats", count, engine.transport() != EngineOptions.Transport.NIO, clock, random);
     }
 
-    /** Starts a lane that holds up no event loop. */
+    /** Starts a lane on its own thread, so that it blocks no event loop. */
     public Lane lane(String name, BrokerClock clock, Consumer<Throwable> onFailure) {
         return Lane.start(name, clock, onFailure);
     }
 
-    /** An executor with one thread, which stays from its first task on. */
+    /** A single-threaded executor whose thread starts with the first task and then stays. */
     public ExecutorService thread(String name) {
         return Executors.newSingleThreadExecutor(daemons(name));
     }
 
-    /** An executor with one thread that is there only while there is something to do. */
+    /** A single-threaded executor whose thread exists only while there is work. */
     public ExecutorService occasionalThread(String name) {
         ThreadPoolExecutor executor =
                 new ThreadPoolExecutor(1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons(name));
         executor.allowCoreThreadTimeOut(true);
-        executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // the server stops
+        executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // the server is stopping
         return executor;
     }
 

@@ -7,12 +7,12 @@ import dev.natsbroker.broker.transport.TlsSetup;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Options that were checked, with the keys, certificates and JWTs that they name loaded.
+ * Validated options, with the keys, certificates and JWTs that they refer to loaded.
  *
  * @param options with the accounts of operator mode, if that is on
  * @param admission authenticates the connections of every port
  * @param operator knows the accounts of operator mode; null outside of it
- * @param tls the TLS of the client port; null for plain text
+ * @param tls the TLS of the client port; null for plaintext
  * @param webSocketTls the same for the WebSocket port
  */
 public record ServerConfiguration(

@@ -7,10 +7,10 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.Network;
 
 /**
- * What all services of a broker share.
+ * The state shared by all services of a broker.
  *
- * @param environment what the broker got from outside
- * @param view the options in force, the accounts, the clients and the addresses of open ports
+ * @param environment the broker's external dependencies
+ * @param view the current options, the accounts, the clients and the addresses of open ports
  * @param network the event loops and their sockets
  * @param control the control lane
  * @param memory records that the JVM ran out of memory
@@ -18,7 +18,7 @@ import dev.natsbroker.broker.transport.Network;
 public record ServerContext(
         Environment environment, BrokerView view, Network network, ControlLane control, MemoryWatch memory) {
 
-    /** The options in force. */
+    /** The current options. */
     public BrokerOptions options() {
         return view.options();
     }

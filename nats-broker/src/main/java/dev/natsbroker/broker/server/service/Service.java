@@ -7,7 +7,7 @@ package dev.natsbroker.broker.server.service;
  */
 public interface Service {
 
-    /** All services are open: begins to accept connections and to connect. */
+    /** Starts to accept and open connections; called when all services are open. */
     default void start() {}
 
     /**
@@ -26,7 +26,7 @@ public interface Service {
     /** Moves clients and work to other servers. In reverse order. */
     default void enterLameDuckMode() {}
 
-    /** Ends its work while the connections to other servers are still open. */
+    /** Stops its work while the connections to other servers are still open. */
     default void stop() {}
 
     /** Releases its sockets and threads. In reverse order, and also if the start has failed. */

@@ -1,4 +1,4 @@
-/** What a service of a broker is, and what all services share. */
+/** The interface of a broker's services, and the state that they share. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.server.service;
