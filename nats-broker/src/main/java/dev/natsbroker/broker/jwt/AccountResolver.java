@@ -295,7 +295,7 @@ public final class AccountResolver {
                 return token;
             }
             log.warn("The JWT from " + source + " for account " + account
-                    + " is not about this account, or no trusted operator has signed it");
+                    + " is for another account, or no trusted operator has signed it");
         } catch (InvalidTokenException e) {
             log.warn("The JWT from " + source + " for account " + account + " cannot be used: " + e.getMessage());
         }

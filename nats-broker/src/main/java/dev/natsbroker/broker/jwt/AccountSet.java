@@ -79,7 +79,7 @@ final class AccountSet {
             signedExports.put(account.key(), read.exports());
             return true;
         } catch (IllegalArgumentException e) {
-            log.warn("The JWT of account " + account.key() + " cannot be used, and nobody can log in to it: "
+            log.warn("The JWT of account " + account.key() + " cannot be used, and no client can authenticate in it: "
                     + e.getMessage());
             return false;
         }
@@ -96,7 +96,7 @@ final class AccountSet {
 
     private boolean isFine(String account, @Nullable String problem) {
         if (problem != null) {
-            log.warn("A part of the JWT of account " + account + " is left out: " + problem);
+            log.warn("A part of the JWT of account " + account + " is ignored: " + problem);
         }
         return problem == null;
     }

@@ -57,7 +57,7 @@ final class AccountUrl implements AccountSource {
 
     private static void requireFound(HttpResponse<String> response) {
         if (response.statusCode() != FOUND) {
-            throw new IllegalStateException("the answer has status " + response.statusCode());
+            throw new IllegalStateException("the response has status " + response.statusCode());
         }
     }
 
@@ -68,6 +68,8 @@ final class AccountUrl implements AccountSource {
         CompletableFuture.delayedExecutor(timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .execute(() -> exchange.cancel(true));
         return exchange.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                exchange.isCancelled() ? new IOException("no answer within " + timeout.toMillis() + " ms") : failure));
+                exchange.isCancelled()
+                        ? new IOException("no response within " + timeout.toMillis() + " ms")
+                        : failure));
     }
 }

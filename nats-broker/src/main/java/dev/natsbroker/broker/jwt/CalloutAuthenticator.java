@@ -104,7 +104,7 @@ public final class CalloutAuthenticator implements Authenticator {
     private UserIdentity identity(Callouts.Answer answer, Credentials credentials) {
         Token user = answer.user();
         if (!answer.isSealed() && !answer.envelope().issuer().equals(callout.issuer())) {
-            throw new InvalidTokenException("the answer is not from the issuer");
+            throw new InvalidTokenException("the response is not from the issuer");
         }
         if (!user.issuer().equals(callout.issuer())) {
             throw new InvalidTokenException("the user is not signed by the issuer");

@@ -50,7 +50,7 @@ public final class CalloutQueue {
                 return rejected("a newer request has replaced this one");
             }
             return clock.nanoTime() - since > WAIT_MAX.toNanos()
-                    ? rejected("its turn has not come within " + WAIT_MAX.toSeconds() + " s of the reload")
+                    ? rejected("the request was not sent within " + WAIT_MAX.toSeconds() + " s of the reload")
                     : request.get();
         });
         CompletableFuture<AuthResult> before =

@@ -150,14 +150,15 @@ final class Callouts {
         if (xkey != null && isSealed) {
             byte[] opened = server.xkey().open(answer, xkey);
             if (opened == null) {
-                throw new InvalidTokenException("the answer is not encrypted with the service's xkey for this server");
+                throw new InvalidTokenException(
+                        "the response is not encrypted with the service's xkey for this server");
             }
             text = new String(opened, StandardCharsets.UTF_8);
         }
         Token envelope = Token.read(text, Token.Kind.AUTHORIZATION_RESPONSE);
         requireAbout(user, envelope);
         if (!envelope.audience().equals(server.key().publicKey())) {
-            throw new InvalidTokenException("the answer is for another server");
+            throw new InvalidTokenException("the response is for another server");
         }
         String error = envelope.nats().path("error").asString("");
         if (!error.isEmpty()) {
@@ -172,10 +173,10 @@ final class Callouts {
     /** The key was generated for this login, so a response for another login cannot be replayed. */
     private void requireAbout(String user, Token token) {
         if (!token.subject().equals(user)) {
-            throw new InvalidTokenException("the answer is about another user");
+            throw new InvalidTokenException("the response is for another user");
         }
         if (!token.isValidAt(server.clock().now().getEpochSecond())) {
-            throw new InvalidTokenException("the answer has expired, or does not hold yet");
+            throw new InvalidTokenException("the response has expired, or is not valid yet");
         }
     }
 

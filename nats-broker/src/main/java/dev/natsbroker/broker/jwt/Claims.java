@@ -73,7 +73,7 @@ record Claims(JsonNode json, boolean signsHeader) {
         } catch (IllegalArgumentException | JacksonException e) {
             // reported below, like any value that is not an object
         }
-        throw new InvalidTokenException("a part is no JSON object in base64");
+        throw new InvalidTokenException("a part is not a JSON object in base64");
     }
 
     private static void migrate(ObjectNode claims, ObjectNode nats, Token.Kind kind) {

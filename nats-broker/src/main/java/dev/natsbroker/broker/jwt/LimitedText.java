@@ -38,7 +38,7 @@ final class LimitedText implements HttpResponse.BodySubscriber<String> {
             text.onNext(buffers);
         } else if (subscription != null) {
             subscription.cancel();
-            text.onError(new IOException("the answer is longer than " + BYTES_MAX + " bytes"));
+            text.onError(new IOException("the response is longer than " + BYTES_MAX + " bytes"));
         }
     }
 

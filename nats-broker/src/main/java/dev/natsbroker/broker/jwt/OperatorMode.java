@@ -78,7 +78,9 @@ public record OperatorMode(
         Map<String, AccountOptions> merged = set.options();
         tokens.endPass();
         if (systemAccount != null) {
-            merged.computeIfPresent(systemAccount, (key, system) -> system.withJetStream(null)); // the system account never has JetStream
+            merged.computeIfPresent(
+                    systemAccount,
+                    (key, system) -> system.withJetStream(null)); // the system account never has JetStream
             if (!texts.containsKey(systemAccount) && canArriveLater(systemAccount, given)) {
                 merged.put(systemAccount, AccountOptions.of(systemAccount));
             }
@@ -114,7 +116,7 @@ public record OperatorMode(
                 all.putAll(new AccountFolder(disk, given.resolver()).all());
             } catch (IOException e) {
                 throw new IllegalArgumentException(
-                        "the folder of the resolver cannot be read: "
+                        "the directory of the resolver cannot be read: "
                                 + GoFileError.describe("open", given.resolver().directory(), e),
                         e);
             }
@@ -144,7 +146,7 @@ public record OperatorMode(
         try {
             Token token = tokens.read(text, Token.Kind.ACCOUNT);
             if (!token.subject().equals(key)) {
-                problem = "it is about another account";
+                problem = "it is for another account";
             } else if (!trusted.contains(token.issuer())) {
                 problem = "no trusted operator has signed it";
             } else {
@@ -153,7 +155,7 @@ public record OperatorMode(
         } catch (InvalidTokenException e) {
             problem = String.valueOf(e.getMessage());
         }
-        log.warn("The JWT of account " + key + " cannot be used, and nobody can log in to it: " + problem);
+        log.warn("The JWT of account " + key + " cannot be used, and no client can authenticate in it: " + problem);
         return null;
     }
 }

@@ -143,7 +143,7 @@ record Token(
                 throw new InvalidTokenException("the signature is not that of the issuer");
             }
         } catch (InvalidNKeyException e) {
-            throw new InvalidTokenException("the issuer is no public key");
+            throw new InvalidTokenException("the issuer is not a public key");
         }
     }
 

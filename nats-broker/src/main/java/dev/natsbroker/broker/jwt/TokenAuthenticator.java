@@ -129,7 +129,7 @@ public final class TokenAuthenticator implements Authenticator {
     private UserIdentity decided(
             Callouts.Answer answer, TrustedAccount asked, Credentials credentials, UserIdentity entry) {
         if (!answer.isSealed() && !asked.owns(answer.envelope().issuer())) {
-            throw new InvalidTokenException("the answer is not from the account");
+            throw new InvalidTokenException("the response is not from the account");
         }
         Token user = answer.user();
         TrustedAccount account = users.accountOf(user);
@@ -141,7 +141,7 @@ public final class TokenAuthenticator implements Authenticator {
 
     private static void requireMaySend(TrustedAccount asked, TrustedAccount target) {
         if (!target.key().equals(asked.key()) && !asked.maySendTo(target.key())) {
-            throw new InvalidTokenException("the account may not send clients to " + target.key());
+            throw new InvalidTokenException("the account may not place clients in " + target.key());
         }
     }
 
@@ -188,7 +188,7 @@ public final class TokenAuthenticator implements Authenticator {
     private void requireStillSent(Token presented, TrustedAccount target) {
         TrustedAccount asked = mode.accounts().get(TokenUsers.accountNamedBy(presented));
         if (asked == null || !asked.signsUsersWith(presented.issuer()) || asked.hasRevoked(presented)) {
-            throw new InvalidTokenException("the account of its auth callout no longer vouches for it");
+            throw new InvalidTokenException("the account of its auth callout no longer accepts it");
         }
         requireMaySend(asked, target);
     }

@@ -40,16 +40,16 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
         }
         TrustedAccount account = accounts.get(accountNamedBy(user));
         if (account == null) {
-            throw new InvalidTokenException("no trusted operator vouches for its account");
+            throw new InvalidTokenException("no trusted operator has signed its account");
         }
         if (!account.signsUsersWith(user.issuer())) {
             throw new InvalidTokenException("its account does not sign users with this key");
         }
         if (!user.isValidAt(now)) {
-            throw new InvalidTokenException("it has expired, or does not hold yet");
+            throw new InvalidTokenException("it has expired, or is not valid yet");
         }
         if (!account.token().isValidAt(now)) {
-            throw new InvalidTokenException("the JWT of its account has expired, or does not hold yet");
+            throw new InvalidTokenException("the JWT of its account has expired, or is not valid yet");
         }
         if (account.hasRevoked(user)) {
             throw new InvalidTokenException("its account has revoked it");

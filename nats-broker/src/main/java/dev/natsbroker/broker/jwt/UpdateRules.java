@@ -187,7 +187,7 @@ final class UpdateRules {
     private static void requireKey(NKey.Type type, String key, String claim) {
         require(
                 NKey.isPublicKey(type, key),
-                Subjects.quote(key) + " in " + claim + " is no public "
+                Subjects.quote(key) + " in " + claim + " is not a public "
                         + type.name().toLowerCase(Locale.ROOT) + " key");
     }
 

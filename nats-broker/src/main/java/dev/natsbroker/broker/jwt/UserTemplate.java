@@ -52,7 +52,7 @@ record UserTemplate(Token account, Token user) {
     private static void requireFew(long subjects) {
         if (subjects > SUBJECTS_MAX) {
             throw new InvalidTokenException(
-                    "a list of the template stands for more than " + SUBJECTS_MAX + " subjects");
+                    "a list of the template expands to more than " + SUBJECTS_MAX + " subjects");
         }
     }
 

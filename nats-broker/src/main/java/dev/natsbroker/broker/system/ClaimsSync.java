@@ -98,7 +98,7 @@ final class ClaimsSync implements LaneReceiver {
                 task.run();
             } catch (IllegalArgumentException | UncheckedIOException e) {
                 log.warn(
-                        "The JWTs of accounts could not be brought in line with those of other servers, which is tried again after the resolver's interval: "
+                        "The JWTs of accounts could not be synchronized with other servers, will retry after the resolver's interval: "
                                 + e.getMessage());
             }
         });

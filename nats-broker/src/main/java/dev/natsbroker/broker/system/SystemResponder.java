@@ -120,7 +120,8 @@ final class SystemResponder {
             return null;
         }
         if (!request.account().isSystem()) {
-            options.put("acc", request.account().name()); // whatever it requests, an account sees only its own connections
+            options.put(
+                    "acc", request.account().name()); // whatever it requests, an account sees only its own connections
         }
         return encoded(read(service, options));
     }

@@ -118,7 +118,7 @@ class RefusalLogTest {
 
         assertThat(lines)
                 .anyMatch(line -> line.startsWith("WRN")
-                        && line.contains(ACCOUNT.publicKey() + " is left out: there is already an import of svc"));
+                        && line.contains(ACCOUNT.publicKey() + " is ignored: there is already an import of svc"));
     }
 
     private NatsBroker start(String... conf) {

@@ -129,7 +129,7 @@ class JetStreamHealthTest {
             Await.until("the failure", () -> broker.get("/healthz").statusCode() == 503);
 
             // then
-            String error = "JetStream takes no more writes to file streams until the server is restarted";
+            String error = "JetStream accepts no more writes to file streams until the server is restarted";
             for (String query : List.of("", "?js-enabled-only=1", "?js-server-only=1")) {
                 assertHealth(broker, query, 503, "{\"status\":\"unavailable\",\"error\":\"" + error + "\"}");
             }
@@ -248,7 +248,7 @@ class JetStreamHealthTest {
             assertThat(inquiry.silentLanes()).containsExactly("nats-js-0");
             assertThat(problems)
                     .extracting(JetStreamProblem::error)
-                    .containsExactly("JetStream lane nats-js-0 did not answer within 2s");
+                    .containsExactly("JetStream lane nats-js-0 did not respond within 2s");
         }
     }
 
@@ -262,7 +262,7 @@ class JetStreamHealthTest {
         try (MonitoredBroker broker = MonitoredBroker.startWithJetStream(folder)) {
             // then
             assertThat(broker.logLines())
-                    .anyMatch(line -> line.startsWith("[WRN] The folder \"" + folder.resolve("jetstream")
+                    .anyMatch(line -> line.startsWith("[WRN] The directory \"" + folder.resolve("jetstream")
                             + "\" also holds 1 stream of nats-server"));
             assertThat(stream.resolve("meta.inf")).exists();
         }

@@ -292,7 +292,8 @@ public final class ClusterNode {
         } catch (IOException e) {
             warn(
                     self,
-                    "cannot note its cluster in " + hosting.directory() + "; check the disk and its free space: " + e);
+                    "cannot record its cluster in " + hosting.directory() + "; check the disk and its free space: "
+                            + e);
         }
     }
 
@@ -311,9 +312,10 @@ public final class ClusterNode {
         }
         if (around.awaitsHub()) {
             return "waits for the JetStream cluster of its hub: check the leaf node connection of the system account and that the domain is the same, or set"
-                    + " extension_hint: no_extend to run JetStream apart";
+                    + " extension_hint: no_extend to run JetStream independently";
         }
-        return "waits for the other servers to found its cluster, " + around.connected() + " of " + around.expected()
+        return "waits for the other servers to bootstrap the cluster, " + around.connected() + " of "
+                + around.expected()
                 + " are connected: check the routes and gateways, and that all servers have the same system account and domain";
     }
 
@@ -327,7 +329,7 @@ public final class ClusterNode {
 
     private void become(BootstrapRecord bootstrapRecord) {
         setup.log()
-                .info("JetStream: this server belongs to cluster " + bootstrapRecord.id() + ", founded by "
+                .info("JetStream: this server belongs to cluster " + bootstrapRecord.id() + ", bootstrapped by "
                         + new TreeSet<>(bootstrapRecord.initialMembers().keySet()));
         Calls calls = new Calls(
                 self,

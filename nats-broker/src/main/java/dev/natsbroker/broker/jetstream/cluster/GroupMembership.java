@@ -93,7 +93,7 @@ final class GroupMembership {
         return cluster.replicas().write(cluster.control(), this::openFiles).exceptionally(failure -> {
             cluster.log()
                     .error("JetStream: cannot open this server's replica of group " + status().group()
-                            + ", which is tried again; check the disk and its free space: "
+                            + ", will retry; check the disk and its free space: "
                             + Retries.causeOf(failure));
             cluster.clusterClock().after(RETRY, cluster.control(), () -> {
                 if (!isClosed) {

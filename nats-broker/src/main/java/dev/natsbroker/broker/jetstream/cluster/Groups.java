@@ -207,8 +207,8 @@ final class Groups {
                             cluster.replicas().write(cluster.control(), () -> clearAway(group, left.membership)))
                     .exceptionally(failure -> {
                         cluster.log()
-                                .warn("JetStream: cannot remove " + directoryOf(group)
-                                        + ", which is not needed any more: " + failure);
+                                .warn("JetStream: cannot remove " + directoryOf(group) + ", which is no longer needed: "
+                                        + failure);
                         return null;
                     });
             leaving = CompletableFuture.allOf(leaving, removed);
@@ -242,7 +242,7 @@ final class Groups {
             cluster.log()
                     .warn("JetStream: less than 64 MiB are left for " + cluster.directory()
                             + ": the replicated streams that this server leads"
-                            + " refuse messages. Purge or delete what is not needed, or make the disk larger");
+                            + " reject messages. Purge or delete what is not needed, or make the disk larger");
             ServerNames self = cluster.hosting().setup().server();
             cluster.parts()
                     .advisories()

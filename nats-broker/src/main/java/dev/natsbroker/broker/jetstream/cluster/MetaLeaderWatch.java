@@ -37,7 +37,7 @@ final class MetaLeaderWatch {
                     .warn("JetStream: the meta group has no leader: a majority of " + voters
                             + " has to run with its data and be connected, and "
                             + cluster.livePeers().online().keySet()
-                            + " are online. If that majority is gone for good, send META.RESCUE");
+                            + " are online. If that majority is permanently lost, send META.RESCUE");
         }
     }
 }

@@ -199,8 +199,8 @@ public final class MetaRescue {
             identity.enter(epoch);
         } catch (IOException e) {
             cluster.log()
-                    .error("JetStream: cannot note in " + cluster.directory()
-                            + " that the meta group is continued, which is tried again; check the disk and its free space: "
+                    .error("JetStream: cannot record in " + cluster.directory()
+                            + " that the meta group is continued, will retry; check the disk and its free space: "
                             + e);
             return;
         }
@@ -209,7 +209,7 @@ public final class MetaRescue {
                         "JetStream: the meta group has lost its majority, and continues from server '" + how.survivor()
                                 + "'"
                                 + (how.isLossless()
-                                        ? ", which has all of it"
+                                        ? ", which has all committed changes"
                                         : ". Changes of streams that it has missed are lost: check the streams, and remove the servers that are gone"));
         loweredQuorum = 0;
         membership.replace(groupOf(epoch), () -> replicaOf(epoch));

@@ -81,7 +81,7 @@ final class OtherClusters {
                 && online.values().stream().noneMatch(OtherClusters::leadsMeta)) {
             return null;
         }
-        return "JetStream refuses requests, because the servers " + online.keySet()
+        return "JetStream rejects requests, because the servers " + online.keySet()
                 + " have the data of another JetStream cluster than "
                 + own.online().keySet()
                 + ". Stop the side whose streams you do not need, and start it with empty store_dirs; if the rest has no majority then, send"

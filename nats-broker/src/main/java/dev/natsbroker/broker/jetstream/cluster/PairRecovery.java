@@ -62,8 +62,9 @@ final class PairRecovery {
                 .thenAccept(id -> cluster.log()
                         .info("JetStream: group " + best.group() + " continues as "
                                 + cluster.bootstrapRecord().id() + '-' + id
-                                + " from server '" + best.server() + "', which has all of it: the other server "
-                                + (isOtherAway ? "is away, and a stream has to move" : "has lost its log")));
+                                + " from server '" + best.server()
+                                + "', which has all committed data: the other server "
+                                + (isOtherAway ? "is offline, and a stream has to move" : "has lost its log")));
     }
 
     /** Whether a stream could move out of a group if that had a leader. */

@@ -123,8 +123,8 @@ final class Reconciler {
         String text = String.valueOf(cause.getMessage());
         if (!text.equals(failures.put(key, text)) && !isPassing) {
             cluster.log()
-                    .error("JetStream: cannot set up stream " + key
-                            + " as the cluster has decided, which is tried again: " + cause);
+                    .error("JetStream: cannot set up stream " + key + " as assigned by the cluster, will retry: "
+                            + cause);
         }
         seen(key);
         cluster.clusterClock().after(RETRY, cluster.control(), () -> review(List.of(key)));

@@ -54,7 +54,7 @@ public final class StreamRescue {
         return ReplicaRank.gather(cluster, group.id(), group.servers())
                 .exceptionally(failure -> {
                     throw refusal("not all of " + new TreeSet<>(group.servers())
-                            + " that are online tell what they hold: try again when they have started");
+                            + " that are online have reported their state: try again when they have started");
                 })
                 .thenCompose(standings -> {
                     ReplicaRank survivor = survivorOf(group, standings, server);
@@ -143,7 +143,7 @@ public final class StreamRescue {
         String warning = hasAll
                 ? "Server '" + survivor.server() + "' has all that was acknowledged."
                 : "What only " + givenUp
-                        + " had is lost: messages after last_seq, whose sequences will be given again, the missing ones,"
+                        + " had is lost: messages after last_seq, whose sequences will be reused, the missing ones,"
                         + " and the latest acknowledgements, consumers, deletions and purges.";
         if (!inventory.leftOver().isEmpty()) {
             warning += " The server has missed that "

@@ -95,7 +95,8 @@ final class StreamSteps {
     private @Nullable CompletableFuture<?> run(StreamOwners.Held held, StreamRecord stream) {
         JetStreamAccount account = cluster.engine().account(stream.account());
         StreamEntry entry = held.copy().entry();
-        if (entry != null && entry.account() != account) { // the account has lost JetStream, and may have regained it since
+        if (entry != null
+                && entry.account() != account) { // the account has lost JetStream, and may have regained it since
             return held.copy().change(held.copy()::stop);
         }
         if (account == null || stream.frozenAt() != 0) {

@@ -274,7 +274,7 @@ public final class JetStreamAccount {
         if (stream == null) {
             forget(entry);
             entry.failed();
-            done.completeExceptionally(failure == null ? new IllegalStateException("no stream was made") : failure);
+            done.completeExceptionally(failure == null ? new IllegalStateException("no stream was created") : failure);
         } else {
             entry.opened(stream, new StreamConsumers(entry, stream));
             done.complete(entry);

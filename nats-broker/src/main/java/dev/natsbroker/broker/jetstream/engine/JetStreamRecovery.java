@@ -94,14 +94,14 @@ final class JetStreamRecovery {
         if (isMissing && !(recovered.isEmpty() && unreadable.isEmpty())) {
             log.error(
                     "JetStream: the journal in " + root.journal()
-                            + " is missing, but there are streams: what they were given"
-                            + " since their last checkpoint is lost. If you have it, stop the server now and put back the whole store");
+                            + " is missing, but there are streams: everything written to them"
+                            + " since their last checkpoint is lost. If you have it, stop the server now and restore the whole store");
         }
         recovered.forEach(each -> logs.startBehind(each.store().asset().highestPosition()));
         report(report);
         if (!unreadable.isEmpty() && report.skippedEntries() > 0) {
             Path kept = root.keepJournal(logs.startPosition());
-            log.warn("JetStream: a copy of the journal with what belongs to unreadable streams is kept in " + kept);
+            log.warn("JetStream: a copy of the journal with the entries of unreadable streams is kept in " + kept);
         }
         logs.finish(recovered.stream().map(each -> each.store().asset()).toList(), laneCount, workers);
         startPosition = logs.startPosition();
@@ -158,10 +158,10 @@ final class JetStreamRecovery {
             log.error("JetStream: " + damage.description());
         }
         report.mended().forEach(line -> log.warn("JetStream: nothing is lost, but: " + line));
-        report.foreignFiles().forEach(file -> log.warn("JetStream: " + file + " is no file of the journal, ignored"));
+        report.foreignFiles().forEach(file -> log.warn("JetStream: " + file + " is not a journal file, ignored"));
         if (report.tornBlocks() > 0 || report.cutBytes() > 0) {
-            log.info("JetStream: cut the journal's torn end (" + report.tornBlocks() + " blocks, " + report.cutBytes()
-                    + " bytes)");
+            log.info("JetStream: truncated the journal's torn end (" + report.tornBlocks() + " blocks, "
+                    + report.cutBytes() + " bytes)");
         }
         for (Recovered stream : recovered) {
             FileStorage.reportDamage(log, stream.definition().account(), stream.store());

@@ -72,7 +72,7 @@ public record LaneFactory(
     }
 
     CommitQueue commitsOf(Lane lane) {
-        return new CommitQueue(failure -> report("an answer of " + lane, failure));
+        return new CommitQueue(failure -> report("a response of " + lane, failure));
     }
 
     /** How many lanes there will be: one on each event loop, or as many threads as the options specify. */

@@ -159,11 +159,11 @@ final class Repairs {
 
     private void failed(RepairRound round, Throwable cause) {
         if (cause instanceof JetStreamException) {
-            round.skip("does not answer, or is not at the same place of the log");
+            round.skip("does not respond, or is not at the same log position");
         } else if (cause instanceof DiskFullException || cause instanceof StoreFullException) {
             awaitSpace(round);
         } else {
-            round.skip("has sent what could not be stored (" + cause + "): check this server's disk");
+            round.skip("has sent data that could not be stored (" + cause + "): check this server's disk");
         }
     }
 
@@ -175,7 +175,7 @@ final class Repairs {
 
     private CompletableFuture<Void> ask(String server, Turn turn) {
         if (!context.livePeers().isOnline(server)) {
-            turn.round.skip("is offline: start it, or remove it from the cluster if it is gone for good");
+            turn.round.skip("is offline: start it, or remove it from the cluster if it is permanently lost");
         } else if (context.livePeers().copiesFilesOnly(server)) {
             turn.round.skip("runs an older version: upgrade it");
         } else {

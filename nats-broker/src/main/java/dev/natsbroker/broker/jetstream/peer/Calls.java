@@ -156,7 +156,7 @@ public final class Calls implements AutoCloseable {
             Refusal refusal = Codec.decode(body, Refusal.class);
             return new ApiError(refusal.code, refusal.errCode, refusal.description);
         } catch (RuntimeException e) {
-            return JetStreamError.RAFT_GENERAL.with("the answer of another server cannot be read");
+            return JetStreamError.RAFT_GENERAL.with("the response of another server cannot be read");
         }
     }
 

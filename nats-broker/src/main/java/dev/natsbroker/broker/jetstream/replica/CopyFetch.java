@@ -72,7 +72,7 @@ final class CopyFetch {
     private boolean write(String name, long position, byte[] piece) throws IOException {
         Path path = files.incoming().resolve(name).normalize();
         if (!path.startsWith(files.incoming().normalize())) {
-            throw new IOException("The other server offers " + name + ", which lies outside of the replica");
+            throw new IOException("The other server offers " + name + ", which is outside the replica");
         }
         context.disk().createDirectories(Objects.requireNonNull(path.getParent()));
         try (DiskFile file = context.disk().open(path)) {

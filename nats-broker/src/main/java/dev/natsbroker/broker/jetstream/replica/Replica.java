@@ -370,7 +370,7 @@ public final class Replica {
             isDamaged = true;
             wantCopy(LogPosition.START.index());
         } else if (!(cause instanceof JetStreamException)) {
-            report("has failed and is tried again; check this server's disk and its free space: " + cause);
+            report("has failed and will be retried; check this server's disk and its free space: " + cause);
             retryAt = context.clusterClock().nanoTime() + RETRY.toNanos();
         } else if (condition == Condition.SPOILED) {
             retryAt = context.clusterClock().nanoTime() + TICK.toNanos();

@@ -100,7 +100,7 @@ public final class JetStreamProblems {
     public static List<JetStreamProblem> failedWrites(JetStream engine) {
         return engine.failures().stream()
                 .map(failure -> JetStreamProblem.ofServer(
-                        "JetStream takes no more writes to file streams until the server is restarted", failure))
+                        "JetStream accepts no more writes to file streams until the server is restarted", failure))
                 .toList();
     }
 
@@ -113,7 +113,7 @@ public final class JetStreamProblems {
     public static List<JetStreamProblem> fullDisk(Collection<LaneFigures> lanes) {
         return lanes.stream().anyMatch(lane -> lane.journal().full())
                 ? List.of(JetStreamProblem.ofServer(
-                        "JetStream takes no writes to file streams because the disk is full", ""))
+                        "JetStream accepts no writes to file streams because the disk is full", ""))
                 : List.of();
     }
 
@@ -159,10 +159,10 @@ public final class JetStreamProblems {
         }
         if (stream.failed()) {
             problems.add(JetStreamProblem.ofStream(
-                    account, entry.name(), "takes no more writes because one has failed", "see the server's log"));
+                    account, entry.name(), "accepts no more writes because one has failed", "see the server's log"));
         } else if (stream.full()) {
             problems.add(
-                    JetStreamProblem.ofStream(account, entry.name(), "takes no writes because the disk is full", ""));
+                    JetStreamProblem.ofStream(account, entry.name(), "accepts no writes because the disk is full", ""));
         }
     }
 
@@ -174,6 +174,6 @@ public final class JetStreamProblems {
     @API(status = API.Status.INTERNAL)
     public static JetStreamProblem silent(String lane) {
         return JetStreamProblem.ofServer(
-                "JetStream lane " + lane + " did not answer within " + LaneInquiry.TIMEOUT.toSeconds() + "s", "");
+                "JetStream lane " + lane + " did not respond within " + LaneInquiry.TIMEOUT.toSeconds() + "s", "");
     }
 }

@@ -76,7 +76,7 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
         counter(
                 registry,
                 "slow.consumers",
-                "Clients cut off for not taking their messages",
+                "Clients disconnected as slow consumers",
                 broker -> broker.clients().slowConsumers());
         counter(
                 registry,
@@ -86,7 +86,7 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
         counter(
                 registry,
                 "stalled.clients",
-                "Times that a publisher was slowed down",
+                "Times that a publisher was stalled",
                 broker -> broker.clients().stalledClients());
     }
 
@@ -146,7 +146,7 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
     private static void bindLoop(MeterRegistry registry, LoopContext loop) {
         String number = Integer.toString(loop.index());
         Gauge.builder("nats.broker.loop.pending.tasks", loop, LoopQueues::pendingTasks)
-                .description("Tasks that wait at an event loop")
+                .description("Pending tasks of an event loop")
                 .tag("loop", number)
                 .register(registry);
         loopMessages(registry, loop, "in", each -> each.counters().inMessages());

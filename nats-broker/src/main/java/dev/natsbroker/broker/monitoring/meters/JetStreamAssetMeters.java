@@ -50,9 +50,13 @@ final class JetStreamAssetMeters {
         add(ofStreams, "stream.first.sequence", "Sequence of the oldest message", StreamFigures::firstSequence);
         add(ofStreams, "stream.last.sequence", "Sequence of the newest message", StreamFigures::lastSequence);
         add(ofStreams, "stream.consumers", "Consumers of a stream", StreamFigures::consumers);
-        add(ofConsumers, "consumer.pending", "Messages still to deliver", ConsumerFigures::pending);
+        add(ofConsumers, "consumer.pending", "Messages pending delivery", ConsumerFigures::pending);
         add(ofConsumers, "consumer.ack.pending", "Deliveries without acknowledgement", ConsumerFigures::ackPending);
-        add(ofConsumers, "consumer.redelivered", "Of these, delivered again", ConsumerFigures::redelivered);
+        add(
+                ofConsumers,
+                "consumer.redelivered",
+                "Unacknowledged messages that were redelivered",
+                ConsumerFigures::redelivered);
         add(ofConsumers, "consumer.waiting", "Waiting pull requests", ConsumerFigures::waiting);
     }
 

@@ -78,7 +78,7 @@ final class JetStreamMeters implements AutoCloseable {
                 each -> current().sums().messages());
         gauge(
                 "problems",
-                "What /healthz complains of",
+                "Problems that /healthz reports",
                 Tags.empty(),
                 each -> current().problems());
         counter(
@@ -87,7 +87,7 @@ final class JetStreamMeters implements AutoCloseable {
                 each -> view.api().total());
         counter(
                 "api.errors",
-                "Requests that the API has refused",
+                "Requests that the API has answered with an error",
                 each -> view.api().errors());
         for (int lane = 0; lane < view.engine().laneCount(); lane++) {
             bindLane(lane);
@@ -110,7 +110,7 @@ final class JetStreamMeters implements AutoCloseable {
         Tags tags = Tags.of("lane", Integer.toString(number));
         gauge(
                 "journal.waiting",
-                "Answers that wait for the disk",
+                "Responses waiting for the disk",
                 tags,
                 each -> lane(number, LaneFigures::waitingAnswers));
         gauge(
@@ -129,7 +129,7 @@ final class JetStreamMeters implements AutoCloseable {
                         each -> (long) each.lane(number, lane -> lane.journal().syncs()),
                         each -> each.lane(number, lane -> lane.journal().syncNanos()),
                         TimeUnit.NANOSECONDS)
-                .description("Waits for the disk")
+                .description("Syncs of the journal to disk")
                 .tags(tags)
                 .register(registry));
     }

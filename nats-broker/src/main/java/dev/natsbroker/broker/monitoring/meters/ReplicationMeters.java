@@ -29,11 +29,15 @@ record ReplicationMeters(Supplier<ClusterFigures> figures) {
                         "groups",
                         "Groups of streams that this server belongs to",
                         now -> now.groups().size()),
-                gauge(registry, "groups.led", "Those that it leads", now -> count(now, ClusterFigures.Group::isLeader)),
+                gauge(
+                        registry,
+                        "groups.led",
+                        "Groups that this server leads",
+                        now -> count(now, ClusterFigures.Group::isLeader)),
                 gauge(
                         registry,
                         "groups.leaderless",
-                        "Those that have no leader",
+                        "Groups of this server that have no leader",
                         now -> count(now, group -> group.leader().isEmpty())),
                 gauge(
                         registry,
@@ -43,7 +47,7 @@ record ReplicationMeters(Supplier<ClusterFigures> figures) {
                 gauge(
                         registry,
                         "lag",
-                        "The most committed entries that this server, or a follower of it, lacks",
+                        "Largest lag, in committed entries, of this server or one of its followers",
                         ReplicationMeters::lag),
                 FunctionCounter.builder(
                                 PREFIX + "elections",
@@ -57,7 +61,7 @@ record ReplicationMeters(Supplier<ClusterFigures> figures) {
                                 each -> each.figures.get().commits(),
                                 each -> each.figures.get().commitNanos(),
                                 TimeUnit.NANOSECONDS)
-                        .description("From proposing a block until a majority has it on disk")
+                        .description("Time from proposing a block until a majority has it on disk")
                         .register(registry));
     }
 

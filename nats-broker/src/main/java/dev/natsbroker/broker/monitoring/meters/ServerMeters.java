@@ -40,8 +40,8 @@ final class ServerMeters {
                 servers -> servers.leafNodes(false).stream()
                         .map(LeafFigures::connection)
                         .toList());
-        counter("slow", "Servers cut off for not taking their messages", Tags.empty(), ServersView::slowPeers);
-        counter("stale", "Servers given up for not answering PINGs", Tags.empty(), ServersView::stalePeers);
+        counter("slow", "Servers disconnected as slow consumers", Tags.empty(), ServersView::slowPeers);
+        counter("stale", "Servers disconnected for not answering PINGs", Tags.empty(), ServersView::stalePeers);
     }
 
     private static List<PeerFigures> gateways(GatewayFigures gateways) {
@@ -60,7 +60,7 @@ final class ServerMeters {
                 servers -> connections.apply(servers).size());
         gauge(
                 "pending.bytes",
-                "Bytes that wait for other servers to take them",
+                "Bytes pending to other servers",
                 tags,
                 servers -> connections.apply(servers).stream()
                         .mapToLong(PeerFigures::pendingBytes)

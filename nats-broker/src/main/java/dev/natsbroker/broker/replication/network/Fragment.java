@@ -47,11 +47,11 @@ record Fragment(String from, long channel, int number, int total, int offset) {
                     new String(name, UTF_8), bytes.getLong(), bytes.getInt(), bytes.getInt(), bytes.getInt());
             if (head.offset < 0 || (long) head.offset + bytes.remaining() > head.total) {
                 throw new IllegalArgumentException(
-                        "its piece at " + head.offset + " does not fit into its length of " + head.total);
+                        "its fragment at " + head.offset + " does not fit into its length of " + head.total);
             }
             return head;
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("its head is cut off", e);
+            throw new IllegalArgumentException("its header is truncated", e);
         }
     }
 }

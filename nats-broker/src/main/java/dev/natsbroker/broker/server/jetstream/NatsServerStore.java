@@ -22,8 +22,8 @@ final class NatsServerStore {
             }
         }
         if (streams > 0) {
-            log.warn("The folder \"" + folder + "\" also holds " + streams + (streams == 1 ? " stream" : " streams")
-                    + " of nats-server, which this server does not read. To move them, start nats-server with this folder, save them with"
+            log.warn("The directory \"" + folder + "\" also holds " + streams + (streams == 1 ? " stream" : " streams")
+                    + " of nats-server, which this server does not read. To move them, start nats-server with this directory, save them with"
                     + " 'nats account backup', and restore them here with 'nats account restore'");
         }
     }

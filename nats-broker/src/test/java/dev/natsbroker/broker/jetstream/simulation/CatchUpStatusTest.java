@@ -49,7 +49,7 @@ class CatchUpStatusTest {
         assertThat(returned.figures().catchingUp()).singleElement().satisfies(replica -> {
             assertThat(replica.stream()).isEqualTo("s");
             assertThat(replica.missingMessages()).isEqualTo(50);
-            assertThat(replica.reason()).contains("waits for", "does not answer");
+            assertThat(replica.reason()).contains("waits for", "does not respond");
         });
         assertThat(world.servers.get("S1").figures().catchingUp()).isEmpty();
 

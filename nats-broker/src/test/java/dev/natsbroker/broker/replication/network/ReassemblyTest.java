@@ -37,7 +37,7 @@ class ReassemblyTest {
     void shouldSayWhatIsWrongWithAPiece() {
         assertThatThrownBy(() -> add("a", 1, 9, 0, "ab")).hasMessage("it has 9 bytes, allowed are 8");
         assertThatThrownBy(() -> add("a", 1, 4, 3, "ab")).hasMessageContaining("does not fit");
-        assertThatThrownBy(() -> Fragment.read(ByteBuffer.wrap(new byte[] {3}))).hasMessage("its head is cut off");
+        assertThatThrownBy(() -> Fragment.read(ByteBuffer.wrap(new byte[] {3}))).hasMessage("its header is truncated");
         assertThatThrownBy(() -> Fragment.read(ByteBuffer.wrap(new byte[] {1})))
                 .hasMessage("its version is 1, this server speaks 3");
     }

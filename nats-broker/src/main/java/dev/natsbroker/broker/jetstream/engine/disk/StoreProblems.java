@@ -32,7 +32,7 @@ public final class StoreProblems {
                 || reason.contains("Not a directory")) {
             return new IOException(
                     "Can't start JetStream: storage directory is not a directory: " + file
-                            + " cannot be made, because there is a file in the place of a directory: move that file away,"
+                            + " cannot be created, because a file is in place of a directory: move that file away,"
                             + " or choose another store_dir",
                     cause);
         }
@@ -47,11 +47,11 @@ public final class StoreProblems {
         if (reason.contains("Read-only file system")) {
             return problem(
                     root,
-                    file + " lies on a file system that can only be read",
+                    file + " is on a read-only file system",
                     "mount it writable, or choose another store_dir",
                     cause);
         }
-        return problem(root, cause.toString(), "mend that, or choose another store_dir", cause);
+        return problem(root, cause.toString(), "fix that, or choose another store_dir", cause);
     }
 
     private static IOException problem(Path root, String what, String advice, IOException cause) {

@@ -27,7 +27,7 @@ public record StoreSizes(long memoryBytes, long fileBytes) {
             log.warn(
                     "JetStream: max_memory_store allows " + StartReport.size(memoryBytes)
                             + " but the Java heap holds " + StartReport.size(heap.max())
-                            + " of messages: beyond that they are refused. Give the JVM a larger heap (-Xmx) or lower the limit");
+                            + " of messages: beyond that they are rejected. Give the JVM a larger heap (-Xmx) or lower the limit");
         }
     }
 

@@ -163,11 +163,11 @@ public final class LaneLog implements LogListener {
     public void full(boolean full) {
         if (full) {
             serverLog.warn(
-                    "JetStream: the disk of the store is full: streams refuse messages until there is space again. Purge or"
+                    "JetStream: the disk of the store is full: streams reject messages until there is space again. Purge or"
                             + " delete what is not needed, or make the disk larger (lane " + lane + ")");
         } else {
             serverLog.info(
-                    "JetStream: the disk of the store has space again, streams take messages (lane " + lane + ")");
+                    "JetStream: the disk of the store has space again, streams accept messages (lane " + lane + ")");
         }
     }
 }

@@ -100,7 +100,7 @@ class StoreProblemsTest {
         requireRefusal(
                 refusing("open", new FileSystemException(file.toString(), null, "Read-only file system")),
                 folder,
-                file + " lies on a file system that can only be read",
+                file + " is on a read-only file system",
                 "mount it writable");
     }
 
