@@ -19,21 +19,21 @@ public final class LostWritesException extends IOException {
     }
 
     /** Wraps {@code cause}, from an fsync at {@code path}, with advice for the operator. */
-    public static LostWritesException of(Path path, IOException cause, boolean isLackOfSpace) {
+    public static LostWritesException of(Path path, IOException cause, boolean isLackOfRoom) {
         String reason = " (" + cause.getMessage() + ")";
         return new LostWritesException(
-                isLackOfSpace
+                isLackOfRoom
                         ? "there was no space for all that was written to " + path + reason
                                 + ", which the file system reports only now: free space or raise the quota, then restart the server"
                         : path + " could not be synced" + reason
                                 + ": check the disk, and if it is a network file system its connection, space and quota, then"
                                 + " restart the server",
-                isLackOfSpace,
+                isLackOfRoom,
                 cause);
     }
 
     /** Whether the disk was full; otherwise it may be broken. */
-    public boolean isLackOfSpace() {
+    public boolean isLackOfRoom() {
         return lackOfSpace;
     }
 

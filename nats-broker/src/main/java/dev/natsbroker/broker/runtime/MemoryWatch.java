@@ -33,7 +33,7 @@ public final class MemoryWatch {
     }
 
     /** A message for operators, or null if the JVM has not run out of memory recently. */
-    public @Nullable String problem() {
+    public @Nullable String trouble() {
         Failure failure = last;
         return failure == null || failure.time().plus(RECENT).isBefore(clock.now())
                 ? null

@@ -198,7 +198,7 @@ final class BrokerState implements BrokerView, Service {
 
     @Override
     public @Nullable String memoryTrouble() {
-        return memory.problem();
+        return memory.trouble();
     }
 
     @Override

@@ -109,7 +109,7 @@ public record FileFrame(byte kind, long asset, byte[] bytes) {
             SmallFiles.replace(disk, path, TEMPORARY, ByteBuffer.wrap(bytes));
         } catch (LostWritesException e) {
             // Only the temporary file is lost, and the next attempt rewrites all of it.
-            throw e.isLackOfSpace() ? new DiskFullException("No space to write " + path, e) : e;
+            throw e.isLackOfRoom() ? new DiskFullException("No space to write " + path, e) : e;
         }
     }
 
