@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
-/** Rejects values that would silently lift a restriction of the broker, or of the logins by OpenID Connect. */
+/** Rejects values that would silently lift a restriction of the broker or of OpenID Connect authentication. */
 final class AccessChecks {
     private static final ConfigurationPropertyName LEAF_NODES = Names.BROKER.append("leaf-nodes");
     private static final ConfigurationPropertyName METADATA = Names.BROKER.append("server-metadata");
@@ -20,7 +20,7 @@ final class AccessChecks {
     private static final Set<String> GRANTS = Set.of("publish", "subscribe");
     private static final Set<String> CREDENTIALS = Set.of("user", "password", "token");
 
-    /** The syntax of nats.conf and YAML, where Spring Boot takes it for a part of the value. */
+    /** List and quote syntax of nats.conf and YAML, in places where Spring Boot would treat it as part of the value. */
     private static final Pattern QUOTED_OR_BRACKETED = Pattern.compile("\".*\"|'.*'|\\[.*]");
 
     private AccessChecks() {}
@@ -51,7 +51,7 @@ final class AccessChecks {
         }
     }
 
-    /** Spring Boot skips an empty block, and rejects any other text in its place. */
+    /** Spring Boot skips an empty block, and rejects any other scalar in place of a block. */
     private static void requirePermissions(Setting setting) {
         if (PERMISSION_BLOCKS.contains(setting.key()) && setting.text().isBlank() && !setting.hasChildren()) {
             throw setting.rejected("is empty, which would restrict nothing; list subjects under allow or deny, as in"
@@ -119,7 +119,7 @@ final class AccessChecks {
         return sibling != null && !sibling.text().isBlank();
     }
 
-    /** Spring Boot leaves such a placeholder as it is: it would be a password that everybody can read in the file. */
+    /** Spring Boot keeps an unresolved placeholder verbatim, which would make it a password that anyone can read in the file. */
     private static void requireResolved(Setting setting) {
         for (String placeholder : setting.placeholders()) {
             if (setting.text().contains("${" + placeholder + "}")) {

@@ -14,15 +14,15 @@ import org.springframework.boot.context.properties.source.IterableConfigurationP
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** Rejects keys of a map that would lose characters, change, or be taken for one another. Belongs to the thread of one binding. */
+/** Rejects map keys that would lose characters, change, or collide. Confined to the thread of one binding. */
 final class MapKeys {
     /** An element of a property's name: in brackets, or up to the next dot. */
     private static final Pattern ELEMENT = Pattern.compile("\\[([^]]*)]|([^.\\[]+)");
 
-    /** What Spring Boot keeps of a key without brackets. */
+    /** Keys that Spring Boot preserves without brackets. */
     private static final Pattern KEPT = Pattern.compile("(?=.*[A-Za-z0-9])\\w[\\w-]*");
 
-    /** What Spring Boot puts in brackets by itself, if YAML has made a number or a boolean of a key. */
+    /** Keys that Spring Boot brackets itself, after YAML has converted them to a number or a boolean. */
     private static final Pattern CONVERTED = Pattern.compile("true|false|-?(\\d+(\\.\\d+)?(E-?\\d+)?|Infinity|NaN)");
 
     private final ConfigurationPropertyName map;
@@ -35,7 +35,8 @@ final class MapKeys {
     }
 
     void check(Iterable<ConfigurationPropertySource> sources) {
-        // Elsewhere it is harmless that an environment variable, which has no letter case, adds a twin of an entry.
+        // In other maps it is harmless that an environment variable, which is case-insensitive, adds a duplicate
+        // entry.
         boolean grantsAccess = map.equals(Names.ACCOUNTS) || map.equals(Names.ROLES);
         for (ConfigurationPropertySource source : sources) {
             if (source.containsDescendantOf(map) == ConfigurationPropertyState.PRESENT) {
@@ -79,7 +80,7 @@ final class MapKeys {
         }
     }
 
-    /** A key has no position in its file, so this looks whether any key of the file is written like this. */
+    /** Keys have no position in their file, so this checks whether any key in the file is written this way. */
     private boolean isConverted(String key, ConfigurationProperty property) {
         String text = CONVERTED.matcher(key).matches() ? files.textOf(property) : null;
         String quoted = Pattern.quote(key);

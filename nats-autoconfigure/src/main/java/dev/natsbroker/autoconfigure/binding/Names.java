@@ -3,7 +3,7 @@ package dev.natsbroker.autoconfigure.binding;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 
-/** Names of the blocks that decide who may do what. */
+/** Names of the blocks that configure authentication and authorization. */
 final class Names {
     static final ConfigurationPropertyName CLIENT = ConfigurationPropertyName.of("nats");
     static final ConfigurationPropertyName BROKER = CLIENT.append("broker");
@@ -14,7 +14,7 @@ final class Names {
 
     private Names() {}
 
-    /** A name for messages: its own text has the keys of maps in lower case. */
+    /** Formats a name for error messages. Its own string form has map keys in lower case. */
     static String show(ConfigurationPropertyName name) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < name.getNumberOfElements(); i++) {

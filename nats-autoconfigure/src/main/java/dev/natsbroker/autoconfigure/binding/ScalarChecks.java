@@ -11,19 +11,19 @@ import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.unit.DataSize;
 
-/** Rejects values that have changed on their way from the file: what YAML takes for a number, a boolean or a block. */
+/** Rejects values that YAML has changed by parsing them as a number, a boolean or a block scalar. */
 final class ScalarChecks {
     private static final Set<String> CREDENTIALS = Set.of("user", "username", "password", "token");
 
-    /** Properties of the type text that take a duration, or a word such as {@code true}. */
+    /** String properties that accept a duration or a keyword such as {@code true}. */
     private static final Set<String> DURATIONS_AS_TEXT = Set.of("handshakefirst", "syncinterval");
 
     private static final Pattern OPTION_WITH_TEXT = Pattern.compile(".*(user|name|password|token|prefix).*");
 
-    /** Octal with another value than in decimal, or base 60. */
+    /** Octal numbers whose value differs from the decimal reading, and base 60 numbers. */
     private static final Pattern OTHER_BASE = Pattern.compile("[-+]?(0[0_]*[1-7]_*[0-7][0-7_]*|.*:.*)");
 
-    /** From 100 on, a number works as milliseconds, as in Spring Boot, and applications may rely on that. */
+    /** From 100 up, a number is read as milliseconds, as in Spring Boot, and applications may rely on that. */
     private static final Pattern SECONDS_OR_MILLIS = Pattern.compile("\\+?0*[1-9][0-9]?");
 
     private ScalarChecks() {}
@@ -42,7 +42,7 @@ final class ScalarChecks {
         }
     }
 
-    /** The client library makes numbers and booleans of most of its options, so {@code yes} is as good as {@code true}. */
+    /** The client library converts most of its options to numbers and booleans, so {@code yes} is equivalent to {@code true}. */
     private static boolean isConvertedLater(Setting setting) {
         int depth = setting.name().getNumberOfElements();
         boolean isOption = setting.name().getElement(1, Form.UNIFORM).equals("options")

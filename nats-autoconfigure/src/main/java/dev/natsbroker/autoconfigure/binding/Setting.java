@@ -15,7 +15,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.util.StringUtils;
 
-/** A property that is about to be bound, from the source that wins. Belongs to the thread of one binding. */
+/** A property that is about to be bound, from the source with the highest precedence. Confined to the thread of one binding. */
 final class Setting {
     private static final Pattern PLACEHOLDER = Pattern.compile("(?<!\\\\)\\$\\{([A-Za-z_][\\w.\\-\\[\\]]*)[:}]");
     private static final Pattern BLOCK_HEADER = Pattern.compile("[>|][-+0-9]{0,2}");
@@ -33,7 +33,7 @@ final class Setting {
         this.files = files;
     }
 
-    /** Null if the property is not set, or is a list that a stronger source gives element by element. */
+    /** Returns null if the property is not set, or is a list that a source with higher precedence sets by index. */
     static @Nullable Setting find(ConfigurationPropertyName name, BindContext context, SourceFiles files) {
         ConfigurationPropertyName firstElement = null;
         for (ConfigurationPropertySource source : context.getSources()) {
@@ -55,7 +55,7 @@ final class Setting {
         return name;
     }
 
-    /** The last element of the name that is no index, in lower case and without dashes. */
+    /** The last element of the name that is not an index, in lower case and without dashes. */
     String key() {
         int last = name.getNumberOfElements() - 1;
         return name.getElement(name.isNumericIndex(last) ? last - 1 : last, Form.UNIFORM);
@@ -75,12 +75,12 @@ final class Setting {
         return false;
     }
 
-    /** As the source has it: YAML gives numbers and booleans, too. */
+    /** The raw value from the source. YAML also yields numbers and booleans. */
     Object value() {
         return property.getValue();
     }
 
-    /** With its placeholders resolved. */
+    /** The value with its placeholders resolved. */
     String text() {
         if (value() instanceof Collection<?> entries) {
             return StringUtils.collectionToCommaDelimitedString(entries);
@@ -93,13 +93,13 @@ final class Setting {
                 : raw;
     }
 
-    /** The start of the value in its file; null if it is from none. */
+    /** The start of the value as written in its file; null if it does not come from a file. */
     @Nullable
     String written() {
         return files.firstWord(property);
     }
 
-    /** Whether YAML has taken a {@code >} or {@code |} for the start of a text of several lines. */
+    /** Whether YAML has parsed a {@code >} or {@code |} as the start of a block scalar. */
     boolean isBlockScalar() {
         String written = written();
         return written != null
@@ -117,7 +117,7 @@ final class Setting {
         return names;
     }
 
-    /** The property of a placeholder; null if it is not set. */
+    /** The property that a placeholder refers to; null if it is not set. */
     @Nullable
     Setting referenced(String placeholder) {
         ConfigurationPropertyName other = ConfigurationPropertyName.adapt(placeholder, '.');
@@ -130,7 +130,7 @@ final class Setting {
         return find(name.getParent().append(key), context, files);
     }
 
-    /** Names the place of the value and not the value itself, which may be a secret. */
+    /** Creates an exception that names the origin of the value but not the value itself, which may be a secret. */
     IllegalArgumentException rejected(String problem) {
         String place = property.getOrigin() == null ? "" : " (" + property.getOrigin() + ")";
         return new IllegalArgumentException(Names.show(name) + place + " " + problem);

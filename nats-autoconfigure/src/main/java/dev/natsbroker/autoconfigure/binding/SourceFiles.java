@@ -14,13 +14,13 @@ import org.springframework.boot.origin.TextResourceOrigin;
 import org.springframework.core.io.Resource;
 
 /**
- * The files that properties come from. Only their text tells {@code 0123} from {@code 83}, or {@code >} from {@code []}: a property
- * source has the same value for both. Belongs to the thread of one binding.
+ * Reads the files that properties come from. Only their raw content distinguishes {@code 0123} from {@code 83}, or {@code >} from {@code []}:
+ * a property source has the same value for both. Confined to the thread of one binding.
  */
 final class SourceFiles {
     private static final Pattern LINE_BREAK = Pattern.compile("\\R");
 
-    /** A value up to a blank or the end of its element, after YAML's anchor and tag. */
+    /** A value up to whitespace or the end of its element, after YAML's anchor and tag. */
     private static final Pattern VALUE = Pattern.compile("(?:[&!]\\S*\\s+){0,2}([^\\s,\\]}]*)");
 
     private final Map<Resource, String> texts = new HashMap<>();
@@ -46,7 +46,7 @@ final class SourceFiles {
         return value.lookingAt() ? value.group(1) : "";
     }
 
-    /** The whole file of a property; empty if it cannot be read again, null if there is none. */
+    /** The content of a property's file; empty if it cannot be read again, null if there is no file. */
     @Nullable
     String textOf(ConfigurationProperty property) {
         TextResourceOrigin origin = originOf(property);
@@ -69,7 +69,7 @@ final class SourceFiles {
             boolean isUtf16 = bytes.length > 0 && (bytes[0] == (byte) 0xFE || bytes[0] == (byte) 0xFF);
             String text = new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
             return text.startsWith("\uFEFF") ? text.substring(1) : text;
-        } catch (IOException | IllegalStateException e) { // the latter of a resource that can be read only once
+        } catch (IOException | IllegalStateException e) { // IllegalStateException: the resource can be read only once
             return "";
         }
     }

@@ -9,8 +9,8 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /**
- * Checks each property before it is bound: after that, Spring Boot's failure report would print its value, which may be a secret.
- * Belongs to the thread of one binding.
+ * Checks each property before it is bound, because Spring Boot's report of a later failure would print its value, which may be a secret.
+ * Confined to the thread of one binding.
  */
 final class StrictBindHandler extends AbstractBindHandler {
     private static final String MODULE = "dev.natsbroker.autoconfigure.";

@@ -5,12 +5,12 @@ import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.core.annotation.Order;
 
 /**
- * Adds the checks of this package to the binding of this module's properties, and leaves all other properties alone. For the
- * auto-configurations; applications have no use for it.
+ * Applies the checks of this package when this module's properties are bound. Other properties are not affected. Used by the
+ * auto-configurations; not intended for applications.
  */
-@Order(0) // before an advisor that takes a binding over, which then has these checks in its handler
+@Order(0) // before any advisor that takes over a binding, so that its handler includes these checks
 public final class StrictBinding implements ConfigurationPropertiesBindHandlerAdvisor {
-    /** Creates the advisor, which has no state. */
+    /** Creates the stateless advisor. */
     public StrictBinding() {}
 
     @Override

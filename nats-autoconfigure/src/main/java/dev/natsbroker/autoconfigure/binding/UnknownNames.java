@@ -11,8 +11,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 
 /**
- * Rejects unknown names among users, accounts and roles. Spring Boot ignores those of environment variables and system properties,
- * and all of the client side, so that a user or a permission would silently be missing. Belongs to the thread of one binding.
+ * Rejects unknown property names under users, accounts and roles. Spring Boot ignores unknown names in environment variables, in system
+ * properties and in all client properties, so a user or a permission would silently be missing. Confined to the thread of one binding.
  */
 final class UnknownNames {
     private final Set<String> known = new HashSet<>();
@@ -23,7 +23,7 @@ final class UnknownNames {
         }
     }
 
-    /** Checks what is below {@code root}, after that has been bound. */
+    /** Checks the properties under {@code root} after it has been bound. */
     void check(ConfigurationPropertyName root, Iterable<ConfigurationPropertySource> sources) {
         List<ConfigurationPropertyName> blocks =
                 root.equals(Names.BROKER) ? List.of(Names.AUTHORIZATION, Names.ACCOUNTS) : List.of(Names.ROLES);
@@ -48,7 +48,7 @@ final class UnknownNames {
         }
     }
 
-    /** Without separators and indexes: an environment variable may have an underscore for a dash, and a list may be overridden. */
+    /** The name without separators and indexes: an environment variable may use an underscore for a dash, and a list may be overridden. */
     private static String letters(ConfigurationPropertyName name) {
         StringBuilder letters = new StringBuilder();
         for (int i = 0; i < name.getNumberOfElements(); i++) {

@@ -12,8 +12,8 @@ import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The properties below {@code nats.broker} that {@link NatsBrokerProperties} has no component for. That record and those nested in it are
- * released, and each new component would add a constructor to their one file. {@link BoundProperties} binds both from the same names.
+ * The properties below {@code nats.broker} that {@link NatsBrokerProperties} has no component for. That record and its nested records are
+ * released API, so each new component would add another constructor to that file. {@link BoundProperties} binds both from the same names.
  *
  * @param operator Operator JWTs, or the paths of their files.
  * @param trustedKeys Public keys of trusted operators, instead of their JWTs.
@@ -55,14 +55,14 @@ record AdditionalProperties(
         @DefaultValue Port leafNodes,
         @DefaultValue Port gateway) {
 
-    /** Leaves out the sentinel, which is enough to log in. */
+    /** Omits the sentinel, which is sufficient to authenticate. */
     @Override
     public String toString() {
         return "AdditionalProperties[trustedKeys=" + trustedKeys + ", authorization=" + authorization + "]";
     }
 
     /**
-     * Where the JWTs of accounts come from.
+     * Resolver of account JWTs.
      *
      * @param type Resolver type: memory, full, cache, or URL(https://host/jwt/v1/accounts/).
      * @param dir Directory of a full resolver.
@@ -84,7 +84,7 @@ record AdditionalProperties(
             @Nullable Duration timeout) {}
 
     /**
-     * Proxies that vouch for connections.
+     * Trusted proxies.
      *
      * @param trusted Trusted proxies, each identified by its public NKey.
      */
@@ -117,7 +117,7 @@ record AdditionalProperties(
             @DefaultValue List<User> users) {}
 
     /**
-     * Service that decides who may connect.
+     * Auth callout settings.
      *
      * @param issuer Public key of the account that signs the responses.
      * @param account Account of the auth callout service. The default account if not set.
@@ -133,7 +133,7 @@ record AdditionalProperties(
             @DefaultValue List<String> allowedAccounts) {}
 
     /**
-     * User, with what tells it from the others.
+     * User, identified by its name or NKey.
      *
      * @param user Name of the user.
      * @param nkey Public NKey.
@@ -164,35 +164,35 @@ record AdditionalProperties(
     }
 
     /**
-     * What the connections of an account may use.
+     * Connection limits of an account.
      *
      * @param maxLeafnodes Maximum number of leaf node connections. No limit by default.
      */
     record AccountLimits(@DefaultValue("-1") int maxLeafnodes) {}
 
     /**
-     * JetStream of the server.
+     * JetStream settings of the server.
      *
      * @param extensionHint Whether a leaf node joins the JetStream cluster of its hub: will-extend or no-extend.
      */
     record JetStream(@DefaultValue("none") ExtensionHint extensionHint) {}
 
     /**
-     * Port beside that of clients.
+     * Listener other than the client listener.
      *
      * @param tls TLS settings of the port.
      */
     record Port(@DefaultValue @NestedConfigurationProperty Tls tls) {}
 
     /**
-     * TLS of a port.
+     * TLS settings of a listener.
      *
      * @param ocspPeer OCSP verification of peer certificates.
      */
     record Tls(@NestedConfigurationProperty @Nullable OcspPeer ocspPeer) {}
 
     /**
-     * Check whether the certificates of those who connect were revoked.
+     * OCSP revocation check of peer certificates.
      *
      * @param verify Whether to check peer certificates with their OCSP responders.
      * @param caTimeout Timeout for an OCSP responder.

@@ -18,7 +18,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 /**
  * All properties of the broker, from one binding.
  *
- * @param sources what they were bound from, with the names and short forms of {@code nats.conf} translated
+ * @param sources the property sources, with the names and short forms of {@code nats.conf} translated
  * @param binder reads these sources
  */
 record BoundProperties(
@@ -38,7 +38,7 @@ record BoundProperties(
             "log.syslog",
             "log.remote-syslog");
 
-    /** @param handler checks the properties; it sees both records as one binding, so that a name is unknown only if neither has it */
+    /** @param handler checks the properties; it treats both records as one binding, so a name is unknown only if neither has it */
     static BoundProperties bind(
             Iterable<ConfigurationPropertySource> written, PlaceholdersResolver placeholders, BindHandler handler) {
         List<ConfigurationPropertySource> sources = new ArrayList<>();
@@ -56,7 +56,10 @@ record BoundProperties(
             }
         };
         BindHandler secondPart = new AbstractBindHandler(whole) {
-            /** A user without name and NKey is a gap in the lists of this part; the mapping of the first part refuses it in better words. */
+            /**
+             * A user without a name or NKey leaves a gap in the lists of this record. The mapping of the main record rejects it with a clearer
+             * message.
+             */
             @Override
             public @Nullable Object onFailure(
                     ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error)
@@ -80,7 +83,7 @@ record BoundProperties(
         return sources.stream().anyMatch(source -> source.getConfigurationProperty(name) != null);
     }
 
-    /** For a broker in an application, which has a log and a process of its own. */
+    /** Warns of properties that have no effect on a broker in an application, which manages its own log and process. */
     void warnOfProcessProperties() {
         OF_THE_PROCESS.stream()
                 .filter(this::isSet)

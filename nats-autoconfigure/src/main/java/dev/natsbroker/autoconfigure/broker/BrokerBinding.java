@@ -17,8 +17,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Makes the beans of the broker's properties from {@link BoundProperties}. Spring Boot's own binder cannot be given other sources, and
- * converters for it would change how the application's properties are read, too. Used by the thread that creates the beans.
+ * Creates the broker's properties beans from {@link BoundProperties}. Spring Boot's own binder cannot be given other sources, and registering
+ * converters with it would also change how the application's properties are read. Used by the thread that creates the beans.
  */
 final class BrokerBinding implements ConfigurationPropertiesBindHandlerAdvisor {
     private final ConfigurableEnvironment environment;
@@ -45,7 +45,7 @@ final class BrokerBinding implements ConfigurationPropertiesBindHandlerAdvisor {
                 if (bound == null) {
                     bound = BoundProperties.bind(context.getSources(), placeholders(context), parent);
                 }
-                return null; // Spring Boot then binds nothing, and asks onCreate
+                return null; // Spring Boot then binds nothing and calls onCreate
             }
 
             @Override

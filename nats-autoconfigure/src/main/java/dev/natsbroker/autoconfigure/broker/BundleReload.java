@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
-/** Gives the keys of a reloaded SSL bundle to all ports and leaf node remotes that use it, in one reload of the broker. Immutable. */
+/** Applies a reloaded SSL bundle to all listeners and leaf node remotes that use it, in a single reload of the broker. Immutable. */
 final class BundleReload {
     private final NatsBrokerProperties properties;
     private final String bundle;
@@ -48,14 +48,14 @@ final class BundleReload {
                                         running -> new BundleReload(properties, name, reloaded).applyTo(running))));
     }
 
-    /** Empty also where the file or a customizer has replaced the bundle by files. */
+    /** Also empty if the configuration file or a customizer has replaced the bundle with files. */
     private static Optional<String> bundleOf(NatsBrokerProperties.@Nullable Tls properties, @Nullable TlsOptions used) {
         return properties == null || used == null || used.keyMaterial() == null
                 ? Optional.empty()
                 : Optional.ofNullable(NatsBrokerOptionsMapper.textOrNull(properties.bundle()));
     }
 
-    /** Not by the place in the list, since remotes may be disabled, or added by a customizer. */
+    /** Does not match by list index, since remotes may be disabled, or added by a customizer. */
     private static NatsBrokerProperties.@Nullable Tls tlsOf(
             NatsBrokerProperties properties, LeafRemoteOptions options) {
         for (LeafNodesProperties.Remote remote : properties.leafNodes().remotes()) {

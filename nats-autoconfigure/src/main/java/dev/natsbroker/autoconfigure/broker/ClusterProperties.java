@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.Name;
 
 /**
- * Cluster that the server belongs to. Its text leaves the secrets out.
+ * Cluster that the server belongs to. Its string form omits secrets.
  *
  * @param name Name of the cluster. Adopted from the other servers by default.
  * @param host Address to bind to.
@@ -57,7 +57,7 @@ public record ClusterProperties(
     @ConstructorBinding
     public ClusterProperties {}
 
-    /** @deprecated has the properties of version 0.2.0, and defaults for later ones: use the constructor with all components */
+    /** @deprecated takes the properties of version 0.2.0 and uses defaults for newer ones; use the canonical constructor */
     @Deprecated(since = "0.3.0")
     public ClusterProperties(
             @Nullable String name,
@@ -100,7 +100,7 @@ public record ClusterProperties(
     }
 
     /**
-     * Subjects that the servers of a cluster exchange messages of.
+     * Subjects allowed on routes.
      *
      * @param imported Subjects to receive from other servers.
      * @param exported Subjects to send to other servers.

@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The keys of {@code nats.conf} whose property has another name, and those that only give a warning here as there. */
+/** The {@code nats.conf} keys whose property has a different name, and the keys that only cause a warning, as they do in a file. */
 final class ConfNames {
     static final String LEAF_NODES = "/leafnodes";
     static final String ACCOUNT = "/accounts/[^/]+";
@@ -17,9 +17,9 @@ final class ConfNames {
             "(?:" + USER + "/permissions|(?:/authorization|" + ACCOUNT + ")/defaultpermissions)";
     static final String PORT = "/websocket|/cluster|/gateway|" + LEAF_NODES;
 
-    /** In the order in which they apply: the name of a block comes before those in it. */
+    /** In order of application: a block is renamed before the keys in it. */
     private static final List<Block> RENAMED = List.of(
-            // NATS_BROKER_LEAF_NODES_LISTEN has no dashes that tell where an element ends.
+            // NATS_BROKER_LEAF_NODES_LISTEN has no dashes to show where an element ends.
             Block.of("", "leaf.nodes=leaf-nodes"),
             Block.of("", """
                     ping-interval=ping.interval ping-max=ping.max
@@ -61,7 +61,7 @@ final class ConfNames {
 
     private ConfNames() {}
 
-    /** The name of the property. */
+    /** Translates a name to the name of its property. */
     static WrittenName resolve(WrittenName written) {
         WrittenName name = written;
         for (Block block : RENAMED) {
@@ -75,7 +75,7 @@ final class ConfNames {
         return WITHOUT_EFFECT.matcher(name.path()).matches();
     }
 
-    /** @param names the names of properties by the paths of keys */
+    /** @param names property names by key path */
     private record Block(Pattern path, Map<String, String> names) {
 
         static Block of(String path, String pairs) {

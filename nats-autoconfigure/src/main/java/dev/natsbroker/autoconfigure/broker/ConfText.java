@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.ObjectUtils;
 
 /**
- * Properties as lines of a {@code nats.conf}, so that its reader checks them and gives them their meaning. Errors and warnings name the
- * property in place of the line. Belongs to the thread of one mapping.
+ * Renders properties as {@code nats.conf} lines, so that the configuration parser validates and interprets them. Errors and warnings name the
+ * property instead of the line. Confined to the thread of one mapping.
  */
 final class ConfText {
     private static final Logger LOGGER = LoggerFactory.getLogger(NatsBrokerOptionsMapper.class);
@@ -30,7 +30,7 @@ final class ConfText {
     private final List<String> properties = new ArrayList<>();
     private final StringBuilder text = new StringBuilder();
 
-    /** Adds a key of the top level, unless the value is null or empty. */
+    /** Adds a top-level key, unless the value is null or empty. */
     ConfText add(String property, String key, @Nullable Object value) {
         if (!isEmpty(value)) {
             properties.add(property);
@@ -73,9 +73,9 @@ final class ConfText {
     }
 
     /**
-     * The options that the lines ask for, over {@code base}.
+     * Parses the lines and applies them on top of {@code base}.
      *
-     * @throws IllegalArgumentException if a value is wrong
+     * @throws IllegalArgumentException if a value is invalid
      */
     BrokerOptions read(BrokerOptions base) {
         if (properties.isEmpty()) {
@@ -87,7 +87,7 @@ final class ConfText {
             loaded.notes().forEach(note -> LOGGER.warn(named(note)));
             return loaded.options();
         } catch (ConfigException e) {
-            // Without the cause, whose lines are of no file.
+            // Omits the cause, whose line numbers refer to no real file.
             throw new IllegalArgumentException(
                     e.errors().stream().map(this::named).collect(Collectors.joining("\n")));
         }

@@ -3,7 +3,7 @@ package dev.natsbroker.autoconfigure.broker;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
-/** Blocks of properties in which nothing is set, for the constructors of earlier versions. */
+/** Property blocks with default values, for the constructors of earlier versions. */
 final class Defaults {
     private Defaults() {}
 

@@ -13,9 +13,9 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * A broker for the application itself, such as during development: on a free local port, with JetStream in a temporary folder,
- * unless the properties or the configuration file say otherwise. The application's connection finds it by itself. A broker that
- * {@code nats.broker.enabled} runs although servers are named is just as private.
+ * Configures a broker for the application's own use, for example during development. It listens on a random local port and stores JetStream
+ * data in a temporary directory, unless the properties or the configuration file override that. The application connects to it automatically.
+ * A broker that runs because of {@code nats.broker.enabled} although servers are configured is just as private.
  */
 @Configuration(proxyBeanMethods = false)
 @Conditional(EmbeddedMode.Wanted.class)

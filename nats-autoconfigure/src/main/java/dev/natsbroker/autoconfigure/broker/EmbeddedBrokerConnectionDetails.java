@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * Leads the application's connection to its own broker, which is started if somebody connects before its phase has come. All but the
- * address is what the properties say.
+ * Points the application's connection at its embedded broker, and starts the broker if a bean connects before the broker's lifecycle phase.
+ * Everything except the address comes from the properties.
  */
 final class EmbeddedBrokerConnectionDetails extends PropertiesNatsConnectionDetails {
     private final NatsBrokerLifecycle lifecycle;
@@ -27,7 +27,7 @@ final class EmbeddedBrokerConnectionDetails extends PropertiesNatsConnectionDeta
     @Override
     public List<String> getServers() {
         if (lifecycle.startEarly()) {
-            // Beans that are made from now on may want it, before the event of the start.
+            // Beans created from now on may need the port before the started event is published.
             port.tell(lifecycle.broker());
         }
         return List.of(lifecycle.broker().clientUri().toString());

@@ -2,7 +2,7 @@ package dev.natsbroker.autoconfigure.broker;
 
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 
-/** Sets what an embedded broker has by default, where no property says otherwise. A configuration file is read after it. */
+/** Applies the defaults of an embedded broker where no property is set. A configuration file is applied afterwards. */
 final class EmbeddedBrokerOptions {
     private static final String LOCALHOST = "127.0.0.1";
 

@@ -7,15 +7,15 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.StringUtils;
 
-/** When an application has a broker for itself. */
+/** Determines when an application runs an embedded broker. */
 public enum EmbeddedMode {
     /** Never. */
     FALSE,
 
-    /** Unless {@code nats.servers} says where its servers are: a profile for production only has to name them. */
+    /** Unless {@code nats.servers} is set, so a production profile only has to list its servers. */
     TRUE,
 
-    /** Also then: the application's connection goes to its own broker, and {@code nats.servers} is left out of account. */
+    /** Always: the application connects to its embedded broker, and {@code nats.servers} is ignored. */
     ALWAYS;
 
     private static final String PROPERTY = NatsBrokerProperties.PREFIX + ".embedded";
@@ -30,7 +30,7 @@ public enum EmbeddedMode {
         return StringUtils.hasText(String.join("", servers));
     }
 
-    /** The application wants a broker for itself, whether its connection goes there or not. */
+    /** Matches if an embedded broker is requested, whether or not the application connects to it. */
     static final class Wanted implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
@@ -38,7 +38,7 @@ public enum EmbeddedMode {
         }
     }
 
-    /** The application's connection goes to its own broker. */
+    /** Matches if the application connects to its embedded broker. */
     static final class InUse implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
@@ -47,7 +47,7 @@ public enum EmbeddedMode {
         }
     }
 
-    /** The broker gives way to servers. */
+    /** Matches if configured servers take precedence over the embedded broker. */
     static final class Overruled implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {

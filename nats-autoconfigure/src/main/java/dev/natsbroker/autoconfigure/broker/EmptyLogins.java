@@ -9,8 +9,8 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /**
- * Rejects a port that is open to everybody although a property of its login is set, typically to a placeholder that resolves to
- * nothing. An empty property beside another login is as good as none, so this looks at the final options.
+ * Rejects a listener that requires no authentication although one of its credential properties is set, typically to a placeholder that
+ * resolves to an empty string. An empty property next to other credentials counts as unset, so this checks the final options.
  */
 final class EmptyLogins {
     private final Binder binder;
@@ -19,7 +19,7 @@ final class EmptyLogins {
         this.binder = binder;
     }
 
-    /** @throws IllegalArgumentException if such a port is open */
+    /** @throws IllegalArgumentException if such a listener requires no authentication */
     void check(BrokerOptions options) {
         if (!hasLogin(options.authorization()) && options.allUsers().findAny().isEmpty()) {
             checkClientPorts(options);
@@ -36,7 +36,7 @@ final class EmptyLogins {
         }
     }
 
-    /** The ports that fall back on the login of clients, when there is none. */
+    /** Checks the listeners that fall back to the client credentials, when there are none. */
     private void checkClientPorts(BrokerOptions options) {
         if (!verifies(options.tls()) || options.allowNonTls()) {
             requireUnset(

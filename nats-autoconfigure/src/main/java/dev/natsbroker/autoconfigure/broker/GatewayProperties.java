@@ -8,7 +8,7 @@ import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Connections to other clusters, which form a super-cluster. Its text leaves the secrets out.
+ * Connections to other clusters, which form a super-cluster. Its string form omits secrets.
  *
  * @param name Name of the cluster that this server belongs to.
  * @param host Address to bind to.
@@ -41,7 +41,7 @@ public record GatewayProperties(
     @ConstructorBinding
     public GatewayProperties {}
 
-    /** @deprecated has the properties of version 0.2.0, and defaults for later ones: use the constructor with all components */
+    /** @deprecated takes the properties of version 0.2.0 and uses defaults for newer ones; use the canonical constructor */
     @Deprecated(since = "0.3.0")
     public GatewayProperties(
             @Nullable String name,
@@ -71,7 +71,7 @@ public record GatewayProperties(
     }
 
     /**
-     * Another cluster.
+     * Remote cluster.
      *
      * @param name Name of the cluster.
      * @param urls URLs of some of its servers, such as nats://host:7222.

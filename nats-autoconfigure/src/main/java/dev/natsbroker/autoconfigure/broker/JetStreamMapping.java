@@ -12,7 +12,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.util.unit.DataSize;
 
-/** Turns the properties of JetStream into options. */
+/** Maps the JetStream properties to options. */
 final class JetStreamMapping {
     private static final String ALWAYS = "always";
     private static final ConfigurationPropertyName BLOCK =
@@ -37,7 +37,7 @@ final class JetStreamMapping {
                 .lanes(jetStream.lanes());
     }
 
-    /** As in a file, the block switches JetStream on unless it says otherwise. */
+    /** As in nats.conf, the presence of the block enables JetStream unless the block disables it. */
     static void enableIfConfigured(BrokerOptionsBuilder options, Iterable<ConfigurationPropertySource> sources) {
         boolean isConfigured = false;
         for (ConfigurationPropertySource source : sources) {
@@ -51,7 +51,7 @@ final class JetStreamMapping {
         }
     }
 
-    /** As in a file: {@code always} or an interval, of which zero stands for the default. */
+    /** As in nats.conf: {@code always} or an interval, where zero means the default. */
     private static void sync(JetStreamOptions.Builder options, String text) {
         if (text.isBlank() || text.strip().equalsIgnoreCase(ALWAYS)) {
             options.syncAlways(true);
@@ -85,7 +85,7 @@ final class JetStreamMapping {
                         batch.maxInflightPerStream(), batch.maxInflightTotal(), batch.maxMsgs(), batch.timeout()));
     }
 
-    /** JetStream of an account; null if it has none. */
+    /** The JetStream options of an account; null if JetStream is not enabled for it. */
     static @Nullable JetStreamAccountOptions account(
             String path, NatsBrokerProperties.@Nullable AccountJetStream limits) {
         if (limits == null || !limits.enabled()) {
@@ -109,7 +109,7 @@ final class JetStreamMapping {
                 : NatsBrokerOptionsMapper.bytes("jetstream." + name, size, Long.MAX_VALUE);
     }
 
-    /** As in a file, -1 is no limit for an account. */
+    /** As in nats.conf, -1 means no limit for an account. */
     private static long size(String name, @Nullable DataSize size) {
         return size == null || size.toBytes() == JetStreamAccountOptions.UNLIMITED
                 ? JetStreamAccountOptions.UNLIMITED

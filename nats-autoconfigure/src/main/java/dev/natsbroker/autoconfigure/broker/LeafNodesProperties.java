@@ -9,7 +9,7 @@ import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Leaf nodes: servers that extend this one, and servers that this one extends.
+ * Inbound and outbound leaf node connections.
  *
  * @param host Address to bind to.
  * @param port Leaf node port. Use 0 to disable it, or -1 for a random port.
@@ -46,7 +46,7 @@ public record LeafNodesProperties(
     @ConstructorBinding
     public LeafNodesProperties {}
 
-    /** @deprecated has the properties of version 0.2.0, and defaults for later ones: use the constructor with all components */
+    /** @deprecated takes the properties of version 0.2.0 and uses defaults for newer ones; use the canonical constructor */
     @Deprecated(since = "0.3.0")
     public LeafNodesProperties(
             String host,
@@ -78,7 +78,7 @@ public record LeafNodesProperties(
     }
 
     /**
-     * User of leaf nodes. Its text leaves the secret out.
+     * Leaf node user. Its string form omits the password.
      *
      * @param user Name of the user.
      * @param password Password, plain or bcrypt.
@@ -99,7 +99,7 @@ public record LeafNodesProperties(
         @ConstructorBinding
         public User {}
 
-        /** @deprecated has the properties of version 0.2.0, and defaults for later ones: use the constructor with all components */
+        /** @deprecated takes the properties of version 0.2.0 and uses defaults for newer ones; use the canonical constructor */
         @Deprecated(since = "0.3.0")
         public User(
                 @Nullable String user,
@@ -117,7 +117,7 @@ public record LeafNodesProperties(
     }
 
     /**
-     * Server, or one of several of a cluster, that this server connects to. Its text leaves the secrets out.
+     * Remote server or cluster that this server connects to as a leaf node. Its string form omits secrets.
      *
      * @param urls URLs of the remote, such as nats-leaf://host:7422. Tried in turn.
      * @param account Local account of the connection. The default account if not set.
@@ -156,7 +156,7 @@ public record LeafNodesProperties(
         @ConstructorBinding
         public Remote {}
 
-        /** @deprecated has the properties of version 0.2.0, and defaults for later ones: use the constructor with all components */
+        /** @deprecated takes the properties of version 0.2.0 and uses defaults for newer ones; use the canonical constructor */
         @Deprecated(since = "0.3.0")
         public Remote(
                 List<String> urls,

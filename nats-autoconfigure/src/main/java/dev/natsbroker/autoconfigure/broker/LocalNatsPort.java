@@ -6,7 +6,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 
-/** Puts the port of the broker into the environment, as {@value #PROPERTY}. */
+/** Exposes the broker's port in the environment as {@value #PROPERTY}. */
 final class LocalNatsPort implements ApplicationListener<NatsBrokerStartedEvent> {
     static final String PROPERTY = "local.nats.port";
 

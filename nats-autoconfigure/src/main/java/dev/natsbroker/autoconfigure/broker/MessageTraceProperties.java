@@ -3,7 +3,7 @@ package dev.natsbroker.autoconfigure.broker;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Tracing of the messages of an account whose traceparent header says that they are sampled.
+ * Tracing of an account's messages that have a sampled traceparent header.
  *
  * @param dest Subject for trace events.
  * @param sampling Percentage of sampled messages to trace.

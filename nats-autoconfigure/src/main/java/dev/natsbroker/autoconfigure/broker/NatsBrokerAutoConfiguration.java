@@ -27,11 +27,10 @@ import org.springframework.context.annotation.Import;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Runs a broker in the application if {@code nats.broker.enabled} or {@code nats.broker.embedded} says so, unless there is one
- * already.
+ * Runs a broker in the application if {@code nats.broker.enabled} or {@code nats.broker.embedded} enables it, unless there is one already.
  *
- * <p>The options come from {@link NatsBrokerProperties}, the configuration file that these name, and
- * {@link NatsBrokerOptionsCustomizer} beans, or from a {@link BrokerOptions} bean in place of all that.
+ * <p>The options come from {@link NatsBrokerProperties}, the configuration file that they name, and {@link NatsBrokerOptionsCustomizer} beans,
+ * unless a {@link BrokerOptions} bean replaces all of these.
  */
 @AutoConfiguration(
         after = SslAutoConfiguration.class,
@@ -89,7 +88,7 @@ public final class NatsBrokerAutoConfiguration {
         return new LocalNatsPort(environment);
     }
 
-    /** Somebody wants a broker. */
+    /** Matches if a broker is requested. */
     static final class OnWish extends AnyNestedCondition {
         OnWish() {
             super(ConfigurationPhase.PARSE_CONFIGURATION);
@@ -118,7 +117,7 @@ public final class NatsBrokerAutoConfiguration {
     @ConditionalOnClass(HealthIndicator.class)
     static class HealthConfiguration {
 
-        // Not on the class: its condition comes from the library that may be absent.
+        // The condition is not on the class, because it comes from the library that may be absent.
         @Bean
         @ConditionalOnEnabledHealthIndicator("nats-broker")
         @ConditionalOnMissingBean(name = "natsBrokerHealthIndicator")

@@ -15,13 +15,13 @@ import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
 /**
- * The health of a broker: up while it accepts clients, out of service in lame duck mode, down when it does not run or JetStream has
- * problems: streams that cannot be read, failed writes, a full disk.
+ * Health indicator for a broker. Reports up while it accepts clients, out of service in lame duck mode, and down if it is not running or
+ * JetStream has problems: unreadable streams, failed writes or a full disk.
  */
 public final class NatsBrokerHealthIndicator extends AbstractHealthIndicator {
     private final Supplier<@Nullable NatsBroker> broker;
 
-    /** @param broker the broker at the time it is asked for; null if there is none */
+    /** @param broker supplies the current broker, or null if there is none */
     public NatsBrokerHealthIndicator(Supplier<@Nullable NatsBroker> broker) {
         this.broker = broker;
     }
@@ -57,7 +57,7 @@ public final class NatsBrokerHealthIndicator extends AbstractHealthIndicator {
                 .withDetail("clientUri", current.clientUri().toString());
     }
 
-    /** Names of those that are connected now: an operator knows how many there should be. */
+    /** Adds the names of the currently connected servers. An operator knows how many there should be. */
     private static void addServers(Health.Builder builder, ServersView servers) {
         String cluster = servers.clusterName();
         if (cluster != null) {

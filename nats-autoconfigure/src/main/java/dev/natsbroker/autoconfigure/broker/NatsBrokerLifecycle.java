@@ -12,13 +12,13 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Runs the broker while the application context runs. It starts in {@link #PHASE}, before everything that may connect to it, and
- * stops after that. Each start makes a new broker from the same options.
+ * Runs the broker while the application context runs. It starts in {@link #PHASE}, before everything that may connect to it, and stops after
+ * those beans. Each start creates a new broker from the same options.
  *
- * <p>Thread-safe; starts and stops happen one at a time under a lock.
+ * <p>Thread-safe; starts and stops are serialized by a lock.
  */
 public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean {
-    /** The phase of the broker, {@value}: half of all negative ones lie before it, and all that clients use after it. */
+    /** The lifecycle phase of the broker, {@value}. Half of the negative phases precede it, and all phases that clients use follow it. */
     public static final int PHASE = Integer.MIN_VALUE / 2;
 
     private static final Logger log = LoggerFactory.getLogger(NatsBrokerLifecycle.class);
@@ -27,16 +27,16 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
     private final ApplicationEventPublisher events;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile @Nullable NatsBroker broker;
-    /** Started for somebody who connects while beans are still made; those who want to know of it may not be there yet. */
+    /** Whether the broker was started for a connection during bean creation, when event listeners may not exist yet. */
     private volatile boolean early;
 
-    /** A broker with these options, which tells its start and stop as events. */
+    /** Creates a lifecycle for a broker with these options, which publishes started and stopped events. */
     public NatsBrokerLifecycle(BrokerOptions options, ApplicationEventPublisher events) {
         this.options = options;
         this.events = events;
     }
 
-    /** Starts the broker unless it runs; it accepts clients when this returns. */
+    /** Starts the broker unless it is running. It accepts clients when this method returns. */
     @Override
     public void start() {
         lock.lock();
@@ -51,7 +51,7 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
         }
     }
 
-    /** Starts the broker unless it runs, and leaves it to {@link #start} in its phase to tell of it; whether it has not told yet. */
+    /** Starts the broker unless it is running, and leaves the started event to {@link #start}. Returns whether that event is still pending. */
     boolean startEarly() {
         lock.lock();
         try {
@@ -75,16 +75,16 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
     }
 
     /**
-     * Uses other keys from now on, for new connections; those that are there stay.
+     * Switches new connections to other TLS keys. Existing connections stay open.
      *
-     * @param withKeys puts the keys into the options that are in force
+     * @param withKeys applies the keys to the current options
      */
     void useKeys(UnaryOperator<BrokerOptions> withKeys) {
         lock.lock();
         try {
             NatsBroker running = broker;
             if (running != null && running.isRunning()) {
-                // What is in force now, which somebody may have reloaded since the start.
+                // Uses the current options, which may have been reloaded since the start.
                 running.reload(withKeys.apply(running.options()));
             }
             options = withKeys.apply(options);
@@ -96,7 +96,7 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
         }
     }
 
-    /** Stops the broker if it runs. */
+    /** Stops the broker if it is running. */
     @Override
     public void stop() {
         lock.lock();
@@ -119,7 +119,7 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
         return running;
     }
 
-    /** Stops a broker that the context did not stop, for instance because the context failed to come up. */
+    /** Stops a broker that the context did not stop, for instance because the context failed to start. */
     @Override
     public void destroy() {
         lock.lock();
@@ -142,14 +142,14 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
         return PHASE;
     }
 
-    /** No: clients would lose their connections, and a free port would change. */
+    /** Returns false: clients would lose their connections, and a random port would change. */
     @Override
     public boolean isPauseable() {
         return false;
     }
 
     /**
-     * The broker.
+     * Returns the broker.
      *
      * @throws IllegalStateException if it has not been started
      */

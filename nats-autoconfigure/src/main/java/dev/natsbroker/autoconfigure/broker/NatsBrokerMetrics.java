@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 
-/** Registers the meters of the broker when it starts, and removes them when it stops: after a restart they are another broker's. */
+/** Registers the broker's meters when it starts and removes them when it stops, because a restart creates a new broker. */
 final class NatsBrokerMetrics implements ApplicationListener<ApplicationEvent> {
     private final MeterRegistry registry;
     private List<Meter> meters = List.of();
@@ -32,7 +32,7 @@ final class NatsBrokerMetrics implements ApplicationListener<ApplicationEvent> {
                     .toList();
         } else if (event instanceof NatsBrokerStoppedEvent) {
             if (bound != null) {
-                bound.close(); // those of streams came and went meanwhile
+                bound.close(); // stream meters have been added and removed since binding
                 bound = null;
             }
             meters.forEach(registry::remove);

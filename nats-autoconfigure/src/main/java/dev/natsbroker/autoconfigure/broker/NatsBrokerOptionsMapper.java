@@ -36,24 +36,27 @@ import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
-/** Turns properties into the options of a broker. Immutable. */
+/** Maps properties to broker options. Immutable. */
 public final class NatsBrokerOptionsMapper {
     private static final Logger LOGGER = LoggerFactory.getLogger(NatsBrokerOptionsMapper.class);
 
     private final TlsMapping tls;
 
-    /** @param sslBundles finds an SSL bundle by its name; fails if there is none */
+    /**
+     * Creates a mapper.
+     *
+     * @param sslBundles looks up an SSL bundle by name; throws if there is none
+     */
     public NatsBrokerOptionsMapper(Function<String, SslBundle> sslBundles) {
         this.tls = new TlsMapping(sslBundles);
     }
 
     /**
-     * The options that the properties of an environment ask for, without any application context. SSL bundles are those of
-     * {@code spring.ssl.bundle}.
+     * Builds options from the properties of an environment, without an application context. SSL bundles come from {@code spring.ssl.bundle}.
      *
-     * @throws org.springframework.boot.context.properties.bind.BindException if a property is unknown, has a wrong type, or would not be
-     *     read as it is written
-     * @throws IllegalArgumentException if a value is out of its range, or contradicts another one, or is an empty login
+     * @throws org.springframework.boot.context.properties.bind.BindException if a property is unknown, has a wrong type, or would not be read
+     *     as it is written
+     * @throws IllegalArgumentException if a value is out of range, contradicts another value, or is an empty credential
      * @throws dev.natsbroker.broker.config.conf.ConfigException if the configuration file cannot be read or has errors
      */
     public static BrokerOptions bind(Environment environment) {
@@ -86,17 +89,17 @@ public final class NatsBrokerOptionsMapper {
     }
 
     /**
-     * The options that these properties ask for; the configuration file that they name wins over them. Operator mode, auth callout, proxies and
-     * OCSP are not among them: {@link #bind} reads all properties.
+     * Builds options from these properties. The configuration file that they name takes precedence. Operator mode, auth callout, proxies and
+     * OCSP are not included: {@link #bind} reads all properties.
      *
-     * @throws IllegalArgumentException if a value is out of its range, or contradicts another one
+     * @throws IllegalArgumentException if a value is out of range or contradicts another value
      * @throws dev.natsbroker.broker.config.conf.ConfigException if the configuration file cannot be read or has errors
      */
     public BrokerOptions map(NatsBrokerProperties properties) {
         return map(properties, Defaults.of(AdditionalProperties.class), builder -> {});
     }
 
-    /** The same with {@code defaults}, which add to the properties; the file wins over both. */
+    /** Builds options from the properties and {@code defaults}, which supplement them. The file takes precedence over both. */
     BrokerOptions map(
             NatsBrokerProperties properties, AdditionalProperties additional, Consumer<BrokerOptionsBuilder> defaults) {
         BrokerOptionsBuilder builder = withoutFile(properties, additional);
@@ -164,7 +167,7 @@ public final class NatsBrokerOptionsMapper {
                 .featureFlags(properties.featureFlags());
     }
 
-    /** As in a file, zero stands for the default, except for connections, of which it means none. */
+    /** As in nats.conf, zero means the default, except for connections, where it means none. */
     private static LimitOptions.Builder limits(LimitOptions.Builder limits, NatsBrokerProperties properties) {
         LimitOptions defaults = LimitOptions.defaults();
         int connections = properties.maxConnections();
@@ -196,7 +199,7 @@ public final class NatsBrokerOptionsMapper {
                 .lameDuckGracePeriod(lameDuck.gracePeriod());
     }
 
-    /** As in a file, verbose traces and those of headers switch the trace on. */
+    /** As in nats.conf, verbose tracing and header tracing also enable tracing. */
     private static LogOptions.Builder log(LogOptions.Builder log, NatsBrokerProperties.Log properties) {
         return log.debug(properties.debug())
                 .trace(properties.trace() || properties.traceVerbose() || properties.traceHeaders())
@@ -230,7 +233,7 @@ public final class NatsBrokerOptionsMapper {
         return new JetStreamMeterOptions(meters.enabled(), meters.maxStreams(), meters.maxConsumers());
     }
 
-    /** The reader of files checks this by itself; here the two kinds may come from different sources. */
+    /** The configuration parser checks this too, but here the two kinds of credentials may come from different sources. */
     private static void requireOneKindOfLogin(BrokerOptions options) {
         AuthorizationOptions authorization = options.authorization();
         boolean user = authorization.user() != null;
@@ -266,12 +269,12 @@ public final class NatsBrokerOptionsMapper {
         return value == 0 ? defaultValue : value;
     }
 
-    /** As in a file, zero stands for the default. */
+    /** As in nats.conf, zero means the default. */
     static @Nullable Duration durationOrNull(@Nullable Duration duration) {
         return duration == null || duration.isZero() ? null : duration;
     }
 
-    /** An empty text is as good as none: a placeholder that resolves to nothing leaves one. */
+    /** An empty string counts as unset, because a placeholder may resolve to one. */
     static @Nullable String textOrNull(@Nullable String text) {
         return StringUtils.hasText(text) ? text : null;
     }

@@ -17,8 +17,8 @@ import org.springframework.boot.context.properties.bind.Name;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Options of a broker that runs in the application. They are named after the keys of {@code nats.conf}, which have the same
- * meaning, defaults and limits. An unknown name is an error: a misspelt {@code authorization} must not leave the broker open.
+ * Options of a broker that runs in the application. They are named after the keys of {@code nats.conf}, which have the same meaning, defaults
+ * and limits. An unknown name is an error: a misspelled {@code authorization} must not leave the broker open.
  *
  * @param enabled Whether to run a broker in the application.
  * @param embeddedMode Whether to run a broker for the application's own use, on a random local port and with JetStream. Ignored if
@@ -121,14 +121,14 @@ public record NatsBrokerProperties(
         @DefaultValue @NestedConfigurationProperty LeafNodesProperties leafNodes,
         @DefaultValue @NestedConfigurationProperty GatewayProperties gateway) {
 
-    /** What the names of the properties start with. */
+    /** Prefix of the property names. */
     public static final String PREFIX = "nats.broker";
 
     /** The constructor that Spring Boot binds. */
     @ConstructorBinding
     public NatsBrokerProperties {}
 
-    /** @deprecated has the properties of version 0.1.0, and defaults for later ones: bind them, for instance by {@link NatsBrokerOptionsMapper#bind} */
+    /** @deprecated takes only the properties of version 0.1.0; bind them instead, for example with {@link NatsBrokerOptionsMapper#bind} */
     @Deprecated(since = "0.3.0")
     public NatsBrokerProperties(
             boolean enabled,
@@ -225,13 +225,13 @@ public record NatsBrokerProperties(
                 Defaults.of(GatewayProperties.class));
     }
 
-    /** Whether there is a broker for the application itself, as long as no servers are named. */
+    /** Whether an embedded broker runs when no servers are configured. */
     public boolean embedded() {
         return embeddedMode != EmbeddedMode.FALSE;
     }
 
     /**
-     * Checks of idle connections.
+     * Detection of stale connections.
      *
      * @param interval Interval between the server's PINGs.
      * @param max Number of unanswered PINGs before a connection is stale.
@@ -241,7 +241,7 @@ public record NatsBrokerProperties(
             @DefaultValue("2") int max) {}
 
     /**
-     * Stop that gives clients time to move on.
+     * Graceful shutdown that gives clients time to reconnect elsewhere.
      *
      * @param duration Period over which lame duck mode closes the clients.
      * @param gracePeriod Delay before the first client is closed.
@@ -251,8 +251,7 @@ public record NatsBrokerProperties(
             @DefaultValue("10s") Duration gracePeriod) {}
 
     /**
-     * What is logged. In an application the lines go to its own log; where they are written and how they look is only for the
-     * server process.
+     * Logging settings. Destination and format apply only to the server process; in an application, the broker uses the application's log.
      *
      * @param debug Whether to log debug output.
      * @param trace Whether to trace the protocol.
@@ -282,7 +281,7 @@ public record NatsBrokerProperties(
             @DefaultValue("0B") DataSize maxTracedMessageLength) {}
 
     /**
-     * Users of the default account. Its text leaves the secrets out.
+     * Users of the default account. Its string form omits secrets.
      *
      * @param user Name of the single user.
      * @param password Password of the single user, plain or bcrypt.
@@ -306,7 +305,7 @@ public record NatsBrokerProperties(
     }
 
     /**
-     * User with a name and a password or with an NKey. Its text leaves the secret out.
+     * User with a name and a password or with an NKey. Its string form omits the password.
      *
      * @param user Name of the user.
      * @param password Password, plain or bcrypt.
@@ -328,7 +327,7 @@ public record NatsBrokerProperties(
     }
 
     /**
-     * What a user may publish and subscribe to.
+     * Permissions of a user.
      *
      * @param publish Publish permissions.
      * @param subscribe Subscribe permissions. An entry is a subject, or a subject and a queue group.
@@ -340,7 +339,7 @@ public record NatsBrokerProperties(
             @Nullable AllowResponses allowResponses) {}
 
     /**
-     * Allowed and denied subjects. What is denied is refused even if it is allowed, too.
+     * Allowed and denied subjects. Deny takes precedence over allow.
      *
      * @param allow Allowed subjects. All by default.
      * @param deny Denied subjects.
@@ -349,7 +348,7 @@ public record NatsBrokerProperties(
             @DefaultValue List<String> allow, @DefaultValue List<String> deny) {}
 
     /**
-     * Permission to answer received requests.
+     * Permission to respond to received requests.
      *
      * @param max Maximum number of responses to a request. Use -1 for no limit.
      * @param expires Time for which a response is allowed. Use a negative value for no limit.
@@ -358,7 +357,7 @@ public record NatsBrokerProperties(
             @DefaultValue("1") int max, @DefaultValue("2m") Duration expires) {}
 
     /**
-     * Account, whose subjects are apart from those of all others.
+     * Account: an isolated subject space.
      *
      * @param users Users of the account.
      * @param defaultPermissions Permissions of users without their own.
@@ -383,7 +382,7 @@ public record NatsBrokerProperties(
         @ConstructorBinding
         public Account {}
 
-        /** @deprecated makes an account of version 0.1.0, which shares nothing: use the constructor with all components */
+        /** @deprecated creates an account as in version 0.1.0, without exports or imports; use the canonical constructor */
         @Deprecated(since = "0.3.0")
         public Account(
                 List<User> users,
@@ -396,7 +395,7 @@ public record NatsBrokerProperties(
     }
 
     /**
-     * What the connections of an account may use.
+     * Connection limits of an account.
      *
      * @param maxConnections Maximum number of client connections. No limit by default.
      * @param maxSubscriptions Maximum number of subscriptions of a connection. No limit by default.
@@ -420,7 +419,7 @@ public record NatsBrokerProperties(
         @ConstructorBinding
         public Metrics {}
 
-        /** Without the meters of prometheus-nats-exporter. */
+        /** Creates settings without the prometheus-nats-exporter meters. */
         public Metrics(JetStreamMetrics jetstream) {
             this(jetstream, Defaults.of(ExporterMetricsProperties.class));
         }
@@ -439,7 +438,7 @@ public record NatsBrokerProperties(
             @DefaultValue("500") int maxConsumers) {}
 
     /**
-     * JetStream of an account.
+     * JetStream settings of an account.
      *
      * @param enabled Whether JetStream is enabled for the account.
      * @param maxMemory Maximum total size of memory streams. No limit by default.
@@ -487,7 +486,7 @@ public record NatsBrokerProperties(
             @Nullable String cluster) {}
 
     /**
-     * TLS of the client listener, from PEM files or an SSL bundle.
+     * TLS settings of the client listener, from PEM files or an SSL bundle.
      *
      * @param bundle Name of the SSL bundle with the key and the trusted certificates, instead of files.
      * @param certFile Certificate chain of the server, PEM.
@@ -502,8 +501,8 @@ public record NatsBrokerProperties(
      * @param curvePreferences Names of the key exchange groups in order of preference.
      * @param minVersion Minimum protocol version, 1.2 or 1.3.
      * @param timeout Handshake timeout.
-     * @param handshakeFirst Whether to perform the handshake before sending INFO. Use true, false, auto, or the delay before falling back
-     *     to INFO first.
+     * @param handshakeFirst Whether to perform the handshake before sending INFO. Use true, false, auto, or the delay before falling back to
+     *     INFO first.
      * @param connectionRateLimit Maximum number of handshakes per second. No limit by default.
      * @param pinnedCerts Hexadecimal SHA-256 fingerprints of accepted client public keys. Any by default.
      */
@@ -534,7 +533,7 @@ public record NatsBrokerProperties(
     public record Certificate(Path certFile, Path keyFile) {}
 
     /**
-     * JetStream of the server: streams, consumers, key-value and object stores.
+     * JetStream settings of the server: streams, consumers, key-value and object stores.
      *
      * @param enabled Whether JetStream is enabled. Defaults to true if any other JetStream property is set.
      * @param storeDir Store directory, whose subdirectory jetstream holds the data. Defaults to a temporary directory.
@@ -568,7 +567,7 @@ public record NatsBrokerProperties(
             @DefaultValue("0") int lanes) {}
 
     /**
-     * What streams and consumers of all accounts may ask for.
+     * Limits for the streams and consumers of all accounts.
      *
      * @param maxAckPending Maximum number of unacknowledged messages of a consumer. No limit by default.
      * @param maxRequestBatch Maximum batch size of a pull request. No limit by default.
@@ -586,7 +585,7 @@ public record NatsBrokerProperties(
             @DefaultValue JetStreamBatch batch) {}
 
     /**
-     * What atomic batches may use.
+     * Limits for atomic batches.
      *
      * @param maxInflightPerStream Maximum number of open batches of a stream.
      * @param maxInflightTotal Maximum number of open batches of the server.
@@ -600,7 +599,7 @@ public record NatsBrokerProperties(
             @DefaultValue("10s") Duration timeout) {}
 
     /**
-     * Use of the machine.
+     * Threads and network transport.
      *
      * @param eventLoops Number of threads that serve connections. Use 0 to choose automatically.
      * @param transport Network transport.

@@ -4,7 +4,7 @@ import dev.natsbroker.broker.BrokerStartException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Shows an operator why the broker did not start, instead of a stack trace. */
+/** Reports why the broker did not start, instead of a stack trace. */
 final class NatsBrokerStartFailureAnalyzer extends AbstractFailureAnalyzer<BrokerStartException> {
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, BrokerStartException cause) {

@@ -3,7 +3,7 @@ package dev.natsbroker.autoconfigure.broker;
 import dev.natsbroker.broker.NatsBroker;
 import org.springframework.context.ApplicationEvent;
 
-/** The broker of the application accepts clients. Published on the thread that starts it. */
+/** Event published when the application's broker accepts clients, on the thread that starts it. */
 public final class NatsBrokerStartedEvent extends ApplicationEvent {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class NatsBrokerStartedEvent extends ApplicationEvent {
         super(broker);
     }
 
-    /** The broker. */
+    /** Returns the broker. */
     public NatsBroker getBroker() {
         return (NatsBroker) getSource();
     }

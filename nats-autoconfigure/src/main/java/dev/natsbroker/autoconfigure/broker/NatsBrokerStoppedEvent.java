@@ -3,7 +3,7 @@ package dev.natsbroker.autoconfigure.broker;
 import dev.natsbroker.broker.NatsBroker;
 import org.springframework.context.ApplicationEvent;
 
-/** The broker of the application has been stopped. Published on the thread that stops it. */
+/** Event published when the application's broker has stopped, on the thread that stops it. */
 public final class NatsBrokerStoppedEvent extends ApplicationEvent {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class NatsBrokerStoppedEvent extends ApplicationEvent {
         super(broker);
     }
 
-    /** The broker. */
+    /** Returns the broker. */
     public NatsBroker getBroker() {
         return (NatsBroker) getSource();
     }

@@ -7,14 +7,14 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Conditional;
 
-/** Says in the log that an embedded broker gives way to the servers that are configured. */
+/** Logs that the configured servers take precedence over the embedded broker. */
 @AutoConfiguration
 @ConditionalOnClass(NatsConnectionFactory.class)
 @Conditional(EmbeddedMode.Overruled.class)
 public final class OverruledBrokerAutoConfiguration {
     private static final Logger log = LoggerFactory.getLogger(OverruledBrokerAutoConfiguration.class);
 
-    /** Made by Spring. */
+    /** Called by Spring. */
     public OverruledBrokerAutoConfiguration() {
         log.info(
                 "The application connects to nats.servers, not to the embedded broker that nats.broker.embedded=true asks for;"

@@ -8,14 +8,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.boot.convert.DurationStyle;
 
-/** Times, sizes and counts, in the forms of Spring Boot and of {@code nats.conf}. No text has two meanings in these. */
+/** Parses durations, sizes and counts in the formats of Spring Boot and {@code nats.conf}. No string is ambiguous between the two. */
 final class Quantities {
     private static final Pattern WITH_UNIT = Pattern.compile("(?i)([-+]?\\d+(?:\\.\\d+)?) ?(?:([kmgtpe])(b|i|ib)?|b)?");
     private static final String PREFIXES = "kmgtpe";
 
     private Quantities() {}
 
-    /** @throws IllegalArgumentException if the text is no time */
+    /** @throws IllegalArgumentException if the string is not a duration */
     static Duration duration(String text) {
         try {
             return DurationStyle.detectAndParse(text.strip());
@@ -25,9 +25,9 @@ final class Quantities {
     }
 
     /**
-     * A size or a count: {@code 1k} is 1000, and {@code 1kb}, {@code 1ki} and {@code 1kib} are 1024.
+     * Parses a size or a count: {@code 1k} is 1000, and {@code 1kb}, {@code 1ki} and {@code 1kib} are 1024.
      *
-     * @throws IllegalArgumentException if the text is neither
+     * @throws IllegalArgumentException if the string is neither
      * @throws ArithmeticException if it has a fraction or is too large
      */
     static long number(String text) {

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
-/** Maps who may connect, and do what in which account. */
+/** Maps the authentication, authorization and account properties. */
 final class SecurityMapping {
     private static final int ALL_PERCENT = 100;
 

@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Maps the ways to other servers: cluster, super-cluster and leaf nodes. */
+/** Maps the cluster, gateway and leaf node properties. */
 final class ServersMapping {
     private final TlsMapping tls;
 
@@ -85,7 +85,7 @@ final class ServersMapping {
                 .remotes(leafRemotes(properties));
     }
 
-    /** As in a file, a disabled remote is checked and left out. */
+    /** As in nats.conf, a disabled remote is validated and then skipped. */
     private List<LeafRemoteOptions> leafRemotes(LeafNodesProperties properties) {
         List<LeafRemoteOptions> remotes = new ArrayList<>();
         for (LeafNodesProperties.Remote remote : properties.remotes()) {
@@ -97,7 +97,7 @@ final class ServersMapping {
         return remotes;
     }
 
-    /** The URLs of a remote as its options have them. */
+    /** The URLs of a remote, in the form that its options hold. */
     static List<ServerUrl> urlsOf(LeafNodesProperties.Remote remote) {
         String path = "leaf-nodes.remotes.urls";
         if (remote.urls().isEmpty()) {
@@ -144,7 +144,7 @@ final class ServersMapping {
         return new ServerUrl(url.scheme(), url.host(), port, url.login(), url.path());
     }
 
-    /** As in a file, all servers have to show a certificate. */
+    /** As in nats.conf, every server must present a certificate. */
     private static @Nullable TlsOptions ofServers(@Nullable TlsOptions tls) {
         return tls == null ? null : tls.toBuilder().verify(true).build();
     }
@@ -157,7 +157,7 @@ final class ServersMapping {
         return name == null ? null : new ServerLogin(name, textOrNull(password));
     }
 
-    /** A text with a password is no part of the message. */
+    /** The error message omits the URL, which may contain a password. */
     private static List<ServerUrl> urls(String path, List<String> texts) {
         return texts.stream()
                 .map(text -> {

@@ -6,12 +6,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/** What accounts share with each other. */
+/** Exports and imports of accounts. */
 public final class SharingProperties {
     private SharingProperties() {}
 
     /**
-     * What an account offers to others: a stream or a service.
+     * Stream or service that an account exports.
      *
      * @param stream Subject of the exported stream.
      * @param service Subject of the exported service.
@@ -33,7 +33,7 @@ public final class SharingProperties {
             @DefaultValue("false") boolean allowTrace) {}
 
     /**
-     * Measurement of a service.
+     * Latency tracking of a service.
      *
      * @param sampling Percentage of requests to measure.
      * @param subject Subject for latency metrics.
@@ -41,7 +41,7 @@ public final class SharingProperties {
     public record Latency(@DefaultValue("100") int sampling, String subject) {}
 
     /**
-     * What an account uses of another one: a stream or a service.
+     * Stream or service that an account imports.
      *
      * @param account Exporting account.
      * @param stream Subject of the stream in the exporting account.

@@ -16,7 +16,7 @@ import org.springframework.boot.origin.PropertySourceOrigin;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.ObjectUtils;
 
-/** Values of {@code nats.conf} that stand for a block or for two properties, such as {@code jetstream: true} and {@code listen}. */
+/** Expands {@code nats.conf} shorthands for a block or for two properties, such as {@code jetstream: true} and {@code listen}. */
 final class ShortForms {
     private static final Pattern SUBJECTS = Pattern.compile(
             "(" + PERMISSIONS + "/(?:publish|subscribe)|/cluster/permissions/(?:import|export))(/\\d+)?");
@@ -37,7 +37,7 @@ final class ShortForms {
     private final ConfigurationProperty property;
     private final PlaceholdersResolver placeholders;
 
-    /** @param name what the property is called after {@link ConfNames} */
+    /** @param name the property name after translation by {@link ConfNames} */
     ShortForms(WrittenName name, ConfigurationProperty property, PlaceholdersResolver placeholders) {
         this.name = name;
         this.path = name.path();
@@ -46,9 +46,9 @@ final class ShortForms {
     }
 
     /**
-     * The values that the property stands for, by name; its own if it is no short form.
+     * The expanded values by name, or the property's own value if it is not a short form.
      *
-     * @throws IllegalArgumentException if it is a form of the file that properties do not have
+     * @throws IllegalArgumentException if it is a nats.conf form that properties do not support
      */
     Map<ConfigurationPropertyName, Object> expand() {
         refuseFormsOfTheFile();
@@ -103,7 +103,7 @@ final class ShortForms {
                 : Map.of(block.append(host), given, block.append(port), address.group(3));
     }
 
-    /** An empty block switches JetStream on, as in a file; an empty variable says nothing. */
+    /** An empty block enables JetStream, as in nats.conf. An empty environment variable has no effect. */
     private Map<ConfigurationPropertyName, Object> jetStream() {
         return switch (text().toLowerCase(Locale.ROOT)) {
             case "" -> isVariable() ? Map.of() : child("enabled", true);
@@ -146,7 +146,7 @@ final class ShortForms {
         return pattern.matcher(path).matches();
     }
 
-    /** With its placeholders resolved; empty for an empty block. */
+    /** The value with its placeholders resolved; empty for an empty block. */
     private String text() {
         Object value = placeholders.resolvePlaceholders(property.getValue());
         return ObjectUtils.isEmpty(value) ? "" : String.valueOf(value).strip();

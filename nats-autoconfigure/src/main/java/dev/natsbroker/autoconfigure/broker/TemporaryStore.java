@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.util.FileSystemUtils;
 
-/** A folder that is made when it is needed and removed when the application ends. Used by the thread that starts the context. */
+/** A directory that is created on demand and deleted when the application shuts down. Used by the thread that starts the context. */
 final class TemporaryStore implements DisposableBean {
     private @Nullable Path folder;
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslManagerBundle;
 
-/** Maps TLS from files or an SSL bundle. */
+/** Maps TLS settings from files or an SSL bundle. */
 final class TlsMapping {
     private final Function<String, SslBundle> bundles;
 
@@ -24,7 +24,7 @@ final class TlsMapping {
         this.bundles = bundles;
     }
 
-    /** TLS of a port that others connect to; null if it has none. */
+    /** The TLS options of a listener; null if it has no TLS. */
     @Nullable
     TlsOptions ofPort(String path, NatsBrokerProperties.@Nullable Tls tls, AdditionalProperties.Tls additional) {
         OcspPeerOptions ocspPeer = ocspPeer(path + ".ocsp-peer", additional.ocspPeer());
@@ -57,7 +57,7 @@ final class TlsMapping {
                 : null;
     }
 
-    /** @param path the name of the block, for messages */
+    /** @param path the name of the block, for error messages */
     TlsOptions map(String path, NatsBrokerProperties.Tls tls) {
         String prefix = NatsBrokerProperties.PREFIX + "." + path + ".";
         TlsOptions.Builder options = TlsOptions.builder();

@@ -16,8 +16,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 
 /**
- * A source of properties with the names and short forms of {@code nats.conf} replaced by the properties that they stand for. Each source is
- * translated by itself, so that the stronger one wins whichever spelling the two use. Not changed after {@link #of}.
+ * A property source in which the names and short forms of {@code nats.conf} are replaced by the corresponding properties. Each source is
+ * translated separately, so precedence between sources holds whichever spelling they use. Not modified after {@link #of}.
  */
 final class TranslatedSource implements IterableConfigurationPropertySource {
     private static final Logger LOGGER = LoggerFactory.getLogger(NatsBrokerOptionsMapper.class);
@@ -30,7 +30,7 @@ final class TranslatedSource implements IterableConfigurationPropertySource {
         this.source = source;
     }
 
-    /** @throws IllegalArgumentException if a short form is wrong, or a property is set in two spellings */
+    /** @throws IllegalArgumentException if a short form is invalid, or a property is set in two spellings */
     static ConfigurationPropertySource of(ConfigurationPropertySource source, PlaceholdersResolver placeholders) {
         if (!(source instanceof IterableConfigurationPropertySource names)
                 || source.containsDescendantOf(WrittenName.ROOT) != ConfigurationPropertyState.PRESENT) {
@@ -63,7 +63,7 @@ final class TranslatedSource implements IterableConfigurationPropertySource {
         }
     }
 
-    /** A {@code jetstream} block that has nothing else in it still switches JetStream on. */
+    /** An otherwise empty {@code jetstream} block still enables JetStream. */
     private void keepJetStreamOn(WrittenName gone, ConfigurationProperty written) {
         WrittenName block = new WrittenName(gone.name().getParent());
         if (block.path().endsWith("/jetstream") && stream().noneMatch(block.name()::isAncestorOf)) {
@@ -98,7 +98,7 @@ final class TranslatedSource implements IterableConfigurationPropertySource {
         return Stream.concat(source.stream().filter(name -> !removed.contains(name)), added.keySet().stream());
     }
 
-    /** The source has the last word where nothing was translated: it knows the spellings of environment variables. */
+    /** Defers to the original source where nothing was translated, because it knows the spellings of environment variables. */
     @Override
     public ConfigurationPropertyState containsDescendantOf(ConfigurationPropertyName name) {
         boolean isTranslated =

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ObjectUtils;
 
-/** Maps who vouches for accounts, users and certificates: operators, auth callout, proxies and OCSP stapling. */
+/** Maps the properties of operator mode, auth callout, trusted proxies and OCSP stapling. */
 final class TrustMapping {
     private static final Pattern RESOLVER_TYPE = Pattern.compile("(?i)mem|memory|full|cache|(url\\(.*\\))");
     private static final List<String> STAPLING_MODES = List.of("never", "auto", "must", "always");
@@ -95,7 +95,7 @@ final class TrustMapping {
         return type;
     }
 
-    /** Public keys are upper case, and an environment variable gives them in lower case. */
+    /** Public keys are upper case, and an environment variable yields them in lower case. */
     private static Map<String, String> preload(Map<String, String> accounts) {
         Map<String, String> byKey = new LinkedHashMap<>();
         accounts.forEach((key, jwt) -> {
@@ -151,9 +151,9 @@ final class TrustMapping {
     }
 
     /**
-     * Looks at the final options: a block of the file, or a bean with options of its own, would silently drop these properties.
+     * Checks the final options, because a block in the file or a custom options bean would silently drop these properties.
      *
-     * @throws IllegalArgumentException if the broker would run without the logins that the properties ask for
+     * @throws IllegalArgumentException if the broker would run without the authentication that the properties configure
      */
     static void requireInForce(AdditionalProperties properties, BrokerOptions options) {
         AuthorizationOptions authorization = options.authorization();

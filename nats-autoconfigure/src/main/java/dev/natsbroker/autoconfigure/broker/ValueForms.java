@@ -35,8 +35,8 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.unit.DataSize;
 
 /**
- * The forms that a value may have: converts those of {@code nats.conf}, and names all of them when a value has none. Belongs to the thread of
- * one binding.
+ * Converts the value formats of {@code nats.conf}, and lists all accepted formats when a value matches none. Confined to the thread of one
+ * binding.
  */
 final class ValueForms extends AbstractBindHandler {
     private static final Logger LOGGER = LoggerFactory.getLogger(NatsBrokerOptionsMapper.class);
@@ -50,7 +50,7 @@ final class ValueForms extends AbstractBindHandler {
         this.placeholders = placeholders;
     }
 
-    /** What these do not convert is left to the converters of Spring Boot. */
+    /** Values that these converters do not handle are left to Spring Boot's converters. */
     static ConversionService converters() {
         GenericConversionService converters = new GenericConversionService();
         converters.addConverter(String.class, Duration.class, Quantities::duration);
@@ -63,7 +63,7 @@ final class ValueForms extends AbstractBindHandler {
         return converters;
     }
 
-    /** {@code allow-responses} as true or false. */
+    /** Converts a boolean {@code allow-responses}. */
     private static final class ResponsesSwitch implements GenericConverter {
         @Override
         public Set<ConvertiblePair> getConvertibleTypes() {
@@ -106,7 +106,7 @@ final class ValueForms extends AbstractBindHandler {
         return super.onSuccess(name, target, context, result);
     }
 
-    /** {@code allow-responses: false} is bound to nothing, which the check for unknown names would take for not bound. */
+    /** {@code allow-responses: false} binds to null, which the check for unknown names would treat as unbound. */
     @Override
     public void onFinish(
             ConfigurationPropertyName name, Bindable<?> target, BindContext context, @Nullable Object result)
@@ -140,7 +140,8 @@ final class ValueForms extends AbstractBindHandler {
         ConfigurationProperty property = find(name, context);
         String forms = formsOf(target.getType());
         if (error instanceof ConversionException && property != null && forms != null) {
-            // Without the cause, which Spring Boot would report in place of this. Its report has the value.
+            // Omits the cause, which Spring Boot would report instead of this exception. Its report includes the
+            // value.
             throw unreadable(name, property, forms);
         }
         return super.onFailure(name, target, context, error);

@@ -8,7 +8,7 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.WebSocketOptions;
 import org.jspecify.annotations.Nullable;
 
-/** Maps the port for WebSocket clients. */
+/** Maps the properties of the WebSocket listener. */
 final class WebSocketMapping {
     private WebSocketMapping() {}
 

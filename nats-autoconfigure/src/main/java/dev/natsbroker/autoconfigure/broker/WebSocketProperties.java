@@ -8,7 +8,7 @@ import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Port for clients that connect by WebSocket. Its text leaves the secrets out.
+ * WebSocket listener. Its string form omits secrets.
  *
  * @param host Address to bind to.
  * @param port WebSocket port. Use 0 to disable it, or -1 for a random port.

@@ -11,7 +11,7 @@ import org.springframework.util.StringUtils;
 record WrittenName(ConfigurationPropertyName name) {
     static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of(NatsBrokerProperties.PREFIX);
 
-    /** Such as {@code /leafnodes/remotes/0/url}: each element after a slash, in lower case and without dashes or underscores. */
+    /** The path, such as {@code /leafnodes/remotes/0/url}: each element follows a slash, in lower case and without dashes or underscores. */
     String path() {
         StringBuilder path = new StringBuilder();
         for (int i = ROOT.getNumberOfElements(); i < name.getNumberOfElements(); i++) {
@@ -25,7 +25,7 @@ record WrittenName(ConfigurationPropertyName name) {
         return "/" + elements.replace("-", "").replace('.', '/');
     }
 
-    /** With {@code elements} in place of those between two offsets of the path. */
+    /** Returns a name in which {@code elements} replace the elements between two offsets of the path. */
     WrittenName replace(int start, int end, String elements) {
         ConfigurationPropertyName rest = name.subName(elementAt(end));
         ConfigurationPropertyName replaced = name.chop(elementAt(start)).append(elements);
@@ -36,7 +36,7 @@ record WrittenName(ConfigurationPropertyName name) {
         return ROOT.getNumberOfElements() + StringUtils.countOccurrencesOf(path().substring(0, offset), "/");
     }
 
-    /** A name with the place of its value, for messages. The value may be a secret. */
+    /** Formats a name and the origin of its value for error messages. The value itself may be a secret. */
     static String show(ConfigurationPropertyName name, ConfigurationProperty property) {
         String text = IntStream.range(0, name.getNumberOfElements())
                 .mapToObj(i -> (name.chop(i + 1).isLastElementIndexed() ? "[%s]" : ".%s")

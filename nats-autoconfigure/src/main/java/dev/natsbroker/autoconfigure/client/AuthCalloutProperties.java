@@ -3,7 +3,7 @@ package dev.natsbroker.autoconfigure.client;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 
-/** Services that decide who may connect to the server. */
+/** Settings of auth callout services. */
 public class AuthCalloutProperties {
     /** Seed of the account key that signs responses. Its public key is the issuer in the server's configuration. */
     private @Nullable String issuerSeed;

@@ -9,7 +9,7 @@ import io.nats.client.support.JwtUtils;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Shows a JWT that lets in whoever has it, without the seed of its key. Thread-safe. */
+/** Authenticates with a bearer JWT, which needs no NKey seed. Thread-safe. */
 final class BearerAuthHandler implements AuthHandler {
     private final Supplier<char[]> jwt;
 
@@ -17,7 +17,7 @@ final class BearerAuthHandler implements AuthHandler {
         this.jwt = jwt;
     }
 
-    /** Whether the account has made this JWT a bearer token. */
+    /** Whether the account issued this JWT as a bearer token. */
     static boolean isBearerToken(String jwt) {
         try {
             JsonValue claims = JsonParser.parse(JwtUtils.getClaimBody(jwt.trim()));

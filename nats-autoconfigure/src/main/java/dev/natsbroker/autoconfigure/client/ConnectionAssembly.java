@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundles;
 
-/** Puts together the factories of all connections in the same way. */
+/** Assembles the factories of all connections in the same way. */
 final class ConnectionAssembly {
     private final List<NatsOptionsCustomizer> customizers;
     private final NatsConnectionDetails defaultDetails;
@@ -25,7 +25,7 @@ final class ConnectionAssembly {
         this.applicationName = applicationName;
     }
 
-    /** A named connection. */
+    /** Creates the factory of a named connection. */
     DefaultNatsConnectionFactory factory(String name, NatsConnectionProperties properties) {
         NatsConnectionDetails details = defaultDetails.isForAllConnections()
                 ? defaultDetails

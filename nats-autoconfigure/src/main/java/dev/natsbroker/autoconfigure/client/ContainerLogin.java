@@ -7,12 +7,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * User, password or token that a container's nats-server has from its environment ({@code NATS_USER}, {@code NATS_PASSWORD},
- * {@code NATS_TOKEN}) or its command ({@code --user}, {@code --pass}, {@code --auth}), which is stronger: the server reads that.
+ * Credentials of a nats-server in a container, from its environment ({@code NATS_USER}, {@code NATS_PASSWORD}, {@code NATS_TOKEN}) or its
+ * command ({@code --user}, {@code --pass}, {@code --auth}). The command takes precedence, because that is what the server reads.
  *
- * @param username name of the user; null without
- * @param password password of the user; null without
- * @param token token; null without
+ * @param username user name; null if none
+ * @param password password of the user; null if none
+ * @param token token; null if none
  */
 public record ContainerLogin(
         @Nullable String username,
@@ -20,7 +20,7 @@ public record ContainerLogin(
         @Nullable String token) {
     private static final Set<String> FLAGS = Set.of("user", "pass", "auth");
 
-    /** What {@code environment} and the words of {@code command} say. */
+    /** Extracts the credentials from {@code environment} and the arguments in {@code command}. */
     public static ContainerLogin of(Map<String, ? extends @Nullable String> environment, List<String> command) {
         Map<String, String> flags = flags(command);
         if (flags.isEmpty()) {
@@ -30,7 +30,7 @@ public record ContainerLogin(
         return new ContainerLogin(flags.get("user"), flags.get("pass"), flags.get("auth"));
     }
 
-    /** As Go reads them: with one dash or two, with the value after an equals sign or as the next word. */
+    /** Parses flags as Go does: one or two dashes, with the value after an equals sign or in the next argument. */
     private static Map<String, String> flags(List<String> command) {
         Map<String, String> flags = new HashMap<>();
         for (int i = 0; i < command.size(); i++) {

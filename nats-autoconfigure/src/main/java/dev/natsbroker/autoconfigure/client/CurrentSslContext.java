@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Follows an SSL bundle that is reloaded. The client library keeps the context that it has got for as long as it lives, and asks it
- * for a socket factory each time it connects: it would go on with certificates that have run out. Thread-safe.
+ * An SSL context that follows reloads of an SSL bundle. The client library retains its context for its whole lifetime and requests a socket
+ * factory from it on each connect, so it would otherwise keep using expired certificates. Thread-safe.
  */
 final class CurrentSslContext extends SSLContext {
     /**
-     * A context for what {@code bundle} gives at the time of use.
+     * Creates a context that delegates to the bundle that {@code bundle} supplies at the time of use.
      *
-     * @throws IllegalStateException if that cannot be used now
+     * @throws IllegalStateException if the current bundle is unusable
      */
     CurrentSslContext(Supplier<SslBundle> bundle) {
         this(new Current(bundle));

@@ -3,7 +3,7 @@ package dev.natsbroker.autoconfigure.client;
 import dev.natsbroker.spring.NatsException;
 import org.jspecify.annotations.Nullable;
 
-/** Properties of a connection that cannot work, or contradict each other. */
+/** Thrown when the properties of a connection are invalid or contradict each other. */
 public final class InvalidNatsPropertiesException extends NatsException {
     private static final long serialVersionUID = 1L;
 
@@ -14,7 +14,7 @@ public final class InvalidNatsPropertiesException extends NatsException {
         this.property = property;
     }
 
-    /** URLs may hold a password or a token in front of the host. */
+    /** URLs may contain a password or a token in front of the host. */
     private static String withoutUsers(String value) {
         return value.replaceAll("://[^\\s,\\]]*@", "://[REDACTED]@");
     }

@@ -3,7 +3,7 @@ package dev.natsbroker.autoconfigure.client;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Names the property to correct. */
+/** Reports which property to correct. */
 final class InvalidNatsPropertiesFailureAnalyzer extends AbstractFailureAnalyzer<InvalidNatsPropertiesException> {
     @Override
     protected FailureAnalysis analyze(Throwable rootFailure, InvalidNatsPropertiesException cause) {

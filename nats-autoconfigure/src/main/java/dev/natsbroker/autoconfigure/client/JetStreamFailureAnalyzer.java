@@ -5,7 +5,7 @@ import dev.natsbroker.spring.topology.TopologyException;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Says what helps when the application did not start because of a stream, a consumer, or JetStream itself. */
+/** Suggests an action when startup fails because of a stream, a consumer, or JetStream itself. */
 final class JetStreamFailureAnalyzer extends AbstractFailureAnalyzer<JetStreamException> {
     private static final int NOT_ENABLED_FOR_ACCOUNT = 10039;
     private static final int NOT_ENABLED = 10076;

@@ -6,7 +6,7 @@ import dev.natsbroker.spring.topology.Provision;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Defaults of listeners on streams. */
+/** Defaults of JetStream listeners. */
 public class JetStreamListenerProperties {
     /** Acknowledgement mode. */
     private AckMode ackMode = AckMode.AUTO;

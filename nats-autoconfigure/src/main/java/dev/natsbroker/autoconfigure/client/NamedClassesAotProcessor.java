@@ -14,7 +14,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
-/** Tells a native image of the classes that {@code nats.options} names, such as {@code dataport.type}: the client library makes them. */
+/** Registers native image hints for classes named in {@code nats.options}, such as {@code dataport.type}, which the client library instantiates. */
 final class NamedClassesAotProcessor implements BeanFactoryInitializationAotProcessor {
     @Override
     public @Nullable BeanFactoryInitializationAotContribution processAheadOfTime(
@@ -45,7 +45,7 @@ final class NamedClassesAotProcessor implements BeanFactoryInitializationAotProc
     }
 
     private static Stream<Class<?>> classNamed(String value, @Nullable ClassLoader loader) {
-        // Most values are numbers and the like; a class has a package.
+        // Most values are numbers or similar; a class name contains a package.
         if (!value.contains(".") || !ClassUtils.isPresent(value, loader)) {
             return Stream.empty();
         }

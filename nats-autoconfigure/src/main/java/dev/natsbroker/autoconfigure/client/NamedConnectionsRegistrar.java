@@ -21,10 +21,9 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * For each of {@code nats.connections.<name>}, a connection and templates with the beans' names
- * {@code <name>NatsConnectionFactory}, {@code <name>NatsConnection}, {@code <name>NatsTemplate},
- * {@code <name>JetStreamTemplate}, {@code <name>KeyValueTemplate} and {@code <name>ObjectStoreTemplate}, to be injected by
- * qualifier. Injection by type alone gets those of the default connection.
+ * Registers a connection and templates for each {@code nats.connections.<name>}, under the bean names {@code <name>NatsConnectionFactory},
+ * {@code <name>NatsConnection}, {@code <name>NatsTemplate}, {@code <name>JetStreamTemplate}, {@code <name>KeyValueTemplate} and
+ * {@code <name>ObjectStoreTemplate}, to be injected by qualifier. Injection by type alone yields the beans of the default connection.
  */
 final class NamedConnectionsRegistrar implements BeanRegistrar {
     @Override

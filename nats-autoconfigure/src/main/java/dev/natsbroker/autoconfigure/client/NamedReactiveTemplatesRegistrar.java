@@ -16,9 +16,9 @@ import org.springframework.beans.factory.BeanRegistry;
 import org.springframework.core.env.Environment;
 
 /**
- * For each of {@code nats.connections.<name>}, reactive templates with the beans' names {@code <name>ReactiveNatsTemplate},
- * {@code <name>ReactiveJetStreamTemplate}, {@code <name>ReactiveKeyValueTemplate} and {@code <name>ReactiveObjectStoreTemplate};
- * see {@link NamedConnectionsRegistrar}.
+ * Registers reactive templates for each {@code nats.connections.<name>}, under the bean names {@code <name>ReactiveNatsTemplate},
+ * {@code <name>ReactiveJetStreamTemplate}, {@code <name>ReactiveKeyValueTemplate} and {@code <name>ReactiveObjectStoreTemplate}; see
+ * {@link NamedConnectionsRegistrar}.
  */
 final class NamedReactiveTemplatesRegistrar implements BeanRegistrar {
     @Override

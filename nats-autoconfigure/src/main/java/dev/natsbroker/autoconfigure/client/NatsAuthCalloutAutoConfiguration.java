@@ -9,7 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 
-/** The key of services that decide who may connect. */
+/** Auto-configuration for the keys of auth callout services. */
 @AutoConfiguration(after = NatsAutoConfiguration.class)
 @ConditionalOnClass(CalloutIssuer.class)
 @ConditionalOnBean(NatsProperties.class)

@@ -21,7 +21,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
-/** Connections to NATS, and what works on them: templates, declared streams, listeners. */
+/** Auto-configuration for NATS connections, templates, declared streams and listeners. */
 @AutoConfiguration(
         after = SslAutoConfiguration.class,
         afterName = {
@@ -75,7 +75,7 @@ public final class NatsAutoConfiguration {
         return assembly.factory(NatsConnections.DEFAULT, properties, details, startup(properties, details));
     }
 
-    /** Where all connections have names, the default one is made only if somebody uses it nevertheless. */
+    /** If only named connections are configured, the default connection is opened on first use. */
     private static StartupMode startup(NatsProperties properties, NatsConnectionDetails details) {
         boolean isConfigured = details.getClass() != PropertiesNatsConnectionDetails.class
                 || !properties.getServers().isEmpty()
@@ -89,7 +89,7 @@ public final class NatsAutoConfiguration {
         return new NatsConnections(factories.stream().toList());
     }
 
-    /** Injected where the client library itself is wanted; the factory closes it. Lazy, since that is seldom. */
+    /** For code that needs the client library directly; the factory closes it. Lazy, since that is rare. */
     @Bean(destroyMethod = "")
     @Lazy
     @ConditionalOnMissingBean

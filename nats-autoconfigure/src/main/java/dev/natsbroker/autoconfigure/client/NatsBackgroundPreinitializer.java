@@ -24,13 +24,13 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Has the classes loaded that connecting and the first listener need, and annotations read, on Spring Boot's thread for that, while the main thread
- * builds the application. Makes no connection, and starts no thread.
+ * Preloads the classes that connecting and the first listener need, and reads annotations, on Spring Boot's background thread while the main
+ * thread builds the application. Opens no connection and starts no thread.
  */
 final class NatsBackgroundPreinitializer implements BackgroundPreinitializer {
     @Override
     public void preinitialize() throws Exception {
-        // Apart, so that this class loads without the client library; what fails, Spring Boot ignores.
+        // In a separate class, so that this one loads without the client library. Spring Boot ignores failures.
         Configuring.prepare();
         Connecting.prepare();
         Listening.prepare();
@@ -38,7 +38,7 @@ final class NatsBackgroundPreinitializer implements BackgroundPreinitializer {
     }
 
     private static final class Configuring {
-        /** Those with conditions of their own name types that may be absent. */
+        /** Configurations with their own conditions refer to types that may be absent. */
         private static final List<Class<?>> UNCONDITIONAL = List.of(
                 NatsAutoConfiguration.class,
                 NatsTemplatesConfiguration.class,
@@ -46,14 +46,14 @@ final class NatsBackgroundPreinitializer implements BackgroundPreinitializer {
                 NatsStoresConfiguration.class,
                 NatsListenersConfiguration.class);
 
-        /** The types that the methods of configurations name. */
+        /** Loads the types in the method signatures of the configurations. */
         static void prepare() {
             UNCONDITIONAL.forEach(ReflectionUtils::getDeclaredMethods);
         }
 
         /**
-         * Looks for annotations on the methods of configurations and their beans, as Spring does for all beans when it looks for
-         * event listeners: it keeps what it has found.
+         * Scans the methods of configurations and their beans for annotations, as Spring does for all beans when it looks for event listeners.
+         * Spring caches the results.
          */
         static void prepareBeans() {
             for (Class<?> configuration : UNCONDITIONAL) {
@@ -75,7 +75,7 @@ final class NatsBackgroundPreinitializer implements BackgroundPreinitializer {
     static final class Connecting {
         private static final String INFO =
                 "INFO {\"server_id\":\"none\",\"version\":\"2.10.0\",\"max_payload\":1048576}";
-        /** Not public: the library's own way to them is to connect. */
+        /** Non-public classes that the library itself loads only when it connects. */
         static final List<String> INTERNAL = List.of(
                 "io.nats.client.impl.NatsImpl",
                 "io.nats.client.impl.NatsConnection",
@@ -101,7 +101,7 @@ final class NatsBackgroundPreinitializer implements BackgroundPreinitializer {
         static void prepare() throws IOException {
             new Options.Builder().server(Options.DEFAULT_URL).build();
             new ServerInfo(INFO);
-            // Looks for a secure source of random numbers.
+            // Initializes a secure random number generator.
             NUID.nextGlobal();
             for (String name : INTERNAL) {
                 ClassUtils.isPresent(name, Options.class.getClassLoader());
@@ -131,7 +131,7 @@ final class NatsBackgroundPreinitializer implements BackgroundPreinitializer {
             factory.createContainer(endpoint);
         }
 
-        @SuppressWarnings("UnusedMethod") // looked up by its name
+        @SuppressWarnings("UnusedMethod") // looked up by name
         void on(byte[] payload) {
             throw new IllegalStateException("Never called, with " + payload.length + " bytes or others");
         }

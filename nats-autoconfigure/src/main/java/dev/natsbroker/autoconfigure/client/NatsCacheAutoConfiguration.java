@@ -17,7 +17,7 @@ import org.springframework.cache.CacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.ParameterizedTypeReference;
 
-/** Caches in NATS, in place of those that Spring Boot would set up. */
+/** Auto-configuration for caches in NATS, which replace the caches that Spring Boot would set up. */
 @AutoConfiguration(
         after = NatsAutoConfiguration.class,
         beforeName = "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration")
@@ -26,7 +26,7 @@ import org.springframework.core.ParameterizedTypeReference;
 @ConditionalOnBooleanProperty("nats.cache.enabled")
 public final class NatsCacheAutoConfiguration {
 
-    /** The configuration of caches that {@link NatsCacheCustomizer} gives none of their own. */
+    /** The default configuration, for caches that no {@link NatsCacheCustomizer} configures individually. */
     @Bean
     @ConditionalOnMissingBean
     NatsCacheConfiguration natsCacheConfiguration(NatsProperties properties) {

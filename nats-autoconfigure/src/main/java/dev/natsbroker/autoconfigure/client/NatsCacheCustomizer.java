@@ -3,14 +3,14 @@ package dev.natsbroker.autoconfigure.client;
 import dev.natsbroker.spring.cache.NatsCacheConfiguration;
 import java.util.Map;
 
-/** Gives caches a configuration of their own; beans of this type are called in their order. */
+/** Callback for configuring individual caches. Beans of this type are called in bean order. */
 @FunctionalInterface
 public interface NatsCacheCustomizer {
     /**
-     * Changes {@code caches}.
+     * Customizes {@code caches}.
      *
-     * @param caches configurations by name of the cache; those of {@code nats.cache.names} are in it
-     * @param defaults the configuration of all others
+     * @param caches configurations by cache name, including the caches in {@code nats.cache.names}
+     * @param defaults the configuration of all other caches
      */
     void customize(Map<String, NatsCacheConfiguration> caches, NatsCacheConfiguration defaults);
 }

@@ -6,60 +6,60 @@ import org.springframework.boot.autoconfigure.service.connection.ConnectionDetai
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Where NATS is, and how to be let in. A bean of this type takes the place of the properties {@code nats.servers} and those of
- * authentication, for the default connection or for all; everything else still comes from the properties.
+ * The addresses and credentials for connecting to NATS. A bean of this type replaces {@code nats.servers} and the authentication properties,
+ * for the default connection or for all connections. All other settings still come from the properties.
  */
 public interface NatsConnectionDetails extends ConnectionDetails {
     /** URLs of one or more servers of the same system, e.g. {@code nats://127.0.0.1:4222}. */
     List<String> getServers();
 
     /**
-     * Whether named connections ({@code nats.connections.<name>}) go there too, in the same way, as is right for tests; by default
-     * they go where their properties say.
+     * Whether these details also apply to named connections ({@code nats.connections.<name>}), which suits tests. By default, named
+     * connections use their own properties.
      */
     default boolean isForAllConnections() {
         return false;
     }
 
     /**
-     * The details of the connection with these properties: these here, unless connections differ. Named connections ask only details
-     * that are {@linkplain #isForAllConnections for all connections}.
+     * The details for the connection with the given properties: this instance, unless the details differ by connection. Named connections
+     * consult only details that are {@linkplain #isForAllConnections for all connections}.
      */
     default NatsConnectionDetails forConnection(NatsConnectionProperties properties) {
         return this;
     }
 
-    /** User name, for a user with a password; null without. */
+    /** User name for password authentication; null if none. */
     default @Nullable String getUsername() {
         return null;
     }
 
-    /** Password of the user; null without. */
+    /** Password of the user; null if none. */
     default @Nullable String getPassword() {
         return null;
     }
 
-    /** Token, for servers that want one; null without. It is asked for at each login, so it may be one that expires. */
+    /** Authentication token; null if none. It is requested for each authentication, so it may be a token that expires. */
     default @Nullable String getToken() {
         return null;
     }
 
-    /** Seed of an NKey ({@code SU…}), alone or with {@link #getJwt()}; null without. */
+    /** Seed of an NKey ({@code SU…}), alone or with {@link #getJwt()}; null if none. */
     default @Nullable String getNkeySeed() {
         return null;
     }
 
-    /** User JWT; null without. A bearer token needs no {@link #getNkeySeed()}, and is asked for at each login. */
+    /** User JWT; null if none. A bearer token needs no {@link #getNkeySeed()}, and is requested for each authentication. */
     default @Nullable String getJwt() {
         return null;
     }
 
-    /** Text of a credentials file, which holds a JWT and a seed; null without. */
+    /** Contents of a credentials file, which holds a JWT and a seed; null if none. */
     default @Nullable String getCredentials() {
         return null;
     }
 
-    /** Certificates for TLS; null for the JVM's own. */
+    /** Certificates for TLS; null for the JVM's defaults. */
     default @Nullable SslBundle getSslBundle() {
         return null;
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Says which property helps when the application did not start for lack of a connection. */
+/** Suggests which property to change when startup fails because the application cannot connect. */
 final class NatsConnectionFailureAnalyzer extends AbstractFailureAnalyzer<NatsConnectionException> {
     private static final String LATER = " To start without a server and connect later, set nats.startup=background.";
 

@@ -235,7 +235,7 @@ public class NatsConnectionProperties {
         this.options = options;
     }
 
-    /** TLS of a connection. */
+    /** TLS settings of a connection. */
     public static class Ssl {
         /** Whether to use TLS regardless of the URL scheme. Implied by a bundle. */
         private boolean enabled = false;
@@ -271,7 +271,7 @@ public class NatsConnectionProperties {
         }
     }
 
-    /** What happens when a connection is lost. */
+    /** Reconnection settings of a connection. */
     public static class Reconnect {
         /** Maximum number of reconnect attempts for each server. Use -1 for no limit. */
         private int maxAttempts = -1;

@@ -25,12 +25,12 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 import org.springframework.validation.Validator;
 
-/** Annotated listeners. */
+/** Configuration for annotated listeners. */
 @Configuration(proxyBeanMethods = false)
 @EnableNats
 class NatsListenersConfiguration {
 
-    /** With {@code spring.main.lazy-initialization} nothing would make a bean that only listens. */
+    /** With {@code spring.main.lazy-initialization}, a bean that only has listener methods would never be created. */
     @Bean
     static LazyInitializationExcludeFilter natsListenerLazyInitializationExcludeFilter() {
         return (name, definition, type) -> ListenerTypes.hasListeners(type);

@@ -19,7 +19,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 
-/** A callout service for access tokens. */
+/** Auto-configuration for an auth callout service that verifies OpenID Connect access tokens. */
 @AutoConfiguration(after = NatsAuthCalloutAutoConfiguration.class)
 @ConditionalOnClass(CalloutIssuer.class)
 @ConditionalOnBean(NatsProperties.class)
@@ -33,7 +33,7 @@ public final class NatsOidcCalloutAutoConfiguration {
     @ConditionalOnClass(NimbusJwtDecoder.class)
     static class WithSpringSecurity {
 
-        /** The decoder is no bean: a web application would take it for its own. */
+        /** The decoder is not a bean, because a web application would pick it up as its own. */
         @Bean
         @ConditionalOnMissingBean
         OidcAuthCallout natsOidcAuthCallout(NatsProperties properties) {
@@ -45,7 +45,7 @@ public final class NatsOidcCalloutAutoConfiguration {
                         "it must name what tokens for this server have in 'aud': else a token for any application would do",
                         null);
             }
-            // There may be two requests in a row: where the keys are, and the keys.
+            // There may be two consecutive requests: one to discover the location of the keys, and one for the keys.
             IssuerJwtDecoder decoder = new IssuerJwtDecoder(
                     String.valueOf(oidc.getIssuerUri()),
                     oidc.getAudiences(),
@@ -84,7 +84,7 @@ public final class NatsOidcCalloutAutoConfiguration {
         }
     }
 
-    /** Otherwise nobody would decide, and the server would turn everybody away. */
+    /** Fails the startup. Otherwise no service would respond to the auth callout, and the server would reject every client. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnMissingClass("org.springframework.security.oauth2.jwt.NimbusJwtDecoder")
     static class WithoutSpringSecurity {

@@ -3,15 +3,15 @@ package dev.natsbroker.autoconfigure.client;
 import io.nats.client.Options;
 
 /**
- * Changes the options of connections after the properties have been applied. Called at each attempt to make a connection; beans of
- * this type are called in their order.
+ * Callback for customizing connection options after the properties have been applied. Beans of this type are called in bean order, on each
+ * attempt to create a connection.
  */
 @FunctionalInterface
 public interface NatsOptionsCustomizer {
     /**
-     * Changes {@code options}.
+     * Customizes {@code options}.
      *
-     * @param connection name of the connection, {@code default} for the first
+     * @param connection name of the connection, {@code default} for the default connection
      */
     void customize(String connection, Options.Builder options);
 }

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.util.StringUtils;
 
-/** Makes options of the client library of the properties and details of one connection. Stateless but for these. */
+/** Maps the properties and details of one connection to options of the client library. Has no other state. */
 final class NatsOptionsMapper {
     private static final Logger log = LoggerFactory.getLogger(NatsOptionsMapper.class);
 
@@ -39,9 +39,9 @@ final class NatsOptionsMapper {
     }
 
     /**
-     * The options, made again at each call: passwords and files may have changed.
+     * Builds the options anew on each call, because passwords and files may have changed.
      *
-     * @throws InvalidNatsPropertiesException if they cannot work
+     * @throws InvalidNatsPropertiesException if the options are invalid
      */
     Options options() {
         Options.Builder options = new Options.Builder();
@@ -56,10 +56,10 @@ final class NatsOptionsMapper {
     }
 
     /**
-     * Fails early, even if connecting happens in the background. Details that do not come from properties may know their servers only
-     * later; an embedded broker is started by the question.
+     * Fails early, even if the application connects in the background. Details that do not come from properties may know their servers only
+     * later, and querying them starts an embedded broker.
      *
-     * @throws InvalidNatsPropertiesException if the properties cannot work
+     * @throws InvalidNatsPropertiesException if the properties are invalid
      */
     void check() {
         warnOfHalfAUser();
@@ -87,7 +87,7 @@ final class NatsOptionsMapper {
 
     private void mapOtherOptions(Options.Builder options) {
         if (properties.getOptions().isEmpty()) {
-            // The library makes some seventy lambdas to find that out.
+            // The library creates about seventy lambdas to find that out.
             return;
         }
         try {
@@ -139,7 +139,7 @@ final class NatsOptionsMapper {
         try {
             options.servers(servers.toArray(String[]::new));
         } catch (IllegalArgumentException e) {
-            // Not as the cause: its text has the URLs as they are, with passwords.
+            // Not attached as the cause: its message contains the URLs verbatim, including passwords.
             throw new InvalidNatsPropertiesException(
                     "servers",
                     servers.stream().map(Secrets::hideInAddress).toList().toString(),

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 
-/** Options of the client side. Those of the connection called {@code default} stand at the top. */
+/** Client properties. The properties of the connection named {@code default} are at the top level. */
 @ConfigurationProperties("nats")
 public class NatsProperties extends NatsConnectionProperties {
     /** Whether to enable the client auto-configuration. */
@@ -167,12 +167,12 @@ public class NatsProperties extends NatsConnectionProperties {
         }
     }
 
-    /** Where messages go that are published after the commit of a transaction. */
+    /** Target of messages that are published after a transaction commits. */
     public enum AfterCommitTarget {
-        /** To streams: each is confirmed by the server. */
+        /** JetStream: the server acknowledges each message. */
         JETSTREAM,
 
-        /** To core NATS: to whoever is subscribed. */
+        /** Core NATS: messages reach the current subscribers. */
         CORE
     }
 }

@@ -22,10 +22,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import reactor.core.publisher.Flux;
 
-/**
- * The templates for those who use Reactor. Lazy: they load hundreds of Reactor's classes, and Reactor is often there without being
- * used.
- */
+/** Configuration for reactive templates. Lazy, because they load hundreds of Reactor classes, and Reactor is often present but unused. */
 @Configuration(proxyBeanMethods = false)
 @Lazy
 @ConditionalOnClass(Flux.class)

@@ -18,7 +18,7 @@ import org.springframework.core.Ordered;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.config.annotation.web.http.SpringHttpSessionConfiguration;
 
-/** Web sessions in NATS for applications with Spring Session that have no other store for them. */
+/** Auto-configuration for web sessions in NATS, for applications that use Spring Session and have no other session store. */
 @AutoConfiguration(
         after = NatsAutoConfiguration.class,
         afterName = {
@@ -26,7 +26,8 @@ import org.springframework.session.config.annotation.web.http.SpringHttpSessionC
             "org.springframework.boot.session.jdbc.autoconfigure.JdbcSessionAutoConfiguration"
         },
         beforeName = "org.springframework.boot.session.autoconfigure.SessionAutoConfiguration")
-// Last of all stores, also of those that are not known here: an application that has another one keeps it.
+// Ordered after all other session stores, including unknown ones, so that an application that has another store keeps
+// it.
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @ConditionalOnClass({SessionRepository.class, SessionTimeout.class, KeyValueOperations.class})
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)

@@ -15,10 +15,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 
-/**
- * Key-value and object stores, and the locks on them. Lazy: few applications use all of them, and the locks have threads that only
- * those need who lock.
- */
+/** Configuration for key-value stores, object stores and locks. Lazy, because few applications use all of them, and locks have their own threads. */
 @Configuration(proxyBeanMethods = false)
 @Lazy
 class NatsStoresConfiguration {
@@ -35,7 +32,7 @@ class NatsStoresConfiguration {
         return new ObjectStoreTemplate(connectionFactory);
     }
 
-    /** Static, since it works on the bean factory before there are beans. */
+    /** Static, since it post-processes the bean factory before any beans exist. */
     @Bean
     @ConditionalOnMissingBean
     static ObjectStoreProtocolResolver natsObjectStoreProtocolResolver(ObjectProvider<ObjectStoreOperations> stores) {

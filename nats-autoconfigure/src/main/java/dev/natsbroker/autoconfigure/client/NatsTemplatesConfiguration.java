@@ -24,7 +24,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.task.VirtualThreadTaskExecutor;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Converters and templates. Lazy: an application that only listens does without templates. */
+/** Configuration for converters and templates. Lazy, because an application that only has listeners needs no templates. */
 @Configuration(proxyBeanMethods = false)
 @Lazy
 class NatsTemplatesConfiguration {

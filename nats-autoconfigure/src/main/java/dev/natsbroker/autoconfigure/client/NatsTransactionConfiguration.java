@@ -15,7 +15,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.transaction.support.TransactionSynchronization;
 
-/** Publishing after the commit; lazy, for those who do. */
+/** Configuration for publishing after a transaction commits. Lazy, so that it costs nothing unless it is used. */
 @Configuration(proxyBeanMethods = false)
 @Lazy
 @ConditionalOnClass(TransactionSynchronization.class)

@@ -11,9 +11,7 @@ final class NkeyAuthHandler implements AuthHandler {
     private final NKey key;
     private final char @Nullable [] jwt;
 
-    /**
-     * @throws InvalidNatsPropertiesException if the seed is not one
-     */
+    /** @throws InvalidNatsPropertiesException if the seed is invalid */
     NkeyAuthHandler(String seed, @Nullable String jwt) {
         try {
             this.key = NKey.fromSeed(seed.trim().toCharArray());

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Logins by access tokens of an OpenID Connect provider. */
+/** Authentication with access tokens from an OpenID Connect provider. */
 public class OidcCalloutProperties {
     /** URI of the token issuer. Setting it enables OpenID Connect authentication. */
     private @Nullable String issuerUri;
@@ -108,7 +108,7 @@ public class OidcCalloutProperties {
         this.roles = roles;
     }
 
-    /** What a role allows. */
+    /** Account and permissions of a role. */
     public static class Role {
         /** Account of the users with this role, instead of the common account. */
         private @Nullable String account;

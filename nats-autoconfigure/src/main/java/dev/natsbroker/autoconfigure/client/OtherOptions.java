@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What {@code nats.options} says, as the client library wants it: it passes over names that it does not know. */
+/** The entries of {@code nats.options} in the form that the client library expects. The library silently ignores unknown names. */
 final class OtherOptions extends Properties {
     private static final long serialVersionUID = 1L;
     private static final Logger log = LoggerFactory.getLogger(OtherOptions.class);
     private static final String LIBRARY_PREFIX = "io.nats.client.";
 
-    /** Once for each name and connection: options are made again at each attempt to connect. */
+    /** Warns once per name and connection, because options are rebuilt on each connection attempt. */
     private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
     private final transient Set<String> unknown = new TreeSet<>();
@@ -38,7 +38,7 @@ final class OtherOptions extends Properties {
         return super.getProperty(name);
     }
 
-    /** Those that the library has not asked for. */
+    /** The names that the library has not read. */
     Set<String> unknown() {
         return unknown;
     }

@@ -10,7 +10,7 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.core.io.Resource;
 import org.springframework.util.Assert;
 
-/** Says what the properties say; another source of details overrides what it knows better. */
+/** Connection details from the properties. Other sources of details override the values that they supply themselves. */
 public class PropertiesNatsConnectionDetails implements NatsConnectionDetails {
     private final NatsConnectionProperties properties;
     private final @Nullable SslBundles sslBundles;

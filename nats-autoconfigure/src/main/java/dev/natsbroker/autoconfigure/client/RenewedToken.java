@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A token that is asked for again at each login, as it may expire between two of them. Thread-safe.
+ * A token that is requested again for each authentication, since it may expire in between. Thread-safe.
  *
- * <p>Whatever goes wrong, there is an answer, the last one: the client library would give up reconnecting for good.
+ * <p>On any failure it returns the previous token, because the client library would otherwise stop reconnecting permanently.
  */
 final class RenewedToken implements Supplier<char[]> {
     private static final Logger log = LoggerFactory.getLogger(RenewedToken.class);

@@ -6,8 +6,8 @@ import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * Stops an application on a Spring Boot that is too old, before the auto-configurations fail for a missing class. Uses only what Spring
- * Boot 3 has too.
+ * Fails the startup on a Spring Boot version that is too old, before the auto-configurations fail on a missing class. Uses only APIs that
+ * Spring Boot 3 also has.
  */
 final class SpringBootVersionCheck implements ApplicationContextInitializer<ConfigurableApplicationContext> {
     @Override
@@ -15,7 +15,7 @@ final class SpringBootVersionCheck implements ApplicationContextInitializer<Conf
         check(SpringBootVersion.getVersion());
     }
 
-    /** A version that cannot be told, as in some repackaged jars, passes. */
+    /** Accepts a version that cannot be determined, as in some repackaged jars. */
     static void check(@Nullable String version) {
         if (version != null && version.matches("[1-3]\\..*")) {
             throw new IllegalStateException(

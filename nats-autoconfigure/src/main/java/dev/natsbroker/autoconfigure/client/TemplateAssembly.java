@@ -10,7 +10,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the templates of all connections in the same way. */
+/** Creates the templates of all connections in the same way. */
 final class TemplateAssembly {
     private final PayloadConverters converters;
     private final ObservationRegistry registry;
@@ -28,7 +28,7 @@ final class TemplateAssembly {
         this.replyThreads = replyThreads;
     }
 
-    /** What all templates run the application's part on when a reply, a confirmation or a change has come. */
+    /** The executor on which all templates run application callbacks for replies, acknowledgements and changes. */
     Executor replyThreads() {
         return replyThreads;
     }

@@ -16,14 +16,14 @@ import java.util.stream.Stream;
 import org.springframework.boot.context.properties.PropertyMapper;
 import org.springframework.util.unit.DataSize;
 
-/** Makes configurations of the client library of declared streams, buckets and consumers. */
+/** Maps declared streams, buckets and consumers to configurations of the client library. */
 final class TopologyMapping {
     private TopologyMapping() {}
 
     /**
-     * What is declared by properties and by beans.
+     * The topology that properties and beans declare.
      *
-     * @throws IllegalArgumentException if something is declared twice, or has a value out of its range
+     * @throws IllegalArgumentException if something is declared twice, or has a value out of range
      */
     static Topology topology(
             NatsProperties.JetStream properties,

@@ -6,14 +6,14 @@ import java.util.List;
 import org.springframework.core.ResolvableType;
 import org.springframework.util.ClassUtils;
 
-/** Reads types as Java writes them, generic ones too: {@code java.util.List<org.example.Price>}. */
+/** Parses type names in Java syntax, including generic types such as {@code java.util.List<org.example.Price>}. */
 final class TypeName {
     private TypeName() {}
 
     /**
-     * The type of this name.
+     * Resolves a type name.
      *
-     * @throws IllegalArgumentException if a class does not exist, or the brackets do not fit
+     * @throws IllegalArgumentException if a class does not exist, or the brackets are unbalanced
      */
     static Type parse(String name) {
         return resolve(name.trim()).getType();
@@ -34,7 +34,7 @@ final class TypeName {
         return ResolvableType.forClassWithGenerics(raw, arguments);
     }
 
-    /** Parts between the commas that are not in brackets themselves. */
+    /** Splits at the commas that are not inside angle brackets. */
     private static List<String> arguments(String text) {
         List<String> arguments = new ArrayList<>();
         int depth = 0;

@@ -1,4 +1,4 @@
-/** The client side: connections, templates and listeners from properties. */
+/** Auto-configuration of the client: connections, templates and listeners. */
 @NullMarked
 package dev.natsbroker.autoconfigure.client;
 

@@ -23,15 +23,16 @@ import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
- * Shows connections and listeners, and controls listeners: {@code GET /actuator/nats}, {@code GET /actuator/nats/<listener>} and
- * {@code POST /actuator/nats/<listener>} with {@code {"action": "pause"}}, {@code resume}, {@code start} or {@code stop}.
+ * Actuator endpoint that describes connections and listeners, and controls listeners: {@code GET /actuator/nats}, {@code GET
+ * /actuator/nats/<listener>} and {@code POST /actuator/nats/<listener>} with {@code {"action": "pause"}}, {@code resume}, {@code start} or
+ * {@code stop}.
  */
 @Endpoint(id = "nats")
 public final class NatsEndpoint {
     private final NatsConnections connections;
     private final NatsListenerEndpointRegistry listeners;
 
-    /** Shows these. */
+    /** Creates an endpoint for these connections and listeners. */
     public NatsEndpoint(NatsConnections connections, NatsListenerEndpointRegistry listeners) {
         this.connections = connections;
         this.listeners = listeners;
@@ -70,7 +71,7 @@ public final class NatsEndpoint {
     }
 
     /**
-     * Does {@code action} with one listener and shows it afterwards; null if there is none with this id.
+     * Applies {@code action} to a listener and returns its resulting state; null if there is none with this id.
      *
      * @throws InvalidEndpointRequestException if there is no such action
      */
@@ -122,11 +123,11 @@ public final class NatsEndpoint {
     }
 
     /**
-     * What the endpoint shows.
+     * The response of the endpoint.
      *
      * @param connections all connections
      * @param listeners all listeners
-     * @param jetStream what listeners of streams have acknowledged, given back and made dead letters, by their ids
+     * @param jetStream counts of acked, nacked and dead-lettered messages, by the id of the JetStream listener
      */
     public record NatsDescriptor(
             List<ConnectionDescriptor> connections,
@@ -134,15 +135,15 @@ public final class NatsEndpoint {
             Map<String, JetStreamListenerState> jetStream) {}
 
     /**
-     * A connection.
+     * Description of a connection.
      *
      * @param name its name
-     * @param status its status, e.g. {@code CONNECTED}; {@code DISCONNECTED} before there is one
-     * @param url URL of its server without user and password, null while there is none
-     * @param serverName name of its server, null while there is none
+     * @param status its status, e.g. {@code CONNECTED}; {@code DISCONNECTED} before it has connected
+     * @param url URL of its server without user and password; null while disconnected
+     * @param serverName name of its server; null while disconnected
      * @param inMessages messages received
      * @param outMessages messages sent
-     * @param reconnects how often it was lost and made again
+     * @param reconnects number of reconnects
      */
     public record ConnectionDescriptor(
             String name,

@@ -11,7 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** The endpoint {@code /actuator/nats}. */
+/** Auto-configuration for the {@code /actuator/nats} endpoint. */
 @AutoConfiguration(after = NatsAutoConfiguration.class)
 @ConditionalOnClass({NatsConnections.class, ConditionalOnAvailableEndpoint.class})
 @ConditionalOnBean(NatsConnections.class)

@@ -6,12 +6,12 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.actuate.endpoint.web.annotation.EndpointWebExtension;
 
-/** Answers with 404 where the endpoint, whose writes without a result would be a 204, finds no listener. */
+/** Responds with 404 for an unknown listener. Without this extension, a write operation without a result would yield 204. */
 @EndpointWebExtension(endpoint = NatsEndpoint.class)
 public final class NatsEndpointWebExtension {
     private final NatsEndpoint endpoint;
 
-    /** Does what {@code endpoint} does. */
+    /** Creates an extension that delegates to {@code endpoint}. */
     public NatsEndpointWebExtension(NatsEndpoint endpoint) {
         this.endpoint = endpoint;
     }

@@ -14,7 +14,7 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthContributor;
 import org.springframework.context.annotation.Bean;
 
-/** The health of all connections, as one indicator or one for each by its name. */
+/** Auto-configuration for connection health: a single indicator, or one per connection under its name. */
 @AutoConfiguration(after = NatsAutoConfiguration.class)
 @ConditionalOnClass({NatsConnectionFactory.class, ConditionalOnEnabledHealthIndicator.class, HealthContributor.class})
 @ConditionalOnBean(NatsConnections.class)
@@ -22,7 +22,7 @@ import org.springframework.context.annotation.Bean;
 public final class NatsHealthContributorAutoConfiguration
         extends CompositeHealthContributorConfiguration<NatsHealthIndicator, NatsConnectionFactory> {
 
-    /** Made by Spring. */
+    /** Called by Spring. */
     public NatsHealthContributorAutoConfiguration() {
         super(NatsHealthIndicator::new);
     }

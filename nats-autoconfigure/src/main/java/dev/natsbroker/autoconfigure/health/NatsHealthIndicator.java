@@ -12,15 +12,15 @@ import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
 /**
- * Health of one connection: up while the server answers, out of service while the connection is being drained, down while it is
- * not there, lost or closed, unknown while nobody needs it. Asks the server for a sign of life, which takes one round trip.
+ * Health indicator for one connection. Reports up while the server responds, out of service while the connection is draining, down while it is
+ * not established, lost or closed, and unknown while it is not needed. Each check takes one round trip to the server.
  */
 public final class NatsHealthIndicator extends AbstractHealthIndicator {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
     private final NatsConnectionFactory connectionFactory;
 
-    /** The health of this factory's connection. It never makes one. */
+    /** Creates an indicator for this factory's connection. The indicator never opens a connection. */
     public NatsHealthIndicator(NatsConnectionFactory connectionFactory) {
         super("NATS health check failed");
         this.connectionFactory = connectionFactory;

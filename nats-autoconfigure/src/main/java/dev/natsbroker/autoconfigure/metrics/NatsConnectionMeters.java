@@ -11,7 +11,7 @@ import io.nats.client.Statistics;
 import java.util.Collection;
 import java.util.function.ToLongFunction;
 
-/** What each connection has sent and received, with its name as the tag {@code connection}. */
+/** Meters for the traffic of each connection, with its name as the tag {@code connection}. */
 final class NatsConnectionMeters implements MeterBinder {
     private final Collection<NatsConnectionFactory> connections;
 

@@ -13,7 +13,7 @@ import io.micrometer.core.instrument.search.Search;
 import java.util.function.ToLongFunction;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
-/** What each listener has received and done, with its id as the tag {@code listener}. Those that are added later, too. */
+/** Meters for each listener, including listeners that are added later, with its id as the tag {@code listener}. */
 final class NatsListenerMeters implements SmartInitializingSingleton {
     private final NatsListenerEndpointRegistry listeners;
     private final MeterRegistry registry;
@@ -120,7 +120,7 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
                 .register(registry);
     }
 
-    /** A registry keeps the meter it has; without this it would go on to show a listener that was replaced by one with its id. */
+    /** A registry keeps an existing meter, so it would otherwise continue to report a listener that was replaced by one with the same id. */
     private void removeOfPredecessor(String name, Tags tags) {
         Search.in(registry).name(name).tags(tags).meters().forEach(registry::remove);
     }

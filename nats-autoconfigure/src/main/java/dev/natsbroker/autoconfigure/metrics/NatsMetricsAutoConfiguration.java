@@ -28,7 +28,7 @@ public final class NatsMetricsAutoConfiguration {
         return new NatsConnectionMeters(connections.getAll());
     }
 
-    /** Nobody injects the meters of listeners, which are bound when all beans are there. */
+    /** No bean injects the listener meters, which are bound after all singletons have been created. */
     @Bean
     static LazyInitializationExcludeFilter natsListenerMetersLazyInitializationExcludeFilter() {
         return LazyInitializationExcludeFilter.forBeanTypes(NatsListenerMeters.class);

@@ -10,8 +10,8 @@ import org.springframework.boot.testcontainers.service.connection.ContainerConne
 import org.testcontainers.containers.GenericContainer;
 
 /**
- * Finds a {@code GenericContainer} of the image {@code nats}, or any with {@code @ServiceConnection(name = "nats")}, with user,
- * password or token from its environment or command, see {@link ContainerLogin}.
+ * Creates connection details for a {@code GenericContainer} of the image {@code nats}, or any with {@code @ServiceConnection(name = "nats")},
+ * with credentials from its environment or command; see {@link ContainerLogin}.
  */
 final class NatsContainerConnectionDetailsFactory
         extends ContainerConnectionDetailsFactory<GenericContainer<?>, NatsConnectionDetails> {

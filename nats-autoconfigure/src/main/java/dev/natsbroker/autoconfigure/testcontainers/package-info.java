@@ -1,4 +1,4 @@
-/** Connection details from containers of tests. */
+/** Connection details for Testcontainers. */
 @NullMarked
 package dev.natsbroker.autoconfigure.testcontainers;
 

@@ -23,8 +23,8 @@ import org.springframework.core.io.Resource;
 import org.springframework.util.PropertyPlaceholderHelper;
 
 /**
- * Reads the {@code command} of a service from its compose file, since Docker's answers do not have it. Variables are those of this
- * process and of the file {@code .env} beside the compose file.
+ * Reads the {@code command} of a service from its compose file, since Docker's responses do not include it. Variables are resolved from the
+ * environment of this process and from the {@code .env} file next to the compose file.
  */
 final class ComposeCommand {
     private static final Logger log = LoggerFactory.getLogger(ComposeCommand.class);
@@ -39,7 +39,7 @@ final class ComposeCommand {
         this.env = env;
     }
 
-    /** The words of the command; none if the service has none, or its file cannot be read. */
+    /** The arguments of the command; empty if the service has no command or its file cannot be read. */
     static List<String> of(RunningService service) {
         DockerComposeFile file = service.composeFile();
         if (file == null) {
@@ -51,7 +51,7 @@ final class ComposeCommand {
                     file.getFiles().stream().map(FileSystemResource::new).toArray(Resource[]::new));
             Object command = find(yaml.getObject(), "services", nameIn(service), "command");
             return new ComposeCommand(envBeside(file.getFiles().get(0))).words(command);
-        } catch (RuntimeException | NoClassDefFoundError e) { // the latter without SnakeYAML
+        } catch (RuntimeException | NoClassDefFoundError e) { // NoClassDefFoundError: SnakeYAML is absent
             log.warn("The command of service '{}' cannot be read from {}: {}", service.name(), file, e.getMessage());
             return List.of();
         }

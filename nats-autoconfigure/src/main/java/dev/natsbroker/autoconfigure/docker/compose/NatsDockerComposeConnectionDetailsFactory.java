@@ -10,7 +10,7 @@ import org.springframework.boot.docker.compose.service.connection.DockerComposeC
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Finds the services {@code nats} of a compose file, with user, password or token from their environment or command, see
+ * Creates connection details for the {@code nats} services of a compose file, with credentials from their environment or command; see
  * {@link ContainerLogin}.
  */
 final class NatsDockerComposeConnectionDetailsFactory

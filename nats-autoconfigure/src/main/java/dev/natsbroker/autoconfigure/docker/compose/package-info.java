@@ -1,4 +1,4 @@
-/** Connection details from services of Docker Compose. */
+/** Connection details for Docker Compose services. */
 @NullMarked
 package dev.natsbroker.autoconfigure.docker.compose;
 

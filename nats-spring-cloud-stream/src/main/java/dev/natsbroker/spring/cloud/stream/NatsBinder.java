@@ -34,8 +34,8 @@ import org.springframework.messaging.support.InterceptableChannel;
 import org.springframework.util.StringUtils;
 
 /**
- * Binds channels to subjects of NATS: of streams, where a group of consumers gets each message at least once, or of core
- * NATS. Connections, listeners and templates are those of the application.
+ * Binds channels to NATS subjects, either with JetStream, where each consumer group receives every message at least once, or with core NATS.
+ * Uses the application's connections, listeners and templates.
  */
 public final class NatsBinder
         extends AbstractMessageChannelBinder<
@@ -47,7 +47,7 @@ public final class NatsBinder
     private final OutputBindings outputs;
     private final NatsExtendedBindingProperties properties;
 
-    /** A binder that makes its endpoints by {@code inputs} and {@code outputs}. */
+    /** Creates a binder whose endpoints come from {@code inputs} and {@code outputs}. */
     public NatsBinder(
             NatsProvisioner provisioner,
             InputBindings inputs,
@@ -108,7 +108,7 @@ public final class NatsBinder
         return retries;
     }
 
-    /** Those of the application; the binder's own are by redelivery. */
+    /** Whether the application supplies its own retries. The binder itself retries by redelivery. */
     private boolean hasOwnRetries(ExtendedConsumerProperties<NatsConsumerProperties> binding) {
         return StringUtils.hasText(binding.getRetryTemplateName())
                 || getApplicationContext().getBeanNamesForAnnotation(StreamRetryTemplate.class).length > 0;

@@ -1,4 +1,4 @@
-/** The binder of Spring Cloud Stream for NATS. */
+/** The Spring Cloud Stream binder for NATS. */
 @NullMarked
 package dev.natsbroker.spring.cloud.stream;
 

@@ -6,17 +6,17 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** Why bindings do not work, for the binder's health. Thread-safe. */
+/** The current problems of bindings, for the binder's health indicator. Thread-safe. */
 public final class BindingProblems {
 
     private final Map<String, String> problems = new ConcurrentSkipListMap<>();
 
-    /** Notes the problem of a binding, or with null that it works; returns whether that is news. */
+    /** Records the problem of a binding, or clears it if null. Returns whether that is a change. */
     public boolean set(String binding, @Nullable String problem) {
         return !Objects.equals(problem, problem == null ? problems.remove(binding) : problems.put(binding, problem));
     }
 
-    /** By the names of the bindings. */
+    /** The problems by binding name. */
     public Map<String, String> all() {
         return new TreeMap<>(problems);
     }

@@ -16,20 +16,20 @@ import org.springframework.messaging.MessageChannel;
 /**
  * The functions of the application, as Spring Cloud Stream has connected them to bindings. Thread-safe.
  *
- * @param context that of the binder
+ * @param context the binder's context
  */
 public record BoundFunctions(ApplicationContext context) {
 
     private static final String OUTER_CONTEXT = "outerContext";
 
-    /** Of an application without functions. */
+    /** An instance for an application without functions. */
     public static BoundFunctions none() {
         GenericApplicationContext empty = new GenericApplicationContext();
         empty.refresh();
         return new BoundFunctions(empty);
     }
 
-    /** The channels to which the function of an input binding sends its results, by the names of their bindings. */
+    /** The channels to which the function of an input binding sends its results, by binding name. */
     public Map<String, MessageChannel> outputsOf(@Nullable String input) {
         Map<String, MessageChannel> channels = new TreeMap<>();
         functions()
@@ -49,7 +49,7 @@ public record BoundFunctions(ApplicationContext context) {
                                 && found.isOutputTypePublisher());
     }
 
-    /** The common properties of all bindings; null for a binder without the rest of Spring Cloud Stream. */
+    /** The common properties of all bindings; null if the binder runs without the rest of Spring Cloud Stream. */
     public @Nullable BindingServiceProperties properties() {
         return application().getBeanProvider(BindingServiceProperties.class).getIfAvailable();
     }
@@ -60,7 +60,7 @@ public record BoundFunctions(ApplicationContext context) {
                 .stream();
     }
 
-    /** The context of a binder with an environment of its own has no parent. */
+    /** The context of a binder with its own environment has no parent. */
     private ApplicationContext application() {
         return context.containsBean(OUTER_CONTEXT) ? context.getBean(OUTER_CONTEXT, ApplicationContext.class) : context;
     }

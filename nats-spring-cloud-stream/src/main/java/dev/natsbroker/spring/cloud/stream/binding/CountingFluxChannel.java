@@ -8,12 +8,12 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageChannel;
 import reactor.core.publisher.Flux;
 
-/** The channel of a reactive function; unlike its superclass, it tells whether anybody is subscribed. Thread-safe. */
+/** The channel of a reactive function. Unlike its superclass, it reports whether it has subscribers. Thread-safe. */
 public final class CountingFluxChannel extends FluxMessageChannel {
 
     private final AtomicInteger subscribers = new AtomicInteger();
 
-    /** Whether it is known that a channel, of whichever type, cannot take a message for lack of a subscriber. */
+    /** Whether a channel of any type is known to be unable to accept a message because it has no subscriber. */
     public static boolean lacksSubscriber(MessageChannel channel) {
         return channel instanceof CountingFluxChannel flux
                 ? flux.subscribers.get() <= 0

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Brings the failure of an output binding to the input that is being handled on the same thread. The channels of a reactive function do not, and
- * the input would be acknowledged without its result.
+ * Propagates the failure of an output binding to the input that is being handled on the same thread. The channels of a reactive function do
+ * not propagate it, so the input would be acknowledged although its result was not published.
  */
 public final class OutputFailures {
 
@@ -13,7 +13,7 @@ public final class OutputFailures {
 
     private OutputFailures() {}
 
-    /** Runs {@code sending}, and then throws the first failure that was noted meanwhile. */
+    /** Runs {@code sending}, and then throws the first failure that was recorded meanwhile. */
     public static void rethrowFrom(Runnable sending) {
         List<RuntimeException> failures = new ArrayList<>(0);
         NOTED.set(failures);
@@ -27,7 +27,7 @@ public final class OutputFailures {
         }
     }
 
-    /** Returns false, and does nothing, unless this thread is within {@link #rethrowFrom}. */
+    /** Records a failure. Returns false and does nothing unless this thread is inside {@link #rethrowFrom}. */
     public static boolean note(RuntimeException failure) {
         List<RuntimeException> failures = NOTED.get();
         return failures != null && failures.add(failure);

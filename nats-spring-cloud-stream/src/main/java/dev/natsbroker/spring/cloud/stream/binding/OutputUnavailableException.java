@@ -4,11 +4,11 @@ import dev.natsbroker.spring.NatsException;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHandlingException;
 
-/** An output binding could not publish for a reason that does not lie in the message. */
+/** Thrown when an output binding cannot publish for a reason unrelated to the message. */
 public final class OutputUnavailableException extends MessageHandlingException {
     private static final long serialVersionUID = 1L;
 
-    /** The cause is what publishing threw. */
+    /** Creates an exception whose cause is the publish failure. */
     public OutputUnavailableException(Message<?> message, String subject, NatsException cause) {
         super(message, "Cannot publish to '" + subject + "' for now: " + cause.getMessage(), cause);
     }

@@ -1,4 +1,4 @@
-/** What input and output bindings have to know of each other, and of the functions between them. */
+/** State that input and output bindings share, and access to the functions between them. */
 @NullMarked
 package dev.natsbroker.spring.cloud.stream.binding;
 

@@ -7,10 +7,10 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
 /**
- * The health of the binder's connection; down also while an input binding takes no messages.
+ * The health of the binder's connection. Also down while an input binding accepts no messages.
  *
  * @param connection the health of the connection
- * @param problems those of the bindings
+ * @param problems the problems of the bindings
  */
 record BinderHealthIndicator(NatsHealthIndicator connection, BindingProblems problems) implements HealthIndicator {
 

@@ -8,9 +8,9 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.integration.channel.FluxMessageChannel;
 
 /**
- * Has Spring Cloud Stream give reactive functions a {@link CountingFluxChannel}. Its factory of channels cannot be replaced by a bean.
+ * Makes Spring Cloud Stream give reactive functions a {@link CountingFluxChannel}. Its channel factory cannot be replaced by a bean.
  *
- * @param context that of the application
+ * @param context the application's context
  */
 record CountingFluxChannels(GenericApplicationContext context) implements BeanPostProcessor {
 

@@ -13,7 +13,7 @@ import org.springframework.cloud.stream.config.BindingHandlerAdvise.MappingsProv
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.support.GenericApplicationContext;
 
-/** Beans of the binder in the application's own context: the prefix of defaults, and what has to stop before the connection. */
+/** The binder's beans in the application context: the prefix of default properties, and components that must stop before the connection. */
 @AutoConfiguration(after = NatsAutoConfiguration.class)
 public final class NatsBinderAutoConfiguration {
 

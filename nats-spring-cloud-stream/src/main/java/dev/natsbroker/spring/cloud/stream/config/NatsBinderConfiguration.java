@@ -37,8 +37,8 @@ import org.springframework.integration.core.MessageProducer;
 import org.springframework.messaging.MessageHandler;
 
 /**
- * The binder. Spring Cloud Stream creates a context for it: a child of the application's, whose connection it uses, or a separate
- * one with its own connection if the binder has an environment.
+ * Configuration of the binder. Spring Cloud Stream creates a context for it: a child of the application's, whose connection it uses, or a
+ * separate one with its own connection if the binder has an environment.
  */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnMissingBean(Binder.class)
@@ -101,7 +101,7 @@ public class NatsBinderConfiguration {
         return binder;
     }
 
-    /** Only if the class of health indicators is present, without which the inner class cannot be read. */
+    /** Applies only if the health indicator class is present, without which the inner class cannot be loaded. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
     static class HealthConfiguration {
@@ -119,7 +119,7 @@ public class NatsBinderConfiguration {
         }
     }
 
-    /** For a binder with its own connection; others use that of the application. */
+    /** For a binder with its own connection. Other binders use the application's bean. */
     @Bean
     @ConditionalOnMissingBean
     Unconfirmed natsBinderUnconfirmed(NatsProperties properties) {

@@ -21,12 +21,12 @@ import org.springframework.context.annotation.Import;
 @Import(NatsAutoConfiguration.class)
 class OwnConnectionConfiguration {
 
-    /** Nested, and so read before what is imported, which has details only if there are none. */
+    /** Nested, so that it is processed before the imported configuration, which defines connection details only if there are none. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnMissingBean(NatsConnectionDetails.class)
     @EnableConfigurationProperties(NatsProperties.class)
     static class DetailsConfiguration {
-        /** Name by which Spring Cloud Stream gives the application's context to those beside it. */
+        /** Bean name under which Spring Cloud Stream exposes the application context to separate binder contexts. */
         private static final String APPLICATION = "outerContext";
 
         @Bean

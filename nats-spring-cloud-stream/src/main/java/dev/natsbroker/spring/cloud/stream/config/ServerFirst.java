@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * Prepares for looking up the stream of a binding: waits for the connection, but only for the first binding, and creates the
- * declared streams, because output bindings start before these are due. Thread-safe.
+ * Prepares for the stream lookup of a binding. Waits for the connection, for the first binding only, and creates the declared streams, because
+ * output bindings start before regular provisioning. Thread-safe.
  */
 final class ServerFirst implements Runnable {
     private final NatsConnectionFactory connectionFactory;
@@ -43,7 +43,7 @@ final class ServerFirst implements Runnable {
         try {
             provisioner.start();
         } catch (RuntimeException e) {
-            // so that the application tries in its turn, and fails as it would without bindings
+            // so that the application retries in its own phase, and fails as it would without bindings
             provisioner.stop();
             throw e;
         }

@@ -1,4 +1,4 @@
-/** Sets the binder up. */
+/** Configuration of the binder. */
 @NullMarked
 package dev.natsbroker.spring.cloud.stream.config;
 

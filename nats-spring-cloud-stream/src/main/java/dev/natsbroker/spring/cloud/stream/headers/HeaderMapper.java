@@ -19,13 +19,13 @@ import org.springframework.integration.IntegrationMessageHeaderAccessor;
 import org.springframework.messaging.MessageHeaders;
 
 /**
- * Maps the headers of channels' messages to those of NATS and back. On NATS they are text; the header
- * {@link #TYPES} lists those of other types, so that the receiver can restore them.
+ * Maps between Spring message headers and NATS headers. NATS headers are strings; the header {@link #TYPES} lists the headers of other types,
+ * so that the receiver can restore them.
  *
- * <p>Headers that concern one message or one application are not mapped: instructions to the server, channels, acknowledgements.
+ * <p>Headers that are specific to one message or one application are not mapped: server directives, channels and acknowledgements.
  */
 public final class HeaderMapper {
-    /** Types of headers that were no plain text: a type, a blank and the name of a header in each value. */
+    /** Header that lists the types of headers that were not plain strings. Each value is a type, a space and a header name. */
     public static final String TYPES = "Spring-Header-Types";
 
     private static final Logger log = LoggerFactory.getLogger(HeaderMapper.class);
@@ -44,14 +44,14 @@ public final class HeaderMapper {
 
     private static final List<String> LOCAL_PREFIXES = List.of("nats_", "scst_");
 
-    /** Creates a mapper, which has no state. */
+    /** Creates a stateless mapper. */
     public HeaderMapper() {}
 
     private static boolean isLocal(String name) {
         return LOCAL.contains(name) || LOCAL_PREFIXES.stream().anyMatch(name::startsWith);
     }
 
-    /** The headers to send; values other than text, numbers, booleans, UUIDs and bytes are left out. */
+    /** Returns the headers to send. Values other than strings, numbers, booleans, UUIDs and bytes are omitted. */
     public Headers toNats(MessageHeaders headers) {
         Headers mapped = new Headers();
         List<String> types = new ArrayList<>();
@@ -80,7 +80,7 @@ public final class HeaderMapper {
         }
     }
 
-    /** The headers for a channel, of what a listener has received. */
+    /** Converts the headers that a listener has received to headers for a channel. */
     public Map<String, Object> toSpring(MessageHeaders received) {
         Map<String, HeaderType> types = types(received.get(TYPES));
         Map<String, Object> mapped = new HashMap<>();
@@ -94,7 +94,7 @@ public final class HeaderMapper {
         return mapped;
     }
 
-    /** Those that begin with {@code nats_} are the listener's own: it has taken none of them from the wire. */
+    /** Headers that start with {@code nats_} are set by the listener itself, which never takes them from the wire. */
     private static boolean isForChannels(String name) {
         return name.startsWith("nats_")
                 || (isOfSenders(name)
@@ -103,7 +103,7 @@ public final class HeaderMapper {
                         && !name.equalsIgnoreCase(NatsHeaders.CONTENT_TYPE));
     }
 
-    /** Other applications must not choose a channel, function or destination of this one, nor how its results are stored. */
+    /** Other applications must not be able to choose this application's channel, function or destination, or how its results are stored. */
     private static boolean isOfSenders(String name) {
         return !ControlHeaders.contains(name) && !PublishInstructions.contains(name);
     }

@@ -11,9 +11,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The type of a header that is sent as text. A closed set: a received message cannot name a class.
- */
+/** The type of a header that is sent as a string. A closed set: a received message cannot name a class. */
 enum HeaderType {
     INTEGER(Integer.class, Object::toString, Integer::valueOf),
     LONG(Long.class, Object::toString, Long::valueOf),
@@ -27,7 +25,7 @@ enum HeaderType {
     UUID(UUID.class, Object::toString, java.util.UUID::fromString),
     BYTES(byte[].class, HeaderType::toBase64, text -> Base64.getDecoder().decode(text)),
 
-    /** Text with letters or line breaks that NATS does not carry; percent-encoded. */
+    /** A string with characters or line breaks that NATS headers do not allow; percent-encoded. */
     TEXT(String.class, HeaderType::toPercents, text -> URLDecoder.decode(text, StandardCharsets.UTF_8));
 
     private final Class<?> type;
@@ -40,7 +38,7 @@ enum HeaderType {
         this.reader = reader;
     }
 
-    /** The type of a value; null for text that needs none, and for what cannot be a header. */
+    /** The type of a value; null for a plain string, and for a value that cannot be a header. */
     static @Nullable HeaderType of(Object value) {
         if (value instanceof String text) {
             return isPlain(text) ? null : TEXT;
@@ -53,7 +51,7 @@ enum HeaderType {
         return null;
     }
 
-    /** The type that is called so; null if there is none. */
+    /** The type with this name; null if there is none. */
     static @Nullable HeaderType named(String name) {
         for (HeaderType type : values()) {
             if (type.toString().equals(name)) {
@@ -63,7 +61,7 @@ enum HeaderType {
         return null;
     }
 
-    /** What ADR-4 allows; a blank at an end would not survive. */
+    /** Whether ADR-4 allows the value. Leading or trailing spaces would be lost. */
     private static boolean isPlain(String text) {
         return text.chars().allMatch(c -> c >= ' ' && c < 127) && text.strip().length() == text.length();
     }
@@ -72,7 +70,7 @@ enum HeaderType {
         return writer.apply(value);
     }
 
-    /** The value; the text itself if it is not of this type. */
+    /** Parses the value; returns the string itself if it is not of this type. */
     Object read(String text) {
         try {
             return reader.apply(text);

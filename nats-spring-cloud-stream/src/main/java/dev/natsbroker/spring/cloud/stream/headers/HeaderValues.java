@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.MimeType;
 
 /**
- * A header as NATS carries it.
+ * A header in its NATS representation.
  *
  * @param texts its values
- * @param type what all of them were; null for plain text
+ * @param type the original type of all values; null for plain strings
  */
 record HeaderValues(List<String> texts, @Nullable HeaderType type) {
-    /** A value or a collection of them; null if NATS cannot carry it. */
+    /** Converts a value or a collection of values; null if NATS cannot represent it. */
     static @Nullable HeaderValues of(Object value) {
         List<Object> values = (value instanceof Collection<?> several ? several : List.of(value))
                 .stream().map(HeaderValues::normalized).toList();
@@ -46,7 +46,7 @@ record HeaderValues(List<String> texts, @Nullable HeaderType type) {
                 type);
     }
 
-    /** Text with some that has to be encoded is encoded as a whole; of other mixtures the text remains. */
+    /** If some of the strings need encoding, all are encoded. Other mixtures of types keep only their string form. */
     private static HeaderValues mixed(List<Object> values) {
         List<Object> texts = values.stream()
                 .map(each -> each instanceof byte[] bytes ? HeaderType.BYTES.write(bytes) : (Object) each.toString())

@@ -1,4 +1,4 @@
-/** Headers on their way between channels and NATS. */
+/** Header mapping between channels and NATS. */
 @NullMarked
 package dev.natsbroker.spring.cloud.stream.headers;
 

@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.integration.acks.AcknowledgmentCallback;
 
-/** The acknowledgement of a message as Spring Integration has it. Thread-safe. */
+/** Adapts the acknowledgement of a message to Spring Integration. Thread-safe. */
 final class AckCallback implements AcknowledgmentCallback {
     private static final Logger log = LoggerFactory.getLogger(AckCallback.class);
 
@@ -18,7 +18,7 @@ final class AckCallback implements AcknowledgmentCallback {
     private volatile boolean deletesTerminated;
     private volatile boolean hasFailed;
 
-    /** {@code auto} says whether the caller of the handler acknowledges after it. */
+    /** If {@code auto} is true, the handler's caller acknowledges after the handler returns. */
     AckCallback(Ack ack, boolean auto) {
         this.ack = ack;
         this.auto = auto;
@@ -33,7 +33,7 @@ final class AckCallback implements AcknowledgmentCallback {
         }
     }
 
-    /** Spring Cloud Stream rejects a polled message whose failure nobody has handled, and that may be the only copy. */
+    /** Spring Cloud Stream rejects a polled message whose failure was not handled, and that message may be the only copy. */
     private void reject() {
         if (hasFailed && deletesTerminated) {
             ack.nak(KEPT_DELAY);
@@ -42,12 +42,12 @@ final class AckCallback implements AcknowledgmentCallback {
         }
     }
 
-    /** Says whether the stream deletes a message that is terminated. */
+    /** Sets whether the stream deletes a terminated message. */
     void setDeletesTerminated(boolean value) {
         deletesTerminated = value;
     }
 
-    /** The last attempt to handle the message has failed. */
+    /** Records that the last attempt to handle the message has failed. */
     void failed() {
         hasFailed = true;
     }
@@ -72,9 +72,9 @@ final class AckCallback implements AcknowledgmentCallback {
     }
 
     /**
-     * Tells the server that the message is in work.
+     * Notifies the server that the message is in progress.
      *
-     * @return false if it is not any more, or the application has taken over
+     * @return false if it no longer is, or the application has taken over
      */
     boolean signalProgress() {
         if (!auto || ack.isSettled()) {

@@ -8,14 +8,14 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.MessageHandlingException;
 
-/** The error channel of a binding, which gets messages whose last attempt has failed. Thread-safe. */
+/** The error channel of a binding, which receives messages whose last attempt has failed. Thread-safe. */
 public final class BindingErrors {
     private static final Logger log = LoggerFactory.getLogger(BindingErrors.class);
 
     private final MessageChannel channel;
     private final ErrorMessageStrategy strategy;
 
-    /** Errors that go to {@code channel}. */
+    /** Creates an instance that sends errors to {@code channel}. */
     public BindingErrors(MessageChannel channel, ErrorMessageStrategy strategy) {
         this.channel = channel;
         this.strategy = strategy;

@@ -12,13 +12,10 @@ import org.springframework.messaging.MessagingException;
 /** Sends to the channel of a binding, and returns when the application is done with the message. Thread-safe. */
 @FunctionalInterface
 interface ChannelSender {
-    /** Sends; fails with what the application threw. */
+    /** Sends the message, and rethrows what the application threw. */
     void send(Message<?> message) throws Exception;
 
-    /**
-     * Sends by {@code channel}, whose exceptions say by which channels the message went: those of the application are their
-     * causes.
-     */
+    /** Sends through {@code channel}, whose exceptions describe the channels that the message passed and wrap the application's exception. */
     static ChannelSender of(Consumer<Message<?>> channel) {
         return message -> {
             try {
@@ -40,7 +37,7 @@ interface ChannelSender {
         return cause;
     }
 
-    /** What the application threw; the failure itself if it was something on the way there. */
+    /** The exception that the application threw, or the failure itself if it occurred before the application was reached. */
     static Throwable causeOf(Throwable failure) {
         Throwable cause = failure;
         while (cause instanceof MessagingException && cause.getCause() != null) {
@@ -56,7 +53,7 @@ interface ChannelSender {
         return failure instanceof Exception exception ? exception : new IllegalStateException(failure);
     }
 
-    /** Retries on the same thread by {@code retries}: for messages that are not redelivered. */
+    /** Retries on the same thread with {@code retries}, for messages that are not redelivered. */
     default ChannelSender retrying(RetryTemplate retries) {
         return message -> {
             try {

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * Receives core messages for a binding; the group is the queue group.
+ * Receives core NATS messages for a binding. The binding's group is the queue group.
  *
- * @param subject what it subscribes to
- * @param group instances with the same share the messages; null or empty for none
- * @param concurrency how many messages may be in work at a time
- * @param messages makes the channel's messages
- * @param channel takes them, and tries again by itself
+ * @param subject the subject to subscribe to
+ * @param group instances in the same group share the messages; null or empty for none
+ * @param concurrency maximum number of messages handled at a time
+ * @param messages creates the channel's messages
+ * @param channel receives the messages, and retries by itself
  */
 record CoreListener(
         String subject, @Nullable String group, int concurrency, InboundMessages messages, ChannelSender channel)
@@ -38,7 +38,7 @@ record CoreListener(
         return null;
     }
 
-    /** Results go where the output binding says. */
+    /** Results go to the destination of the output binding. */
     @Override
     public boolean repliesToCallers() {
         return false;

@@ -2,7 +2,7 @@ package dev.natsbroker.spring.cloud.stream.inbound;
 
 import dev.natsbroker.spring.NatsException;
 
-/** The flux of a reactive function has ended at a message. */
+/** Thrown when the flux of a reactive function terminates while it processes a message. */
 final class FunctionEndedException extends NatsException {
     private static final long serialVersionUID = 1L;
 

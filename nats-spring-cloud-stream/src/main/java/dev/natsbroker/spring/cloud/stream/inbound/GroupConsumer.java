@@ -16,7 +16,7 @@ import org.springframework.util.StringUtils;
 /**
  * The durable consumer of a group for one subject of a stream, or the consumer of a single instance without a group.
  *
- * @param source what it reads
+ * @param source the subject and stream to consume
  * @param name its durable name
  * @param anonymous whether it belongs to a single instance
  * @param properties options of the binding
@@ -24,7 +24,7 @@ import org.springframework.util.StringUtils;
 record GroupConsumer(Source source, String name, boolean anonymous, NatsConsumerProperties properties) {
     private static final String DEAD_LETTERS = "dead.{stream}.{consumer}";
 
-    /** The consumer that the binding names, or that of {@code group}, or without one that of an instance. */
+    /** The consumer that the binding names, else the consumer of {@code group}, else an anonymous consumer for this instance. */
     static GroupConsumer of(Source source, @Nullable String group, NatsConsumerProperties properties) {
         String durable = properties.getDurableName();
         if (durable != null) {
@@ -36,12 +36,12 @@ record GroupConsumer(Source source, String name, boolean anonymous, NatsConsumer
                 : new GroupConsumer(source, Names.consumer(source.subject(), group), false, properties);
     }
 
-    /** Its stream. */
+    /** The name of the consumer's stream. */
     String stream() {
         return Objects.requireNonNull(source.stream(), "stream");
     }
 
-    /** A listener that does not start by itself. */
+    /** Creates a listener endpoint that does not start automatically. */
     JetStreamListenerEndpoint endpoint(String id) {
         JetStreamListenerEndpoint endpoint = new JetStreamListenerEndpoint(id, stream(), name);
         endpoint.setSubjects(List.of(source.subject()));
@@ -68,13 +68,13 @@ record GroupConsumer(Source source, String name, boolean anonymous, NatsConsumer
         }
     }
 
-    /** Subject of dead letters with placeholders as the binding has it; null if it says nothing about them. */
+    /** The binding's dead letter subject, with placeholders; null if the binding configures no dead letters. */
     static @Nullable String deadLetterTemplate(NatsConsumerProperties properties) {
         String subject = properties.getDeadLetterSubject();
         return subject == null && properties.isAutoBindDlq() ? DEAD_LETTERS : subject;
     }
 
-    /** The subjects that a stream for the dead letters needs; null if the binder has no stream to create. */
+    /** The subjects that a dead letter stream must capture; null if the binder need not create one. */
     @Nullable
     String deadLetterSubjects() {
         String template = deadLetterTemplate(properties);

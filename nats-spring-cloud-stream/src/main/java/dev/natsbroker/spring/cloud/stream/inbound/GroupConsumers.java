@@ -26,17 +26,14 @@ final class GroupConsumers {
     private final JetStreamOperations jetStream;
     private final NatsProvisioner provisioner;
 
-    /** Consumers as the listeners of {@code factory} have them. */
+    /** Configures consumers in the same way as the listeners of {@code factory}. */
     GroupConsumers(NatsListenerContainerFactory factory, JetStreamOperations jetStream, NatsProvisioner provisioner) {
         this.factory = factory;
         this.jetStream = jetStream;
         this.provisioner = provisioner;
     }
 
-    /**
-     * The consumers by which a group, or an instance without one, reads these sources; what takes their dead letters is
-     * there when this returns.
-     */
+    /** The consumers through which a group, or an instance without one, reads these sources. Their dead letter streams exist on return. */
     List<GroupConsumer> of(List<Source> sources, @Nullable String group, NatsConsumerProperties properties) {
         List<GroupConsumer> consumers = sources.stream()
                 .map(source -> GroupConsumer.of(source, group, properties))
@@ -50,7 +47,7 @@ final class GroupConsumers {
         return consumers;
     }
 
-    /** Creates the consumer if it is missing, so that it keeps what is published from now on. Waits for the server. */
+    /** Creates the consumer if it is missing, so that it receives messages published from now on. Blocks until the server responds. */
     void provision(GroupConsumer consumer) {
         JetStreamListenerEndpoint endpoint = consumer.endpoint(consumer.name());
         endpoint.setHandler((message, ack) -> {});
@@ -62,7 +59,7 @@ final class GroupConsumers {
         });
     }
 
-    /** Lets {@code container} create the binder's stream again if it is deleted. */
+    /** Lets {@code container} recreate the binder's stream if it is deleted. */
     void keep(GroupConsumer consumer, NatsListenerContainer container) {
         StreamConfiguration own = consumer.source().definition();
         if (own != null && container instanceof JetStreamListenerContainer listener) {
@@ -74,7 +71,7 @@ final class GroupConsumers {
         }
     }
 
-    /** Deletes the consumer of a single instance; that of a group stays. Does nothing without a connection. */
+    /** Deletes an anonymous consumer, but not the consumer of a group. Does nothing while disconnected. */
     void remove(GroupConsumer consumer) {
         Connection connection = factory.getConnections().get("").getConnectionIfPresent();
         if (!consumer.anonymous() || connection == null || connection.getStatus() != Connection.Status.CONNECTED) {

@@ -20,8 +20,8 @@ import org.springframework.integration.endpoint.MessageProducerSupport;
 import org.springframework.messaging.MessageChannel;
 
 /**
- * The listeners of an input binding and the channel that they send to. They are registered with the other listeners of the
- * application, which gives them metrics and events, from the binding's first start until it is unbound.
+ * The listeners of an input binding and the channel that they send to. From the binding's first start until it is unbound, they are registered
+ * with the application's other listeners, which gives them metrics and events.
  */
 final class InboundAdapter extends MessageProducerSupport implements Pausable {
     private static final Logger log = LoggerFactory.getLogger(InboundAdapter.class);
@@ -34,7 +34,7 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
     private final List<NatsListenerContainer> containers = new CopyOnWriteArrayList<>();
     private final InputGuard guard;
     private final BindingProblems problems;
-    /** Guards the pausing of the listeners, for which the application and the guard each have their reasons. */
+    /** Guards pausing the listeners, which the application and the input guard request independently. */
     private final ReentrantLock pausing = new ReentrantLock();
 
     private boolean isPausedByApplication;
@@ -43,17 +43,17 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
 
     /** Describes a listener that the adapter creates. */
     interface Listener {
-        /** Describes it; it must not start by itself. */
+        /** Returns the listener's endpoint, which must not start automatically. */
         NatsListenerEndpoint endpoint(String listenerId);
 
-        /** Sets up what the endpoint does not. */
+        /** Applies settings that the endpoint does not cover. */
         default void customize(NatsListenerContainer container) {}
 
         /** Called when the binding is unbound. */
         default void ended(NatsListenerContainer container) {}
     }
 
-    /** An adapter without listeners, whose ids will be {@code id} or made of it. */
+    /** Creates an adapter without listeners. Listener ids will be {@code id} or derived from it. */
     InboundAdapter(
             NatsListenerEndpointRegistry registry,
             NatsListenerContainerFactory factory,
@@ -68,7 +68,7 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
         setComponentName(id);
     }
 
-    /** Adds a listener; before the start. */
+    /** Adds a listener. Must be called before the adapter starts. */
     void add(Listener listener) {
         listeners.add(listener);
     }
@@ -94,7 +94,7 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
         }
     }
 
-    /** Channels tell nobody when their subscribers change. */
+    /** Checks periodically, because channels do not report changes of their subscribers. */
     private void beginReviews() {
         whilePausing(() -> {
             reviews = factory.getJetStream()

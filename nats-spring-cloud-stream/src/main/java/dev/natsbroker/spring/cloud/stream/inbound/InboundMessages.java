@@ -17,29 +17,29 @@ import org.springframework.integration.support.MessageBuilder;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageHeaders;
 
-/** Makes messages for a channel of what NATS delivers. Thread-safe. */
+/** Converts NATS messages to channel messages. Thread-safe. */
 final class InboundMessages {
     private final HeaderMapper headers = new HeaderMapper();
     private final boolean mapsHeaders;
     private final boolean manual;
 
-    /** {@code manual} says whether the application acknowledges, and so needs the means. */
+    /** If {@code manual} is true, the application acknowledges, so messages carry the means to do so. */
     InboundMessages(@Nullable HeaderMode mode, boolean manual) {
         this.mapsHeaders = mode != HeaderMode.none;
         this.manual = manual;
     }
 
-    /** A message of a stream. */
+    /** Converts a JetStream message. */
     Message<byte[]> of(io.nats.client.Message message, Ack ack) {
         return of(new JetStreamInboundMessage(message, null, ack), manual ? acknowledgement(ack) : Map.of());
     }
 
-    /** A core message. */
+    /** Converts a core NATS message. */
     Message<byte[]> of(ListenerMessage message) {
         return of(message, Map.of());
     }
 
-    /** With further headers. */
+    /** Converts a message and adds further headers. */
     Message<byte[]> of(ListenerMessage message, Map<String, Object> more) {
         io.nats.client.Message received = Objects.requireNonNull(message.getNativeMessage());
         return MessageBuilder.withPayload(received.getData())
@@ -48,7 +48,7 @@ final class InboundMessages {
                 .build();
     }
 
-    /** Several messages of a stream as one, with the headers of each; payloads are read by the content type of the first. */
+    /** Combines JetStream messages into one batch message, with the headers of each. Payloads are read with the first message's content type. */
     Message<List<Object>> ofBatch(List<io.nats.client.Message> messages, Ack ack, Map<String, Object> more) {
         BatchMessageBuilder batch = new BatchMessageBuilder();
         Map<String, Object> root = new HashMap<>(manual ? acknowledgement(ack) : Map.of());

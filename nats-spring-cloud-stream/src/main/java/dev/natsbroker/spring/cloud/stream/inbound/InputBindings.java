@@ -26,7 +26,7 @@ import org.springframework.core.retry.RetryTemplate;
 import org.springframework.integration.core.MessageSource;
 import org.springframework.integration.endpoint.MessageProducerSupport;
 
-/** Makes what receives for input bindings. Thread-safe. */
+/** Creates the consumer endpoints of input bindings. Thread-safe. */
 public final class InputBindings {
     private final NatsListenerContainerFactory factory;
     private final NatsListenerEndpointRegistry registry;
@@ -35,7 +35,7 @@ public final class InputBindings {
     private final BoundFunctions functions;
     private final BindingProblems problems;
 
-    /** Bindings that belong to no function, and whose problems are only logged. */
+    /** Creates an instance for bindings that belong to no function, and whose problems are only logged. */
     public InputBindings(
             NatsListenerContainerFactory factory,
             NatsListenerEndpointRegistry registry,
@@ -44,7 +44,7 @@ public final class InputBindings {
         this(factory, registry, jetStream, provisioner, BoundFunctions.none(), new BindingProblems());
     }
 
-    /** Bindings whose listeners are made by {@code factory} and known to {@code registry}. */
+    /** Creates an instance whose listeners are created by {@code factory} and registered with {@code registry}. */
     public InputBindings(
             NatsListenerContainerFactory factory,
             NatsListenerEndpointRegistry registry,
@@ -61,15 +61,15 @@ public final class InputBindings {
     }
 
     /**
-     * What a binding does about failures.
+     * The failure handling of a binding.
      *
-     * @param errors gets the failure of the last attempt
+     * @param errors receives the failure of the last attempt
      * @param inPlace retries on the same thread, for messages that are not redelivered
      * @param isOwn whether {@code inPlace} is the application's, and so replaces redelivery
      */
     public record Failures(BindingErrors errors, Supplier<RetryTemplate> inPlace, boolean isOwn) {}
 
-    /** Receives for a binding and sends to its channel. */
+    /** Creates an adapter that receives messages for a binding and sends them to its channel. */
     public MessageProducerSupport adapter(
             InputDestination destination,
             @Nullable String group,
@@ -119,12 +119,12 @@ public final class InputBindings {
         }
     }
 
-    /** For messages that are not redelivered. */
+    /** Handles failures in place, for messages that are not redelivered. */
     private static ChannelSender atOnce(ChannelSender channel, Failures failures) {
         return channel.retrying(failures.inPlace().get()).reportingTo(failures.errors());
     }
 
-    /** What listeners of the application have in common, and the binding's own. */
+    /** The application's listener defaults, combined with the binding's own settings. */
     private ListenerSettings settings(NatsConsumerProperties properties) {
         ListenerSettings.Builder settings = ListenerSettings.builder("");
         factory.getJetStream().getSettings().accept(settings);
@@ -134,7 +134,7 @@ public final class InputBindings {
         return settings.build();
     }
 
-    /** Subject of a binding's dead letters, with placeholders; null for none. */
+    /** The dead letter subject of a binding, with placeholders; null if none. */
     public @Nullable String deadLetterSubject(NatsConsumerProperties properties) {
         return properties.isCore() ? null : settings(properties).deadLetterSubject();
     }
@@ -153,7 +153,7 @@ public final class InputBindings {
                 failures.errors());
     }
 
-    /** Fetches for a binding whose application polls. */
+    /** Creates the message source of a polled binding. */
     public MessageSource<?> polled(
             InputDestination destination,
             @Nullable String group,
@@ -175,10 +175,7 @@ public final class InputBindings {
                 new InboundMessages(properties.getHeaderMode(), false));
     }
 
-    /**
-     * Creates the consumers of groups that must get what a binding publishes, also before they have come. Waits for the
-     * server.
-     */
+    /** Creates the consumers of a binding's required groups, so that they miss no messages published before they start. Blocks on the server. */
     public void requireGroups(OutputDestination destination, ProducerProperties properties) {
         for (String group : properties.getRequiredGroups()) {
             int partitions = properties.isPartitioned() ? properties.getPartitionCount() : 1;

@@ -8,11 +8,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.messaging.MessageChannel;
 
 /**
- * Keeps messages from a function that cannot handle them, because its flux has ended or one of its outputs is not bound yet. Thread-safe.
+ * Withholds messages from a function that cannot handle them, because its flux has terminated or one of its outputs is not bound yet.
+ * Thread-safe.
  *
  * @param binding the name of the input binding
  * @param input its channel
- * @param outputs the channels of the function's results, by the names of their bindings
+ * @param outputs the channels of the function's results, by binding name
  */
 record InputGuard(String binding, Supplier<MessageChannel> input, Map<String, MessageChannel> outputs) {
 
@@ -31,9 +32,10 @@ record InputGuard(String binding, Supplier<MessageChannel> input, Map<String, Me
     }
 
     /**
-     * Sends by {@code channel} only while there is no obstacle. A flux tells its sender nothing of an exception, but cancels its subscription.
+     * Sends through {@code channel} only while there is no obstacle. A flux does not report an exception to the sender; it cancels its
+     * subscription.
      *
-     * @param hasDeadLetters whether the message at which a flux ends can be put aside; otherwise it waits for the next start
+     * @param hasDeadLetters whether the message that terminates a flux can be dead-lettered; otherwise it waits for the next start
      */
     ChannelSender guarding(ChannelSender channel, boolean hasDeadLetters) {
         return message -> {

@@ -9,17 +9,17 @@ import org.springframework.integration.core.MessageSource;
 import org.springframework.integration.support.MessageBuilder;
 import org.springframework.messaging.Message;
 
-/** Keeps core messages until the application polls; when many wait, the listener does, too. Thread-safe. */
+/** Buffers core NATS messages until the application polls. When the buffer is full, the listener blocks. Thread-safe. */
 final class PolledCoreSource implements MessageSource<Object>, Lifecycle {
     private static final int WAITING_MAX = 1_000;
 
-    /** Core messages have no acknowledgement, which pollers ask for. */
+    /** Pollers require an acknowledgement callback, which core NATS messages do not have. */
     private static final AcknowledgmentCallback NOTHING = status -> {};
 
     private final InboundAdapter adapter;
     private final QueueChannel waiting = new QueueChannel(WAITING_MAX);
 
-    /** Takes what {@code adapter} receives. */
+    /** Buffers the messages that {@code adapter} receives. */
     PolledCoreSource(InboundAdapter adapter) {
         this.adapter = adapter;
         adapter.setOutputChannel(waiting);

@@ -17,12 +17,12 @@ public final class PolledDeadLetters implements MessageHandler {
 
     private final DeadLetterPublisher letters;
 
-    /** Dead letters on a subject with the placeholders of listeners. */
+    /** Creates a handler for a dead letter subject, which supports the same placeholders as for listeners. */
     public PolledDeadLetters(String subject) {
         this.letters = new DeadLetterPublisher(subject, JetStreamOptions.defaultOptions(), CONFIRM_TIMEOUT);
     }
 
-    /** The message is acknowledged when this returns, and delivered again when the letter could not be published. */
+    /** The message is acknowledged when this returns, and redelivered if the dead letter could not be published. */
     @Override
     public void handleMessage(Message<?> message) {
         if (!(message instanceof ErrorMessage error)) {

@@ -8,9 +8,9 @@ import org.springframework.messaging.MessagingException;
 import org.springframework.messaging.support.ChannelInterceptor;
 import org.springframework.messaging.support.ErrorMessage;
 
-/** Listens at the error channel of a polled binding, and tells each message's acknowledgement that it has failed. Thread-safe. */
+/** Intercepts the error channel of a polled binding, and marks the acknowledgement callback of each message as failed. Thread-safe. */
 public enum PolledFailures implements ChannelInterceptor {
-    /** The only one. */
+    /** The singleton instance. */
     INSTANCE;
 
     @Override

@@ -8,9 +8,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Polled messages in work. Signals progress for them, so that the server does not redeliver them meanwhile. Thread-safe.
- */
+/** Tracks polled messages in progress, and signals progress for them so that the server does not redeliver them. Thread-safe. */
 final class PolledMessages {
     private final ScheduledExecutorService scheduler;
     private final Set<AckCallback> inWork = ConcurrentHashMap.newKeySet();
@@ -20,7 +18,7 @@ final class PolledMessages {
         this.scheduler = scheduler;
     }
 
-    /** From now on each message is signalled before {@code ackWait} is over. */
+    /** Starts signaling progress for each message before {@code ackWait} expires. */
     void begin(Duration ackWait) {
         end();
         long period = Math.max(5, ackWait.dividedBy(3).toMillis());
@@ -38,7 +36,7 @@ final class PolledMessages {
         inWork.add(message);
     }
 
-    /** A thread that polls again has left its last message unsettled only if that could not be converted; the server delivers it again. */
+    /** A thread that polls again has left its last message unsettled only if the conversion failed. The server redelivers that message. */
     void forgetThoseOfCurrentThread() {
         inWork.removeIf(AckCallback::isOfCurrentThread);
     }

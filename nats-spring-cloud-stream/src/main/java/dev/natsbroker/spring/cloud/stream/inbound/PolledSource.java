@@ -17,7 +17,7 @@ import org.springframework.integration.IntegrationMessageHeaderAccessor;
 import org.springframework.integration.core.MessageSource;
 import org.springframework.messaging.Message;
 
-/** Fetches a message of a stream when the application polls, and only then. Thread-safe. */
+/** Fetches a JetStream message only when the application polls. Thread-safe. */
 final class PolledSource implements MessageSource<byte[]>, Lifecycle {
     private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration SERVERS_ACK_WAIT = Duration.ofSeconds(30);
@@ -95,7 +95,7 @@ final class PolledSource implements MessageSource<byte[]>, Lifecycle {
                     && e.getErrorCode() != JetStreamFailures.STREAM_NOT_FOUND) {
                 throw e;
             }
-            // it was deleted, or inactive for too long
+            // the consumer was deleted, or inactive for too long
             provision();
             return List.of();
         }

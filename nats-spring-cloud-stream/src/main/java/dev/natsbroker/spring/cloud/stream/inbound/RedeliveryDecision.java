@@ -10,9 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.stream.binder.ConsumerProperties;
 
 /**
- * Decides about a message whose handling has failed: the server redelivers it after a growing delay, while other messages go on.
- * After the last attempt the failure goes to the error channel, and the message becomes a dead letter unless an error handler has
- * handled it. Thread-safe.
+ * Handles a failed message: the server redelivers it after an increasing delay, while other messages continue. After the last attempt the
+ * failure goes to the error channel, and the message becomes a dead letter unless an error handler has handled it. Thread-safe.
  */
 final class RedeliveryDecision implements JetStreamErrorHandler {
     private final RetrySettings retries;
@@ -21,7 +20,7 @@ final class RedeliveryDecision implements JetStreamErrorHandler {
     private final BindingErrors errors;
     private final @Nullable Integer maxDeliver;
 
-    /** {@code maxDeliver} is the consumer's, after which the server does not deliver a message again. */
+    /** {@code maxDeliver} is the consumer's limit, after which the server does not redeliver a message. */
     RedeliveryDecision(
             RetrySettings retries,
             RetryableFailures retryable,
@@ -36,9 +35,9 @@ final class RedeliveryDecision implements JetStreamErrorHandler {
     }
 
     /**
-     * The retries that the common properties of consumers say.
+     * The retry settings from the common consumer properties.
      *
-     * @throws IllegalArgumentException if they make no sense
+     * @throws IllegalArgumentException if they are invalid
      */
     static RetrySettings retries(ConsumerProperties properties) {
         Duration first = Duration.ofMillis(Math.max(1, properties.getBackOffInitialInterval()));

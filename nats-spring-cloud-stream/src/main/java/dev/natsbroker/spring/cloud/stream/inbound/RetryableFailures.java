@@ -6,7 +6,7 @@ import org.springframework.cloud.stream.binder.ConsumerProperties;
 import org.springframework.messaging.converter.MessageConversionException;
 
 /**
- * Which failures are retried, by the properties {@code retryable-exceptions} and {@code default-retryable}.
+ * Determines which failures are retried, from the properties {@code retryable-exceptions} and {@code default-retryable}.
  *
  * @param exceptions whether to retry exceptions of these types and their subtypes
  * @param otherwise whether to retry all others
@@ -16,7 +16,7 @@ record RetryableFailures(Map<Class<? extends Throwable>, Boolean> exceptions, bo
         return new RetryableFailures(properties.getRetryableExceptions(), properties.isDefaultRetryable());
     }
 
-    /** The first of the failure and its causes that the application names decides. */
+    /** The first exception in the cause chain that the application lists determines the result. */
     boolean contains(Throwable failure) {
         for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
             Boolean said = ofType(cause.getClass());

@@ -11,15 +11,15 @@ import org.springframework.boot.context.properties.PropertyMapper;
 import org.springframework.cloud.stream.binder.ConsumerProperties;
 
 /**
- * Receives messages of a stream for a binding.
+ * Receives JetStream messages for a binding.
  *
- * @param consumer what it reads by
- * @param binding the common properties of consumers
- * @param messages makes the channel's messages
- * @param channel takes them
- * @param errorHandler decides about failures
+ * @param consumer the consumer to read from
+ * @param binding the common consumer properties
+ * @param messages creates the channel's messages
+ * @param channel receives the messages
+ * @param errorHandler handles failures
  * @param consumers creates and deletes consumers
- * @param customizer further set-up by the application
+ * @param customizer further setup by the application
  */
 record StreamListener(
         GroupConsumer consumer,

@@ -12,14 +12,14 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.converter.MessageConversionException;
 
 /**
- * Finds the messages of a batch that cannot be converted to the function's type. Spring Cloud Function leaves them out without a word, unless a bean
- * like this one objects. Thread-safe.
+ * Finds the messages of a batch that cannot be converted to the function's type. Spring Cloud Function silently drops them, unless a bean like
+ * this one objects. Thread-safe.
  */
 public final class UnreadableElements implements MessageConverterHelper {
 
     private static final String HEADER = "nats_unreadable";
 
-    /** The conversion of one batch; it ends at the first element that fails, before the function is called. */
+    /** The conversion of one batch. It stops at the first element that fails, before the function is called. */
     private static final class Conversion {
         private volatile int failedAt = -1;
     }

@@ -12,7 +12,7 @@ import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageChannel;
 import org.springframework.messaging.MessageDeliveryException;
 
-/** Publishes to a stream without waiting for the confirmation; failures go to the error channel. Thread-safe. */
+/** Publishes to a stream without waiting for the acknowledgement; failures go to the error channel. Thread-safe. */
 final class AsyncPublisher implements Publisher {
     private static final Logger log = LoggerFactory.getLogger(AsyncPublisher.class);
 

@@ -28,7 +28,7 @@ final class OutboundHandler extends AbstractMessageHandler implements Manageable
     private final HeaderMapper headers = new HeaderMapper();
     private volatile boolean running;
 
-    /** @param isReactive whether its messages come from a flux, for which it waits while a stream is unavailable */
+    /** @param isReactive whether its messages come from a flux, in which case it blocks while a stream is unavailable */
     OutboundHandler(OutboundSubject subject, boolean mapsHeaders, Publisher publisher, boolean isReactive) {
         this.isReactive = isReactive;
         this.subject = subject;
@@ -36,7 +36,7 @@ final class OutboundHandler extends AbstractMessageHandler implements Manageable
         this.publisher = publisher;
     }
 
-    /** How the channel of a reactive function calls it. An exception would end that subscription, and reach no sender. */
+    /** Called by the channel of a reactive function. An exception would cancel that subscription and reach no sender. */
     @Override
     public void onNext(Message<?> message) {
         try {
@@ -66,7 +66,7 @@ final class OutboundHandler extends AbstractMessageHandler implements Manageable
         }
     }
 
-    /** No stream answers while there is an election, but also for a wrong subject, which only a message can bring. */
+    /** No stream responds during a leader election, but none responds to a wrong subject either, which only a message can specify. */
     private static boolean isUnavailable(NatsException failure, Message<?> message) {
         return JetStreamFailures.isTemporary(failure)
                 || (failure.getCause() instanceof NoRespondersException

@@ -16,19 +16,19 @@ import org.springframework.integration.support.ErrorMessageStrategy;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.MessageChannel;
 
-/** Makes what publishes for output bindings. Thread-safe. */
+/** Creates the message handlers of output bindings. Thread-safe. */
 public final class OutputBindings {
     private final NatsOperations nats;
     private final JetStreamOperations jetStream;
     private final Unconfirmed unconfirmed;
     private final BoundFunctions functions;
 
-    /** Bindings that belong to no function. */
+    /** Creates an instance for bindings that belong to no function. */
     public OutputBindings(NatsOperations nats, JetStreamOperations jetStream, Unconfirmed unconfirmed) {
         this(nats, jetStream, unconfirmed, BoundFunctions.none());
     }
 
-    /** Bindings that publish by these. */
+    /** Creates an instance that publishes with these templates. */
     public OutputBindings(
             NatsOperations nats, JetStreamOperations jetStream, Unconfirmed unconfirmed, BoundFunctions functions) {
         this.functions = functions;
@@ -38,9 +38,9 @@ public final class OutputBindings {
     }
 
     /**
-     * Publishes what a binding's channel gets.
+     * Creates a handler that publishes the messages of a binding's channel.
      *
-     * @param errors gets the failures of asynchronous publishing; null to log them
+     * @param errors receives the failures of asynchronous publishing; null to log them
      */
     public AbstractMessageHandler handler(
             OutputDestination destination,
@@ -60,7 +60,7 @@ public final class OutputBindings {
         return handler;
     }
 
-    /** The stream has the message when this returns. */
+    /** The stream has stored the message when this returns. */
     private void store(String subject, Headers headers, Message<?> message) {
         jetStream.to(subject).payload(message.getPayload()).headers(headers).publish();
     }

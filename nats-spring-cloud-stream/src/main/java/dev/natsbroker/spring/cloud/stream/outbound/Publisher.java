@@ -3,13 +3,13 @@ package dev.natsbroker.spring.cloud.stream.outbound;
 import io.nats.client.impl.Headers;
 import org.springframework.messaging.Message;
 
-/** Publishes a message in the way of its binding. Thread-safe. */
+/** Publishes a message as its binding specifies. Thread-safe. */
 @FunctionalInterface
 interface Publisher {
     /**
-     * Publishes.
+     * Publishes a message.
      *
-     * @param message where payload and headers come from
+     * @param message the source of the payload and headers
      */
     void publish(String subject, Headers headers, Message<?> message);
 }

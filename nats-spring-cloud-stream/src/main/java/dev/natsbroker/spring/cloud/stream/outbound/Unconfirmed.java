@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Messages that were published and not confirmed yet: so many at most, and the connection is closed only after they are, or
- * after their time. Thread-safe.
+ * Limits the number of published messages that await acknowledgement, and delays closing the connection until they are acknowledged or a
+ * timeout expires. Thread-safe.
  */
 public final class Unconfirmed implements SmartLifecycle {
     /** Stops after everything that publishes and before the connection. */
@@ -25,12 +25,12 @@ public final class Unconfirmed implements SmartLifecycle {
     private final Duration stopLimit;
     private volatile boolean running;
 
-    /** {@code stopLimit} is the longest wait for confirmations when the application stops. */
+    /** {@code stopLimit} is the maximum time to wait for acknowledgements on shutdown. */
     public Unconfirmed(Duration stopLimit) {
         this.stopLimit = stopLimit;
     }
 
-    /** Publishes as soon as there is a place. */
+    /** Publishes as soon as the number of pending messages is below the limit. */
     <T> CompletableFuture<T> track(Supplier<CompletableFuture<T>> publish) {
         places.acquireUninterruptibly();
         try {

@@ -1,4 +1,4 @@
-/** Output bindings: messages of a channel are published. */
+/** Output bindings, which publish the messages of a channel. */
 @NullMarked
 package dev.natsbroker.spring.cloud.stream.outbound;
 

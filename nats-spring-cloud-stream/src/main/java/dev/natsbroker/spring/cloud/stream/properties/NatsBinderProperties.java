@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 
-/** What holds for all bindings of the binder. */
+/** Properties that apply to all bindings of the binder. */
 @ConfigurationProperties("spring.cloud.stream.nats.binder")
 public class NatsBinderProperties {
     /** Provisioning mode for the streams of destinations. */
@@ -28,7 +28,7 @@ public class NatsBinderProperties {
         return stream;
     }
 
-    /** Streams that the binder creates. For more, declare the stream by {@code nats.jetstream.streams}. */
+    /** Streams that the binder creates. For more options, declare the stream under {@code nats.jetstream.streams}. */
     public static class Stream {
         /** Storage type. */
         private StorageType storage = StorageType.File;

@@ -5,12 +5,12 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.cloud.stream.binder.AbstractExtendedBindingProperties;
 import org.springframework.cloud.stream.binder.BinderSpecificPropertiesProvider;
 
-/** What bindings have on NATS, by their names. */
+/** NATS-specific binding properties, by binding name. */
 @ConfigurationProperties("spring.cloud.stream.nats")
 public class NatsExtendedBindingProperties
         extends AbstractExtendedBindingProperties<
                 NatsConsumerProperties, NatsProducerProperties, NatsBindingProperties> {
-    /** Prefix of what holds for bindings that do not say it themselves. */
+    /** Prefix of the defaults for all bindings. */
     public static final String DEFAULTS_PREFIX = "spring.cloud.stream.nats.default";
 
     @Override

@@ -3,7 +3,7 @@ package dev.natsbroker.spring.cloud.stream.properties;
 import dev.natsbroker.spring.topology.Provision;
 import org.jspecify.annotations.Nullable;
 
-/** What an output binding has on NATS beyond the common properties of producers. */
+/** NATS-specific properties of an output binding, in addition to the common producer properties. */
 public class NatsProducerProperties {
     /** Whether to publish with core NATS instead of JetStream. */
     private boolean core;

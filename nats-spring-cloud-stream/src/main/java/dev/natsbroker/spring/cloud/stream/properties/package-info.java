@@ -1,4 +1,4 @@
-/** What applications set for the binder and for each binding. */
+/** Configuration properties of the binder and its bindings. */
 @NullMarked
 package dev.natsbroker.spring.cloud.stream.properties;
 

@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cloud.stream.provisioning.ProvisioningException;
 
-/** Finds the streams that have the subjects of destinations, and creates missing ones. Its calls block. Thread-safe. */
+/** Finds the streams that capture the subjects of destinations, and creates missing ones. Its calls block. Thread-safe. */
 final class DestinationStreams {
     private static final Logger log = LoggerFactory.getLogger(DestinationStreams.class);
 
@@ -36,14 +36,14 @@ final class DestinationStreams {
     /**
      * The name of the stream, which exists when this returns.
      *
-     * @throws ProvisioningException if there is none and it may not be created, or it is not clear which one is meant
+     * @throws ProvisioningException if there is none and it may not be created, or the choice is ambiguous
      */
     String require(StreamWish wish) {
         return TemporaryFailures.retry(() -> findOrCreate(wish));
     }
 
     /**
-     * The same for an output whose subject an input of the application reads by a wildcard.
+     * Requires the stream of an output whose subject matches a wildcard input of the application.
      *
      * @throws ProvisioningException also if the subject would get a stream which that input does not read
      */
@@ -66,7 +66,7 @@ final class DestinationStreams {
         return ask(wish, connection -> connection.jetStreamManagement().getStreamNames(wish.subject()));
     }
 
-    /** Tells a missing answer, which may pass, from a server without JetStream. */
+    /** Distinguishes a missing response, which may be temporary, from a server without JetStream. */
     private <T> T ask(StreamWish wish, ConnectionCallback<T> request) {
         return jetStream.execute(connection -> {
             try {
@@ -103,7 +103,10 @@ final class DestinationStreams {
         return wish.name();
     }
 
-    /** A stream that the binder has made for one output gets all subjects of the input, or later outputs would get streams that it does not read. */
+    /**
+     * Adds all of the input's subjects to a stream that the binder created for one output. Otherwise later outputs would get streams that the
+     * input does not read.
+     */
     private StreamConfiguration widen(Connection connection, String name, StreamWish wish)
             throws IOException, JetStreamApiException {
         JetStreamManagement streams = connection.jetStreamManagement();
@@ -153,7 +156,7 @@ final class DestinationStreams {
                 .build());
     }
 
-    /** A stream as the binder makes it. */
+    /** The configuration of a stream that the binder creates. */
     StreamConfiguration definition(StreamWish wish) {
         StreamConfiguration.Builder stream = StreamConfiguration.builder()
                 .name(wish.name())

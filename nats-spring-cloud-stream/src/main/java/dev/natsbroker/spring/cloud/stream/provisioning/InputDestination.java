@@ -6,18 +6,18 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.stream.provisioning.ConsumerDestination;
 
 /**
- * What an input binding receives.
+ * The destination of an input binding.
  *
  * @param name the destination as the binding names it
- * @param sources one, or of a multiplexed binding one for each of its destinations
+ * @param sources a single source, or one per destination for a multiplexed binding
  */
 public record InputDestination(String name, List<Source> sources) implements ConsumerDestination {
     /**
-     * Messages of a subject.
+     * A subject to consume.
      *
      * @param subject the subject, which may have wildcards
-     * @param stream the stream that has it; null for core NATS
-     * @param definition for creating the stream again if it is deleted; null if the binder did not create it
+     * @param stream the stream that captures it; null for core NATS
+     * @param definition for recreating the stream if it is deleted; null if the binder did not create it
      */
     public record Source(
             String subject,

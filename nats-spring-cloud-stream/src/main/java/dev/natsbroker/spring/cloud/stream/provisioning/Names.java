@@ -1,6 +1,6 @@
 package dev.natsbroker.spring.cloud.stream.provisioning;
 
-/** Names of streams and consumers, which cannot have all that is in subjects. */
+/** Derives stream and consumer names, which do not allow all characters of subjects. */
 public final class Names {
     private Names() {}
 

@@ -22,7 +22,7 @@ import org.springframework.cloud.stream.provisioning.ProvisioningException;
 import org.springframework.cloud.stream.provisioning.ProvisioningProvider;
 import org.springframework.util.StringUtils;
 
-/** Makes sure that there is a stream for each destination that needs one. Its calls wait for the server. Thread-safe. */
+/** Ensures that a stream exists for each destination that needs one. Its calls block until the server responds. Thread-safe. */
 public final class NatsProvisioner
         implements ProvisioningProvider<
                 ExtendedConsumerProperties<NatsConsumerProperties>,
@@ -33,7 +33,7 @@ public final class NatsProvisioner
     private final WildcardInputs wildcardInputs;
     private final BindingProblems problems;
 
-    /** A provisioner that knows of no other bindings. */
+    /** Creates a provisioner that is unaware of other bindings. */
     public NatsProvisioner(JetStreamOperations jetStream, NatsBinderProperties properties, Runnable first) {
         this(
                 jetStream,
@@ -44,9 +44,9 @@ public final class NatsProvisioner
     }
 
     /**
-     * A provisioner.
+     * Creates a provisioner.
      *
-     * @param first called before each look at the server, for what has to be there by then
+     * @param first called before each lookup on the server, to set up its prerequisites
      */
     public NatsProvisioner(
             JetStreamOperations jetStream,
@@ -153,7 +153,7 @@ public final class NatsProvisioner
         return new InputDestination.Source(wish.subject(), stream, own);
     }
 
-    /** Makes sure that a stream keeps dead letters. Waits for the server. */
+    /** Ensures that a stream captures the dead letter subjects. Blocks until the server responds. */
     public void provisionDeadLetters(String subjects) {
         streams.require(StreamWish.ofDeadLetters(subjects));
     }

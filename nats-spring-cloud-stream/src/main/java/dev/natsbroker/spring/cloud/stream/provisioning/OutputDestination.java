@@ -4,10 +4,10 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.stream.provisioning.ProducerDestination;
 
 /**
- * Where an output binding publishes.
+ * The destination of an output binding.
  *
  * @param subject the subject; each partition has one below it
- * @param stream the stream that has it; null for core NATS, and if the binder did not look it up
+ * @param stream the stream that captures it; null for core NATS, and if the binder did not look it up
  */
 public record OutputDestination(String subject, @Nullable String stream) implements ProducerDestination {
     @Override

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
  * The stream that a binding needs.
  *
  * @param destination the destination as the binding names it
- * @param subject what the stream must have
- * @param subjects what a new stream takes
- * @param named the name that the binding gives; null for any stream that has the subject
- * @param provision what may be done
- * @param letters whether it is for dead letters, which are kept after they are read
+ * @param subject the subject that the stream must capture
+ * @param subjects the subjects of a new stream
+ * @param named the name that the binding specifies; null for any stream that captures the subject
+ * @param provision the provisioning mode
+ * @param letters whether it is for dead letters, which are retained after they are read
  */
 record StreamWish(
         String destination,
@@ -28,7 +28,7 @@ record StreamWish(
         return new StreamWish(subjects, subjects, subjects, null, Provision.CREATE, true);
     }
 
-    /** For one partition; a new stream takes all of them, so that there may be more one day. */
+    /** The stream for one partition. A new stream captures all partitions, so that more can be added later. */
     static StreamWish ofPartition(String destination, int partition, @Nullable String named, Provision provision) {
         return new StreamWish(
                 destination,

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Repeats requests of provisioning through a slow answer or an election. Spring Cloud Stream would bind only half a minute later. */
+/** Retries provisioning requests after a slow response or during an election. Spring Cloud Stream would only retry after 30 seconds. */
 public final class TemporaryFailures {
 
     private static final Logger log = LoggerFactory.getLogger(TemporaryFailures.class);
@@ -17,7 +17,7 @@ public final class TemporaryFailures {
 
     private TemporaryFailures() {}
 
-    /** Runs {@code work}, which can be repeated; throws its last failure if that is not temporary, or has lasted too long. */
+    /** Runs {@code work}, which must be idempotent. Throws its last failure if that is not temporary or has lasted too long. */
     public static <T> T retry(Supplier<T> work) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {

@@ -12,11 +12,11 @@ import org.springframework.cloud.stream.config.BindingServiceProperties;
 import org.springframework.util.StringUtils;
 
 /**
- * The application's input bindings whose destinations have wildcards. Each reads one stream, so outputs, which are bound first, must not make
- * streams of their own for its subjects. Thread-safe.
+ * The application's input bindings whose destinations have wildcards. Each reads one stream, so outputs, which are bound first, must not
+ * create their own streams for its subjects. Thread-safe.
  *
- * @param functions knows the common properties of the bindings
- * @param extensions those of this binder
+ * @param functions provides the common properties of the bindings
+ * @param extensions the NATS-specific binding properties
  */
 public record WildcardInputs(BoundFunctions functions, NatsExtendedBindingProperties extensions) {
 
@@ -45,7 +45,7 @@ public record WildcardInputs(BoundFunctions functions, NatsExtendedBindingProper
         return null;
     }
 
-    /** Whether a destination has wildcards that match all of a subject, which may have some, too, and more. */
+    /** Whether a destination's wildcards match a strict superset of a subject, which may also contain wildcards. */
     static boolean covers(String destination, String subject) {
         String[] wide = destination.split("\\.", -1);
         String[] narrow = subject.split("\\.", -1);

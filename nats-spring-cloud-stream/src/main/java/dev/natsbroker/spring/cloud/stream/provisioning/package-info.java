@@ -1,4 +1,4 @@
-/** From destinations to subjects and streams. */
+/** Maps destinations to subjects and streams. */
 @NullMarked
 package dev.natsbroker.spring.cloud.stream.provisioning;
 
