@@ -1,4 +1,4 @@
-# The server as a container image, from a clone: docker build -t nats-broker .
+# Builds the server's container image from a clone: docker build -t nats-broker .
 #   docker run -p 4222:4222 -v nats:/data nats-broker -js
 ARG BUILD_IMAGE=maven:3-eclipse-temurin-25
 ARG DEBIAN_IMAGE=debian:stable-slim
@@ -11,7 +11,7 @@ COPY nats-broker-app/src/docker/make-base /
 RUN mkdir /base && if [ "${BASE_IMAGE}" = scratch ]; then /make-base /base; fi
 
 FROM ${BUILD_IMAGE} AS build
-# The start caches to keep, of core, full and cluster. Every server can use any of them, and core is the smallest.
+# The startup caches to include: core, full or cluster. Every server can use any of them, and core is the smallest.
 ARG START_CACHES=core
 WORKDIR /source
 COPY . .

@@ -20,8 +20,7 @@ import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
 
 /**
- * Writes what programs can use of a released jar: its public types without code and without private members. The build compares later
- * versions with it.
+ * Extracts the API of a released jar: its public types without code and without private members. The build compares later versions with it.
  *
  * <p>{@code java -cp spring-core.jar .ci/ApiJar.java released.jar MODULE/src/api/MODULE-VERSION.jar}
  */
@@ -40,7 +39,7 @@ final class ApiJar {
         }
     }
 
-    /** The public types, and those that others inherit from. */
+    /** The public types, and the types that they inherit from. */
     private static List<ClassReader> usableTypes(JarFile released) throws IOException {
         List<ClassReader> types = new ArrayList<>();
         Set<String> inherited = new HashSet<>();

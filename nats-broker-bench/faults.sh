@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # A cluster of real servers under load and faults; see docs/reliability.md. Needs Linux, root, iproute2 and nftables.
 #   nats-broker-bench/faults.sh [--no-build] [--seed=N] [--seconds=300] [--servers=3|5] [--payload=BYTES] [--faults=NAME,NAME]
-# Ends with 0 if all promises were kept, with 1 if not, with 2 for a wrong argument, and with 77 if this machine cannot run it.
+# Exits with 0 if all guarantees held, with 1 if not, with 2 for an invalid argument, and with 77 if this machine cannot run it.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-# In namespaces of its own the round reaches no other network, and the kernel removes its servers, networks and mounts however it ends.
+# In its own namespaces the round reaches no other network, and the kernel removes its servers, networks and mounts however it ends.
 # Its mounts are shared with the servers only, so that none of them keeps the disk of another one mounted.
 isolated() {
   unshare --net --mount --pid --fork --kill-child --mount-proc \

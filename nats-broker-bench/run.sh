@@ -1,13 +1,13 @@
 #!/usr/bin/env bash
-# Benchmarks; docs/performance.md has their figures. Builds what it needs, unless the first argument is --no-build.
+# Benchmarks; docs/performance.md has their results. Builds what it needs, unless the first argument is --no-build.
 # PEER is the path of the executable to compare with, e.g. that of a nats-server.
-#   nats-broker-bench/run.sh load PEER [ROUNDS]       messages, requests and streams on our server beside another one
+#   nats-broker-bench/run.sh load PEER [ROUNDS]       messages, requests and streams on our server, compared with another one
 #   nats-broker-bench/run.sh cluster PEER [ROUNDS]    routes and replicated streams on three servers of each kind
-#   nats-broker-bench/run.sh footprint [ROUNDS]       the time of starts, and memory
-#   nats-broker-bench/run.sh tenants PEER [ROUNDS]    imports between accounts and WebSocket, beside another server
-#   nats-broker-bench/run.sh streams [STREAMS]        5000 streams on three servers: their creation, their cost at rest, a restart
+#   nats-broker-bench/run.sh footprint [ROUNDS]       startup time and memory
+#   nats-broker-bench/run.sh tenants PEER [ROUNDS]    imports between accounts and WebSocket, compared with another server
+#   nats-broker-bench/run.sh streams [STREAMS]        5000 streams on three servers: creation, idle cost, a restart
 #   nats-broker-bench/run.sh restarts                 a Spring application on three servers that restart, die and hang in turn
-#   nats-broker-bench/run.sh listeners [ROUNDS]       what Spring listeners cost beside the plain client library
+#   nats-broker-bench/run.sh listeners [ROUNDS]       the overhead of Spring listeners over the plain client library
 #   nats-broker-bench/run.sh jmh [PATTERN]            JMH benchmarks of decoder, subject index, encoder and stream files
 # The first three need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help.
 set -euo pipefail
@@ -26,7 +26,7 @@ build_server() {
   [[ $builds == no ]] || "$server" --make-cache
 }
 
-# Sets jar and classpath. A jar, since archives of classes do not take directories.
+# Sets jar and classpath. A jar, since class archives do not support directories.
 build_benchmarks() {
   build -pl nats-broker-bench package dependency:build-classpath -Dmdep.outputFile=target/classpath -DincludeScope=runtime
   jar=$(ls -t "$root"/nats-broker-bench/target/nats-broker-bench-*.jar | head -n 1)

@@ -175,7 +175,7 @@ static Conn *dialReceiver(void) { return dialAt(subport ? subport : port); }
 
 static void settleInterest(void) {
     if (subport && subport != port) usleep(500000);
-} // until the other server has heard of the subscriptions
+} // until the other server has received the subscriptions
 
 // one blocking JetStream API request
 static char apiReply[65536];

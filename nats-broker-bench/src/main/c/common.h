@@ -24,7 +24,7 @@ struct Conn {
     size_t inLen, inCap;
     char *out;
     size_t outLen, outOff, outCap;
-    size_t skip; // payload bytes still to pass over
+    size_t skip; // payload bytes still to skip
     long sent, received;
     int inflight;
     uint64_t stamp; // send time of the one request in flight (window 1)

@@ -1,4 +1,4 @@
-// Latencies, and the processor time and memory of the servers.
+// Latencies, and the CPU time and memory of the servers.
 #pragma once
 #include "common.h"
 

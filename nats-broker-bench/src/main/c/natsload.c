@@ -2,14 +2,14 @@
 //
 // One thread, epoll, no client library: it costs so little CPU that the server is what is measured.
 // With --pid it also reads the server's own CPU time (user+system) from /proc, so a run reports
-// server nanoseconds per message, which holds on a noisy machine where wall time does not.
+// server nanoseconds per message, which is stable on a noisy machine where wall time is not.
 //
 // build: gcc -O2 -o natsload natsload.c
 // usage: natsload MODE [--port 4222] [--msgs N] [--size BYTES] [--pubs P] [--subs S] [--subject S]
 //                 [--window W] [--batch B] [--stream NAME] [--storage file|memory] [--replicas R]
 //                 [--subjects K] [--pid SERVER_PID[,PID...]] [--user U --pass P] [--dedupe] [--seconds MAX]
 //                 [--subport PORT]  (subscribers and responders connect there: another server of the cluster)
-// modes: pub      P publishers, nobody listens
+// modes: pub      P publishers, no subscribers
 //        pubsub   P publishers, S subscribers, every subscriber receives everything
 //        queue    P publishers, S subscribers in one queue group
 //        req      P requesters (window W each), S responders in a queue group; round-trip percentiles
@@ -154,7 +154,7 @@ static void onPulled(Conn *c, const char *line, size_t n, const char *p, size_t 
             if (remaining > 0) sendNext(c);
         }
         return;
-    } // status message: ask again
+    } // status message: pull again
     char l[256];
     int m = snprintf(l, sizeof l, "PUB %.*s 4\r\n+ACK\r\n", (int)(d - b - 1), b + 1);
     put(c, l, m);
@@ -459,6 +459,6 @@ int main(int argc, char **argv) {
     if (!strcmp(mode, "jspull")) runPull();
     if (!strcmp(mode, "jsget")) runDirectGet();
     if (!strcmp(mode, "conns")) runConnections();
-    fprintf(stderr, "natsload: unknown mode %s\n", mode); // each mode ends the process
+    fprintf(stderr, "natsload: unknown mode %s\n", mode); // each mode exits the process
     return 2;
 }

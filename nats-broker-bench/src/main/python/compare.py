@@ -1,7 +1,7 @@
-"""Measures this server beside another one, as single servers or as clusters of three.
+"""Compares this server with another one, as standalone servers or as clusters of three.
 
-Both sides run at once, and each is idle while the other is measured. A scenario runs once unmeasured on each, then in turn; the figures are
-medians. `ns` is the processor time of all servers of a side for one message. A ratio above 1 means that ours does more.
+Both sides run at once, and each is idle while the other is measured. A scenario runs once unmeasured on each, then alternately; the results are
+medians. `ns` is the CPU time per message of all servers of a side. A ratio above 1 means that ours has the higher throughput.
 """
 import argparse
 import statistics

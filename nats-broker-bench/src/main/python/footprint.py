@@ -1,4 +1,4 @@
-"""Measures the starts and the memory of this server. Each round has a new server; the figures are medians, with their range."""
+"""Measures the startup time and memory of this server. Each round has a new server; the results are medians, with their range."""
 import argparse
 import statistics
 import sys
@@ -6,12 +6,12 @@ import time
 
 from servers import HOST, TIMEOUT_SECONDS, Client, Failure, LoadGenerator, Workspace, add_selection, free_ports, page, selected, wait_until
 
-# Long enough for the server to notice that it is idle, and to give memory back.
+# Long enough for the server to notice that it is idle, and to release memory.
 IDLE_SECONDS = 30
 
 
 class Scenarios:
-    """Each scenario returns its figures by name."""
+    """Each scenario returns its measurements by name."""
 
     def __init__(self, executable, workspace, generator, scale):
         self.executable = executable
@@ -87,7 +87,7 @@ class Scenarios:
         return {"resident, MiB": self._idle_mib(self._with_stream(count, count))}
 
     def interest(self):
-        """From the INFO of a second server until it knows the subscriptions of the first."""
+        """The time from the INFO of a second server until it knows the subscriptions of the first."""
         count = self._scaled(100_000)
         route, monitor = free_ports(2)
         holder = Client(self._started("--cluster_name", "bench", "--cluster", f"nats://{HOST}:{route}"))

@@ -1,4 +1,4 @@
-"""Server processes on the loopback interface, a small client, and the load generator. Linux only: the figures come from /proc."""
+"""Server processes on the loopback interface, a small client, and the load generator. Linux only: the measurements come from /proc."""
 import contextlib
 import json
 import os
@@ -16,7 +16,7 @@ HTTP = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 class Failure(Exception):
-    """A measurement that gave no figure."""
+    """A measurement that produced no result."""
 
 
 def free_ports(count):
@@ -33,7 +33,7 @@ def wait_until(what, condition, pause=0.005):
 
 
 def page(port, path):
-    """A monitoring page; empty while there is none."""
+    """Fetches a monitoring endpoint; empty while it is unavailable."""
     try:
         with HTTP.open(f"http://{HOST}:{port}{path}", timeout=TIMEOUT_SECONDS) as response:
             return json.load(response)
@@ -42,7 +42,7 @@ def page(port, path):
 
 
 class Server:
-    """One process. A launcher has to become the server by exec, since its pid is measured."""
+    """One process. A launcher must exec the server, since its pid is measured."""
 
     def __init__(self, executable, folder, flags):
         self.port = free_ports(1)[0]
@@ -82,7 +82,7 @@ class Server:
 
 
 class Workspace(contextlib.ExitStack):
-    """A temporary folder, and servers that are killed before it is removed."""
+    """A temporary directory, and servers that are killed before it is removed."""
 
     def __init__(self):
         super().__init__()
@@ -129,7 +129,7 @@ class Client:
 
 
 class LoadGenerator:
-    """natsload, compiled into a folder."""
+    """natsload, compiled into a directory."""
 
     def __init__(self, folder):
         if not shutil.which("cc"):
@@ -138,7 +138,7 @@ class LoadGenerator:
         subprocess.run(["cc", "-O2", "-o", self.program, Path(__file__).parent.parent / "c" / "natsload.c"], check=True)
 
     def run(self, servers, arguments):
-        """Loads the first server, and counts the processor time of all."""
+        """Puts load on the first server, and measures the CPU time of all servers."""
         pids = ",".join(str(server.process.pid) for server in servers)
         command = [self.program, *arguments.split(), "--port", str(servers[0].port), "--pid", pids]
         done = subprocess.run(command, capture_output=True, text=True, timeout=2 * TIMEOUT_SECONDS)
@@ -149,7 +149,7 @@ class LoadGenerator:
 
 def add_selection(parser):
     parser.add_argument("--only", metavar="NAME,NAME", help="these scenarios only")
-    parser.add_argument("--scale", type=float, default=1.0, help="factor for the size of each scenario; figures are comparable only at 1")
+    parser.add_argument("--scale", type=float, default=1.0, help="factor for the size of each scenario; results are comparable only at 1")
 
 
 def selected(parser, options, scenarios):

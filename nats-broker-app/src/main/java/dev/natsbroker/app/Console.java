@@ -5,7 +5,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 
-/** Standard output and standard error of the process, for what is said before there is a log. */
+/** Standard output and standard error of the process, for messages before the log is open. */
 record Console(PrintStream out, PrintStream err) {
 
     static Console ofThisProcess() {
@@ -16,7 +16,7 @@ record Console(PrintStream out, PrintStream err) {
         return new PrintStream(new FileOutputStream(descriptor), true);
     }
 
-    /** One line on standard error, beginning with the name that scripts know. */
+    /** Prints a line to standard error, prefixed with the program name that scripts expect. */
     void complain(String message) {
         err.println("nats-server: " + UrlSecrets.hide(message));
     }

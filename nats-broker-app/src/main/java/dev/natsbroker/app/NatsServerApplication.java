@@ -5,7 +5,7 @@ public final class NatsServerApplication {
 
     private NatsServerApplication() {}
 
-    /** Runs a server, or what the flags ask for instead, and ends the process with nats-server's exit status. */
+    /** Runs a server, or the command that the flags select, and exits with the same status as nats-server. */
     public static void main(String[] args) throws InterruptedException {
         System.exit(new ServerCommand(Console.ofThisProcess()).run(args));
     }

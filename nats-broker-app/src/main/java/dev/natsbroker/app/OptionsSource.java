@@ -10,7 +10,7 @@ import dev.natsbroker.broker.subject.MappingTable;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The options of the server: flags over the configuration file over what Spring's properties say. Read again at a reload. */
+/** Loads the server options from, highest precedence first, flags, the configuration file and Spring properties. Reread on reload. */
 final class OptionsSource {
     private final CommandLine commandLine;
     private final ConfigLoader loader = ConfigLoader.ofProcess(OptionsSource::checkMapping);
@@ -20,9 +20,9 @@ final class OptionsSource {
     }
 
     /**
-     * The options, with the warnings that the file gives cause for.
+     * Loads the options, together with any warnings about the file.
      *
-     * @param base the options that hold where neither flags nor file say anything
+     * @param base the options that apply where neither flags nor file set a value
      * @throws UnusableOptionsException if they cannot be read, with a message for the operator
      */
     LoadedConfig load(BrokerOptions base) {
@@ -33,7 +33,7 @@ final class OptionsSource {
         }
     }
 
-    /** Whether there is a file, which may have changed since it was read. */
+    /** Whether there is a configuration file, which may have changed since it was read. */
     boolean hasFile() {
         return commandLine.configFile() != null;
     }

@@ -10,7 +10,7 @@ import dev.natsbroker.broker.config.LoadedConfig;
 import dev.natsbroker.broker.config.SignalRequest;
 import dev.natsbroker.broker.text.UrlSecrets;
 
-/** What the command line asks for, carried out. */
+/** Executes the command line. */
 final class ServerCommand {
     private static final int DONE = 0;
     private static final int FAILED = 1;
@@ -21,7 +21,7 @@ final class ServerCommand {
         this.console = console;
     }
 
-    /** Carries it out and returns the exit status; for a server, when it has stopped. */
+    /** Executes the command and returns the exit status. For a server, blocks until it has stopped. */
     int run(String[] args) throws InterruptedException {
         CommandLine commandLine = CommandLine.parse(TrainingRun.isWanted() ? TrainingRun.prepare() : args);
         try {

@@ -15,7 +15,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
 
-/** What the server adds to Spring Boot's own configuration. The broker itself is a bean that was there before. */
+/** The server's additions to Spring Boot's configuration. The broker is created earlier and registered as a bean. */
 @SpringBootConfiguration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 class ServerConfiguration {

@@ -3,7 +3,7 @@ package dev.natsbroker.app;
 import dev.natsbroker.broker.config.LogOptions;
 import dev.natsbroker.broker.runtime.NatsLog;
 
-/** Turns the options of the log into settings of the log. */
+/** Maps the logging options to log settings. */
 final class ServerLogSettings {
     private ServerLogSettings() {}
 

@@ -32,8 +32,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A broker as a process: with its pid file, its ports file and its reaction to signals. Started once, by the main thread; signals
- * arrive on threads of their own.
+ * Runs a broker as a process, with a pid file, a ports file and signal handlers. Started once, by the main thread; signals arrive on their own
+ * threads.
  */
 final class ServerProcess {
     private final OptionsSource source;
@@ -43,10 +43,10 @@ final class ServerProcess {
     private volatile @Nullable NatsLog openedLog;
     private volatile @Nullable NatsBroker broker;
     private volatile @Nullable PortsFile portsFile;
-    /** Completed when everything listens: a signal that comes earlier waits for it. */
+    /** Completed when all listeners are open. The handler of an earlier signal waits for it. */
     private final CompletableFuture<NatsBroker> ready = new CompletableFuture<>();
 
-    /** @param exit ends the process with a status; called when a signal has stopped the broker */
+    /** @param exit exits the process with a status; called when a signal has stopped the broker */
     ServerProcess(OptionsSource source, Console console, IntConsumer exit) {
         this.source = source;
         this.console = console;
@@ -56,13 +56,13 @@ final class ServerProcess {
     /**
      * Reads the options and starts the broker; it accepts clients when this returns.
      *
-     * @param newBase options that hold where neither flags nor file say anything, at the start and at each reload
+     * @param newBase options that apply where neither flags nor file set a value, at startup and on each reload
      * @throws UnusableOptionsException if the options cannot be read
      * @throws BrokerStartException if the broker cannot start
      */
     void start(BrokerOptions newBase) {
         base = newBase;
-        // First of all: without a handler these end the process.
+        // Must come first: without a handler, these signals terminate the process.
         Set<ProcessSignal> ignored = Signals.handle(
                 signal -> {
                     ready.join();
@@ -99,8 +99,8 @@ final class ServerProcess {
     }
 
     /**
-     * Handles signals that the process was started to ignore. The launcher does that with SIGHUP, which would otherwise end a JVM that is
-     * just starting; so the file may have to be read again here.
+     * Handles signals that the process inherited as ignored. The launcher ignores SIGHUP, which would otherwise terminate a starting JVM, so
+     * the configuration file may have to be reread here.
      */
     private void stopIgnoring(Set<ProcessSignal> ignored) {
         for (ProcessSignal signal : ignored) {
@@ -114,7 +114,7 @@ final class ServerProcess {
     }
 
     /**
-     * Makes the checks of a start, without opening ports, the store or any file for writing.
+     * Runs the startup checks without opening ports, the store or any file for writing.
      *
      * @throws UnusableOptionsException if a server could not start with the options
      */
@@ -127,7 +127,7 @@ final class ServerProcess {
         }
     }
 
-    /** Checks the files that the options name again; those in force are open. */
+    /** Rechecks the files that the options name. The files of the current options are already open. */
     private static void checkFiles(BrokerOptions options, BrokerOptions inForce) throws IOException {
         LogOptions log = options.log();
         if (!Objects.equals(log.logFile(), inForce.log().logFile())
@@ -139,7 +139,7 @@ final class ServerProcess {
         }
     }
 
-    /** Clients may have certificates without a subject; that concerns the whole JVM, which is ours here. */
+    /** Allows client certificates without a subject. This affects the whole JVM, which the server owns here. */
     private static void allowNamelessCertificates(BrokerOptions options) {
         if (verifies(options.tls()) || verifies(options.webSocket().tls())) {
             NamelessCertificates.allow();
@@ -155,7 +155,7 @@ final class ServerProcess {
             String read = source.load(base).options().process().configDigest();
             return !Objects.equals(read, broker().view().options().process().configDigest());
         } catch (UnusableOptionsException e) {
-            return true; // the reload says what is wrong
+            return true; // the reload reports the error
         }
     }
 
@@ -167,7 +167,7 @@ final class ServerProcess {
         }
     }
 
-    /** The log; there is one as soon as the options are known. */
+    /** The log, which exists as soon as the options are known. */
     NatsLog log() {
         NatsLog opened = openedLog;
         if (opened == null) {
@@ -201,7 +201,7 @@ final class ServerProcess {
             case USR1 -> log().reopen();
             case USR2 -> ready.join().enterLameDuckMode();
             case TERM -> {
-                // Whoever has begun to drain the server may send this as well; clients keep the time they were given.
+                // Lame duck mode may be followed by this signal too; clients keep the time they were given.
                 if (!ready.join().view().isLameDuck()) {
                     stop(ready.join());
                 }
@@ -223,7 +223,7 @@ final class ServerProcess {
         }
     }
 
-    /** Returns why nothing was applied, which is logged as well, or null. */
+    /** Returns null on success, or the reason why nothing was applied, which is also logged. */
     private @Nullable String reload(NatsBroker running) {
         if (!source.hasFile()) {
             return notReloaded("can only reload config when a file is provided using -c or --config");

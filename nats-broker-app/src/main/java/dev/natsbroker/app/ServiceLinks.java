@@ -9,8 +9,8 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * The variables that Kubernetes and Docker set in every container for each service of its network. For a service named
- * {@code nats-broker} one of them is {@code NATS_BROKER_PORT=tcp://10.0.0.5:4222}, which is no setting of this server.
+ * The variables that Kubernetes and Docker set in every container for each service of its network. For a service named {@code nats-broker} one
+ * of them is {@code NATS_BROKER_PORT=tcp://10.0.0.5:4222}, which is not a setting of this server.
  */
 final class ServiceLinks {
     private static final Pattern ADDRESS = Pattern.compile("(tcp|udp|sctp)://.*");
@@ -24,7 +24,7 @@ final class ServiceLinks {
                 || variable.endsWith("_PORT") && ADDRESS.matcher(value).matches();
     }
 
-    /** Takes them out of what Spring reads properties from. */
+    /** Removes these variables from Spring's property sources. */
     static void hideFrom(ConfigurableEnvironment environment) {
         String name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
         PropertySource<?> variables = environment.getPropertySources().get(name);

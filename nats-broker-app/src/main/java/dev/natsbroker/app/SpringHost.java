@@ -16,20 +16,20 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Spring's context beside the broker: health, info and metrics on the monitoring port. The broker does not depend on it, and
- * accepts clients before it is there.
+ * Runs a Spring context next to the broker, for health, info and metrics on the monitoring port. The broker does not depend on it, and accepts
+ * clients before it has started.
  */
 final class SpringHost {
-    /** The weakest properties: all of Spring's own sources override them. */
+    /** Default properties, which all of Spring's own sources override. */
     private static final Map<String, Object> DEFAULTS = Map.of(
             "management.endpoints.web.exposure.include", "health,info,prometheus",
             "management.endpoint.health.show-components", "always",
             "management.info.env.enabled", "true");
 
-    /** Where Spring's pages are when no property says anything else. */
+    /** The default base path of the actuator endpoints. */
     private static final String PAGES = "/actuator";
 
-    /** For a context that starts when nobody has set a property: what has turned up in the current folder since is not for it. */
+    /** For a context that starts lazily because no property was set: ignores files that have appeared in the working directory since. */
     private static final String NO_FILES = "--spring.config.location=optional:classpath:/";
 
     private final ServerProcess server;
@@ -40,9 +40,9 @@ final class SpringHost {
     }
 
     /**
-     * Starts the broker with Spring's properties, and Spring beside it.
+     * Starts the broker with Spring's properties, and starts Spring alongside it.
      *
-     * @param arguments what the command line holds for Spring
+     * @param arguments the command line arguments for Spring
      * @throws UnusableOptionsException if a property cannot be used
      */
     void runWithBroker(String[] arguments) {
@@ -55,7 +55,7 @@ final class SpringHost {
         });
     }
 
-    /** Starts the broker, and Spring when somebody asks for one of its pages. */
+    /** Starts the broker, and starts Spring on the first request for one of its endpoints. */
     void runWhenAsked() {
         server.start(BrokerOptions.defaults());
         attach(PAGES, () -> run(new String[] {NO_FILES}, environment -> {}));
@@ -71,7 +71,7 @@ final class SpringHost {
     }
 
     private void run(String[] arguments, Consumer<ConfigurableEnvironment> prepared) {
-        // The log belongs to the broker: Spring must not set up one of its own.
+        // The broker owns the log, so Spring must not set up its own logging system.
         System.setProperty("org.springframework.boot.logging.LoggingSystem", "none");
         SpringApplication application = new SpringApplication(ServerConfiguration.class);
         application.setBannerMode(Banner.Mode.OFF);

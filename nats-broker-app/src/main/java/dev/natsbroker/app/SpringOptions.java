@@ -5,12 +5,12 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** The options that Spring's properties {@code nats.broker.*} give. */
+/** Builds broker options from the Spring properties {@code nats.broker.*}. */
 final class SpringOptions {
     private SpringOptions() {}
 
     /**
-     * Reads them.
+     * Reads the options.
      *
      * @throws UnusableOptionsException if a property is unknown or its value cannot be used
      */

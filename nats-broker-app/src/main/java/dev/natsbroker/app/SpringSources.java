@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Tells whether somebody has set a Spring property. If nobody has, the broker need not wait for Spring to read its sources, and
- * listens before any of Spring is loaded.
+ * Detects whether any Spring property is set. If none is, the broker need not wait for Spring to read its sources, and listens before any
+ * Spring class is loaded.
  */
 final class SpringSources {
     private static final String[] PREFIXES = {"nats.broker.", "spring.", "management."};
@@ -22,7 +22,7 @@ final class SpringSources {
     private final Map<String, String> variables;
 
     /**
-     * @param folder the current folder, where Spring Boot looks for {@code application.properties} and {@code config/}
+     * @param folder the working directory, where Spring Boot looks for {@code application.properties} and {@code config/}
      * @param systemProperties names of the system properties
      * @param variables the environment variables
      */
@@ -66,7 +66,7 @@ final class SpringSources {
         return holdsFileInAFolderBelow(folder);
     }
 
-    /** Spring Boot also reads {@code config/<any folder>/application.properties}. A folder that cannot be read holds nothing for it. */
+    /** Spring Boot also reads {@code config/<any directory>/application.properties}. An unreadable directory counts as empty. */
     private static boolean holdsFileInAFolderBelow(Path folder) {
         if (!folder.endsWith("config") || !Files.isReadable(folder)) {
             return false;

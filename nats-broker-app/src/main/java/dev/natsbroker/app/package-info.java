@@ -1,4 +1,4 @@
-/** The server process: the drop-in for the nats-server executable, with Spring Boot's actuator beside it. */
+/** The server process: a drop-in replacement for the nats-server executable, with Spring Boot's actuator. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.app;

@@ -6,7 +6,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** A client with one subscription that does as little as it can, by TCP or WebSocket. Used by one thread. */
+/** A minimal TCP or WebSocket client with one subscription. Used by one thread. */
 final class LoadClient implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 10_000;
     private static final int FRAME_MAX = 32 << 10;
@@ -37,7 +37,7 @@ final class LoadClient implements AutoCloseable {
         readUntil("PONG");
     }
 
-    /** The bytes on the wire: for WebSocket in masked frames, as a browser sends them. */
+    /** Encodes a string for the wire. WebSocket frames are masked, as a browser sends them. */
     byte[] encode(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.US_ASCII);
         if (!isFramed) {

@@ -12,9 +12,9 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures imports and WebSocket on two NATS servers side by side, turn by turn: both run at once, one idles while the other is measured, and
- * medians are compared. What counts is the server's own processor time for each message, read from {@code /proc}: it holds on
- * a noisy machine where throughput does not.
+ * Measures imports and WebSocket on two NATS servers in alternating rounds: both run at once, one idles while the other is measured, and
+ * medians are compared. The main metric is the server's CPU time per message, read from {@code /proc}, which is stable on a noisy machine
+ * where throughput is not.
  *
  * <p>Usage: {@code LoadComparison OURS PEER [ROUNDS]}, both executables that take {@code -a}, {@code -p} and {@code -c}.
  */
@@ -35,7 +35,7 @@ public final class LoadComparison {
         }
     }
 
-    /** What one run showed. */
+    /** The result of one run. */
     private record Result(double messagesPerSecond, double cpuNanosPerMessage) {}
 
     /** Runs the comparison and prints a table. */

@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Load within one account, between two, or by WebSocket. A block of messages is sent when the one before has arrived.
+ * Load within one account, between two, or over WebSocket. A block of messages is sent when the previous block has arrived.
  *
  * @param sender the user that publishes
  * @param receiver the user that subscribes
- * @param isRequest whether each message is answered; both count as one
+ * @param isRequest whether each message gets a reply; request and reply count as one message
  */
 record TenantScenario(String name, String sender, String receiver, boolean isRequest, boolean isWebSocket) {
-    /** The configuration that they need, with a place for the port of WebSocket. */
+    /** The server configuration for all scenarios, with a placeholder for the WebSocket port. */
     static final String CONFIGURATION = """
         websocket { listen: "127.0.0.1:%d", no_tls: true }
         accounts {

@@ -1,4 +1,4 @@
-/** Measures a NATS server from outside: load over the wire, and the server's own processor time for each message. */
+/** Measures a NATS server from outside: load over the network, and the server's CPU time per message. */
 @NullMarked
 package dev.natsbroker.bench;
 

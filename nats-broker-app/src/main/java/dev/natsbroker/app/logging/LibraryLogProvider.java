@@ -10,7 +10,7 @@ import org.slf4j.helpers.NOPMDCAdapter;
 import org.slf4j.spi.MDCAdapter;
 import org.slf4j.spi.SLF4JServiceProvider;
 
-/** The SLF4J provider of the process: a logging library of its own would cost start time and memory for a few lines. */
+/** The SLF4J provider of the process. A full logging library would cost startup time and memory for only a few lines. */
 public final class LibraryLogProvider implements SLF4JServiceProvider {
     private final Map<String, Logger> loggers = new ConcurrentHashMap<>();
     private final IMarkerFactory markers = new BasicMarkerFactory();
@@ -38,6 +38,6 @@ public final class LibraryLogProvider implements SLF4JServiceProvider {
 
     @Override
     public void initialize() {
-        // Everything is there from the start.
+        // Nothing to initialize.
     }
 }

@@ -7,11 +7,11 @@ import org.slf4j.event.Level;
 import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 
-/** A library's logger: warnings and errors only, since an operator of the broker did not ask for more. */
+/** The logger of a library. Logs only warnings and errors, since anything else is noise to an operator of the broker. */
 final class LibraryLogger extends LegacyAbstractLogger {
     private static final long serialVersionUID = 1L;
 
-    /** Ratis warns of what is normal in a cluster; the broker says in its own words what an operator has to know. */
+    /** Ratis warns of events that are normal in a cluster. The broker itself logs what an operator needs to know. */
     private final boolean isForDebugging;
 
     LibraryLogger(String name) {

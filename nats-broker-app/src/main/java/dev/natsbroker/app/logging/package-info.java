@@ -1,4 +1,4 @@
-/** Brings the log lines of libraries into the broker's log. */
+/** Forwards the log output of libraries to the broker's log. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.app.logging;

@@ -4,32 +4,32 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Gives heap back to the operating system when the process has become quiet. The serial collector looks at its old generation only when
- * that is full, so that after a busy time most of what is resident would be garbage for ever; a collection while nothing happens holds
- * nobody up. Owned by the main thread, which calls {@link #look} at intervals.
+ * Returns heap memory to the operating system when the process is idle. The serial collector collects its old generation only when that is
+ * full, so after a peak of load most resident memory would remain garbage indefinitely. A collection while idle delays no client. Owned by the
+ * main thread, which calls {@link #look} periodically.
  */
 public final class IdleHeap {
-    /** How far apart looks should be. */
+    /** The interval between checks. */
     public static final Duration INTERVAL = Duration.ofSeconds(10);
-    /** So many looks in a row must find the process quiet: stores release their memory in that time. */
+    /** Number of consecutive checks that must find the process idle. Stores release their memory in that time. */
     static final int QUIET_LOOKS = 3;
-    /** Less processor time than that between two looks is quiet: one percent. */
+    /** The process is idle if it uses less CPU time than this between two checks: one percent. */
     static final Duration QUIET = Duration.ofNanos(INTERVAL.toNanos() / 100);
-    /** Less garbage than that is not worth a collection. */
+    /** Minimum amount of garbage that is worth a collection. */
     static final long WORTH_BYTES = 32 << 20;
 
     private final LongSupplier usedBytes;
     private final LongSupplier processorNanos;
     private final Runnable collection;
-    /** What was in use after the last collection; nothing is known at first, and a start can leave much garbage. */
+    /** Heap in use after the last collection. Initially zero, since startup can leave a lot of garbage. */
     private long liveBytes;
 
     private long lastNanos;
     private int quietLooks;
 
     /**
-     * @param usedBytes what the heap holds, garbage included
-     * @param processorNanos the processor time of the process so far
+     * @param usedBytes the used heap, including garbage
+     * @param processorNanos the CPU time of the process so far
      * @param collection collects all garbage before it returns
      */
     IdleHeap(LongSupplier usedBytes, LongSupplier processorNanos, Runnable collection) {
@@ -39,7 +39,7 @@ public final class IdleHeap {
         this.lastNanos = processorNanos.getAsLong();
     }
 
-    /** The heap of this process. */
+    /** Creates an instance for the heap of this process. */
     public static IdleHeap ofThisProcess() {
         Runtime runtime = Runtime.getRuntime();
         ProcessHandle process = ProcessHandle.current();
@@ -49,7 +49,7 @@ public final class IdleHeap {
                 System::gc);
     }
 
-    /** Collects if the process was quiet for long enough and much has gathered since the last time. */
+    /** Runs a collection if the process has been idle long enough and enough garbage has accumulated since the last one. */
     public void look() {
         long nanos = processorNanos.getAsLong();
         quietLooks = nanos - lastNanos < QUIET.toNanos() ? quietLooks + 1 : 0;

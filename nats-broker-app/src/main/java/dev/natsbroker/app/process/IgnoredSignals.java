@@ -5,17 +5,18 @@ import java.lang.reflect.Array;
 import java.util.Optional;
 
 /**
- * Undoes that signals are ignored, which a process inherits from whoever starts it. The JVM has no call for that; the C library has
- * one, which Java reaches since version 22. This code is compiled for an older one and so calls it by name.
+ * Resets signals that the process inherited as ignored from its parent. The JVM has no API for that, but the C library does, and Java can call
+ * it since version 22. This code is compiled for an older version, so it uses reflection.
  */
 public final class IgnoredSignals {
 
     private IgnoredSignals() {}
 
     /**
-     * Makes the JVM take a handler for the signal. Until it is set, the signal does nothing: its default action would end the process.
+     * Makes the JVM accept a handler for the signal. Until one is installed, the signal does nothing; its default action would terminate the
+     * process.
      *
-     * @return whether that was done; false before Java 22
+     * @return whether that succeeded; false before Java 22
      */
     public static boolean stopIgnoring(ProcessSignal signal) {
         try {
@@ -31,7 +32,7 @@ public final class IgnoredSignals {
         return (int) type.getMethod("getNumber").invoke(named);
     }
 
-    /** {@code signal(number, abs)} of the C library: any function of a number that has no effect would do. */
+    /** Calls {@code signal(number, abs)} in the C library. Any function of an int without side effects would serve as the handler. */
     private static boolean callSignal(int number) throws ReflectiveOperationException {
         Class<?> linkerType = foreign("Linker");
         Object linker = linkerType.getMethod("nativeLinker").invoke(null);
@@ -48,7 +49,7 @@ public final class IgnoredSignals {
             signal.invokeWithArguments(
                     number, foreign("MemorySegment").getMethod("address").invoke(nothing.get()));
             return true;
-        } catch (Throwable e) { // what a method handle declares; the C function throws nothing
+        } catch (Throwable e) { // declared by the method handle; the C function throws nothing
             throw new ReflectiveOperationException(e);
         }
     }

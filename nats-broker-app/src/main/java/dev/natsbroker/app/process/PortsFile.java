@@ -17,22 +17,22 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The file that tells test harnesses which ports a server got: one line of JSON with the URLs of each kind of listener, named
+ * The file from which test harnesses read a server's ports: one line of JSON with the URLs of each kind of listener, named
  * {@code nats-server_<pid>.ports}. It appears under its name only when it is complete.
  */
 public final class PortsFile {
     private final Path file;
     private final Map<String, List<String>> urlsByKind = new LinkedHashMap<>();
 
-    /** A ports file of this process in the folder. */
+    /** Creates the ports file of this process for a directory. */
     public PortsFile(Path folder) {
         this.file = folder.resolve("nats-server_" + ProcessHandle.current().pid() + ".ports");
     }
 
     /**
-     * Adds the URLs of one listener. A listener on the wildcard address is reached at every address of this machine.
+     * Adds the URLs of one listener. A listener on the wildcard address is reachable at every address of this machine.
      *
-     * @param kind what listens, {@code nats} or {@code monitoring}
+     * @param kind the kind of listener, {@code nats} or {@code monitoring}
      * @param scheme of the URLs
      * @param address that the listener is bound to
      */
@@ -51,12 +51,12 @@ public final class PortsFile {
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Removes the file, if it is there. */
+    /** Deletes the file if it exists. */
     public void delete() throws IOException {
         Files.deleteIfExists(file);
     }
 
-    /** URLs hold nothing that JSON would have to escape. */
+    /** URLs contain nothing that needs escaping in JSON. */
     private String json() {
         return urlsByKind.entrySet().stream()
                 .map(kind -> "\"" + kind.getKey() + "\":"
@@ -74,7 +74,7 @@ public final class PortsFile {
                 network.inetAddresses().map(PortsFile::urlHost).forEach(hosts::add);
             }
         }
-        // Harnesses take the first URL: that should be the one that always works.
+        // Harnesses use the first URL, so it should be the one that always works.
         hosts.sort((one, other) -> Boolean.compare(other.startsWith("127."), one.startsWith("127.")));
         return hosts;
     }

@@ -11,9 +11,9 @@ public final class ProcessFiles {
     private ProcessFiles() {}
 
     /**
-     * Finds out whether they could be written, without writing them.
+     * Checks that the files are writable, without writing them.
      *
-     * @throws IOException if not; the message says which and why, fit to be shown to an operator
+     * @throws IOException if not; the message names the file and the reason, and is suitable for an operator
      */
     public static void check(ProcessOptions options) throws IOException {
         Path pidFile = options.pidFile();

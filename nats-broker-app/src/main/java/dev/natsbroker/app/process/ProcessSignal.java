@@ -3,19 +3,19 @@ package dev.natsbroker.app.process;
 import java.util.Locale;
 import java.util.Optional;
 
-/** A signal that a server reacts to. */
+/** A signal that controls a server. */
 public enum ProcessSignal {
     /** Ctrl-C: stop. */
     INT("interrupt"),
     /** Stop. */
     TERM("terminated"),
-    /** Read the configuration again. */
+    /** Reload the configuration. */
     HUP("hangup"),
-    /** Open the log file again, after it was moved away. */
+    /** Reopen the log file after it was rotated. */
     USR1("user defined signal 1"),
-    /** Stop slowly, so that clients can move on. */
+    /** Enter lame duck mode, so that clients can reconnect elsewhere. */
     USR2("user defined signal 2"),
-    /** Ends the process at once; no process can react to it. */
+    /** Terminates the process immediately; it cannot be handled. */
     KILL("killed");
 
     private final String description;
@@ -24,7 +24,7 @@ public enum ProcessSignal {
         this.description = description;
     }
 
-    /** What the log calls the signal. */
+    /** The name of the signal in the log. */
     public String description() {
         return description;
     }

@@ -11,14 +11,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out {@code --signal <command>[=<pid or pid file>]}: sends a signal to a server that runs. */
+/** Executes {@code --signal <command>[=<pid or pid file>]}, which sends a signal to a running server. */
 public final class SignalCommand {
     private static final Pattern APPLICATION_JAR = Pattern.compile("(.*/)?nats-broker-app-[^/]*\\.jar");
 
     private final String mainClass;
     private final boolean hasSignals;
 
-    /** @param mainClass the class that a server process which was not started from a jar is started with */
+    /** @param mainClass the main class of a server process that was not started from a jar */
     public SignalCommand(String mainClass) {
         this(mainClass, ProcessHandle.current().supportsNormalTermination());
     }
@@ -33,7 +33,7 @@ public final class SignalCommand {
      * Sends the signal.
      *
      * @param argument the flag's value, such as {@code reload} or {@code stop=/run/nats.pid}
-     * @return null if the signal was sent, else what went wrong
+     * @return null if the signal was sent, otherwise an error message
      */
     public @Nullable String run(String argument) {
         int equals = argument.indexOf('=');
@@ -60,7 +60,7 @@ public final class SignalCommand {
             return "\nsignal \"" + command + "\" " + pid + ": no such process";
         }
         try {
-            // The shell's own command: small systems, such as container images, have no program of that name.
+            // Uses the shell builtin, because minimal systems such as container images have no kill executable.
             Process kill = new ProcessBuilder("sh", "-c", "kill -s \"$0\" \"$1\"", signal.name(), Long.toString(pid))
                     .redirectErrorStream(true)
                     .start();
@@ -117,7 +117,7 @@ public final class SignalCommand {
                 && isServer(List.of(process.info().arguments().orElse(new String[0])));
     }
 
-    /** Whether these arguments of a JVM run the application, not just mention it. */
+    /** Whether these JVM arguments run the application, rather than just mention it. */
     boolean isServer(List<String> arguments) {
         int jar = arguments.indexOf("-jar");
         if (jar >= 0 && jar + 1 < arguments.size()) {
@@ -126,7 +126,7 @@ public final class SignalCommand {
         return arguments.contains(mainClass);
     }
 
-    /** There is no process to send a signal to. */
+    /** Thrown when there is no process to signal. */
     private static final class NoTargetException extends Exception {
         private static final long serialVersionUID = 1L;
 

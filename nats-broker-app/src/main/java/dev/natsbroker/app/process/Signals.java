@@ -7,18 +7,17 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Delivers the signals of this process. The JDK's only way to them, {@code sun.misc.Signal}, is exported to everybody but no part
- * of the platform that code is compiled for; so it is called by name.
+ * Handles the signals of this process. The JDK's only API for that, {@code sun.misc.Signal}, is exported but not part of the platform that the
+ * code is compiled against, so it is called by reflection.
  */
 public final class Signals {
 
     private Signals() {}
 
     /**
-     * Calls the handler for each of these signals from now on, on a thread of its own each time. A signal that this platform
-     * does not have is left out.
+     * Installs the handler for these signals. Each call runs on its own thread. Signals that this platform lacks are skipped.
      *
-     * @return those that stay ignored, because the process was started so: by a shell in the background, or by {@code nohup}
+     * @return the signals that stay ignored because the process inherited them so, as a background job of a shell or from {@code nohup}
      */
     public static Set<ProcessSignal> handle(Consumer<ProcessSignal> handler, ProcessSignal... signals) {
         Set<ProcessSignal> ignored = EnumSet.noneOf(ProcessSignal.class);
@@ -38,7 +37,7 @@ public final class Signals {
         return ignored;
     }
 
-    /** The JVM takes no handler for these three while they are ignored; for the others it does. */
+    /** The JVM installs no handler for these three signals while they are ignored. For other signals it does. */
     private static boolean staysIgnored(ProcessSignal signal, Object formerHandler)
             throws ReflectiveOperationException {
         return switch (signal) {

@@ -1,4 +1,4 @@
-/** What a server process owes to its operating system: signals, the pid file and the ports file. */
+/** Operating system integration of the server process: signals, the pid file and the ports file. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.app.process;

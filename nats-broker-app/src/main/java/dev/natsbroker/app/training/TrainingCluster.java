@@ -16,7 +16,7 @@ import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** The part of the training that needs several servers: three in this JVM route messages and replicate streams. One thread. */
+/** The cluster part of the training run: three servers in this JVM route messages and replicate streams. Single-threaded. */
 final class TrainingCluster implements AutoCloseable {
     private static final int SERVERS = 3;
     private static final Duration JOIN_MAX = Duration.ofSeconds(60);
@@ -31,7 +31,7 @@ final class TrainingCluster implements AutoCloseable {
 
     private TrainingCluster() {}
 
-    /** Trains with stores in {@code folder}. */
+    /** Runs the training with stores in {@code folder}. */
     static void run(Path folder) throws IOException {
         try (TrainingCluster cluster = new TrainingCluster()) {
             for (int i = 1; i <= SERVERS; i++) {
@@ -66,7 +66,7 @@ final class TrainingCluster implements AutoCloseable {
 
     private static boolean hasJoined(NatsBroker server) {
         BrokerView view = server.view();
-        int routesToEach = server.options().cluster().poolSize() + 1; // the system account has its own
+        int routesToEach = server.options().cluster().poolSize() + 1; // the system account has a dedicated route
         return Objects.requireNonNull(view.servers()).routes(false).size() == (SERVERS - 1) * routesToEach
                 && JetStreamProblems.describe(Objects.requireNonNull(view.jetStream()))
                         .isEmpty();

@@ -13,9 +13,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * Some seconds of traffic over loopback for the record that the cache is made of: with it the JVM knows from the first message on
- * which code is hot, and in which shape to compile it. All deliveries of a phase have the same length, so receivers only
- * count bytes.
+ * Generates a few seconds of loopback traffic for the profile in the startup cache, from which the JVM knows at the first message which code
+ * is hot and how to compile it. All deliveries of a phase have the same length, so receivers only count bytes.
  */
 final class TrainingLoad {
     private static final int BLOCK_MESSAGES = 256;
@@ -49,7 +48,7 @@ final class TrainingLoad {
         }
     }
 
-    /** Publishes blocks of messages to one subscriber for each queue prefix, and waits until they have them. */
+    /** Publishes blocks of messages to one subscriber for each queue prefix, and waits until they have received them. */
     private void publish(String subject, int size, int blocks, List<String> queues, ExecutorService receivers)
             throws IOException {
         long deliveryLength = ("MSG " + subject + " 1 " + size + "\r\n").length() + size + 2L;
@@ -64,7 +63,7 @@ final class TrainingLoad {
             }
             awaitInterest();
             byte[] block = block("PUB " + subject + " " + size + "\r\n" + "x".repeat(size) + "\r\n", BLOCK_MESSAGES);
-            block[0] = 'p'; // not every control line is like the one before
+            block[0] = 'p'; // vary the control lines
             for (int i = 0; i < blocks; i++) {
                 publisher.getOutputStream().write(block);
             }
@@ -77,7 +76,7 @@ final class TrainingLoad {
         }
     }
 
-    /** Requests in windows, each in a packet of its own, answered by a responder that answers every request that it has read. */
+    /** Sends requests in windows, each in its own packet, to a responder that replies to every request it has read. */
     private void request(ExecutorService receivers) throws IOException {
         String delivery = "MSG load.service 1 _INBOX.load 2\r\nhi\r\n";
         String answer = "MSG _INBOX.load 1 2\r\nok\r\n";
@@ -104,7 +103,7 @@ final class TrainingLoad {
         }
     }
 
-    /** Interest travels in order, so the publishers' server knows all subscriptions once it knows a later one. */
+    /** Interest propagates in order, so the publishers' server knows all subscriptions once it knows a later one. */
     private void awaitInterest() throws IOException {
         String subject = "load.probe." + ++probes;
         try (Socket subscriber = connect(subscribers, "SUB " + subject + " 1\r\n");
@@ -125,7 +124,7 @@ final class TrainingLoad {
         return socket;
     }
 
-    /** Waits for the answer to a PING: everything before it was processed. */
+    /** Waits for the PONG to a PING, which proves that everything before it was processed. */
     private static void barrier(Socket socket) throws IOException {
         write(socket, "PING\r\n".getBytes(StandardCharsets.US_ASCII));
         StringBuilder received = new StringBuilder();

@@ -21,11 +21,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server does for itself while the JVM records what a start and the first messages need: the launcher's cache is made of
- * that record. Uses a port that nobody knows, and ends by itself.
+ * The workload that a server runs against itself while the JVM records what startup and the first messages need. The launcher's cache is built
+ * from that recording. Uses a random port, and exits by itself.
  */
 public final class TrainingRun {
-    /** Set by the launcher: {@code core} for a server without monitoring, {@code full} for one with it, {@code cluster} for one among others. */
+    /** Set by the launcher: {@code core} for a server without monitoring, {@code full} for one with it, {@code cluster} for a cluster member. */
     private static final String PROPERTY = "natsbroker.training";
 
     private static final String CONFIGURATION = """
@@ -68,7 +68,7 @@ public final class TrainingRun {
 
     private TrainingRun() {}
 
-    /** Whether this process was started to train. */
+    /** Whether this process was started for a training run. */
     public static boolean isWanted() {
         return System.getProperty(PROPERTY) != null;
     }
@@ -77,7 +77,7 @@ public final class TrainingRun {
         return kind.equals(System.getProperty(PROPERTY));
     }
 
-    /** Writes the configuration file of the server that is watched, and returns its flags. */
+    /** Writes the configuration file of the server to train, and returns its flags. */
     public static String[] prepare() {
         try {
             Path file =
@@ -90,7 +90,7 @@ public final class TrainingRun {
         }
     }
 
-    /** Uses the server that was started with these flags, stops it, and deletes its files. */
+    /** Exercises the server that was started with these flags, stops it, and deletes its files. */
     public static void train(NatsBroker server) {
         Path folder = Objects.requireNonNull(server.options().jetStream().storeDirectory());
         try {
@@ -122,12 +122,12 @@ public final class TrainingRun {
             new TrainingLoad(clients, clients).run();
             new TrainingStreams(clients, 1).run();
         }
-        // Most starts find a store.
+        // Most starts find an existing store.
         server.stop();
         NatsBroker.start(server.options()).stop();
     }
 
-    /** Deletes files that somebody else may be deleting, too: the store may still be removing a deleted stream. */
+    /** Deletes files and tolerates concurrent deletion: the store may still be removing a deleted stream. */
     private static final class Removal extends SimpleFileVisitor<Path> {
         @Override
         public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 
-/** Connections of the training, which fail instead of waiting for ever. */
+/** Connections for the training run, which time out instead of blocking forever. */
 final class TrainingSockets {
     private static final int TIMEOUT_MILLIS = 30_000;
 

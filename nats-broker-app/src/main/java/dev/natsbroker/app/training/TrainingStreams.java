@@ -12,18 +12,18 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * The part of the training that uses streams: publishes that are acknowledged, pulls, gets. Most publishes are pipelined as real ones are, so
- * that messages are cut by the ends of reads and gather while the device is waited for: the compiler must not take for impossible what is
- * only rare here. One thread.
+ * The JetStream part of the training run: acknowledged publishes, pulls and gets. Most publishes are pipelined, as real ones are, so that
+ * messages span read boundaries and queue up while the disk is busy. Otherwise the compiler would treat these cases as impossible.
+ * Single-threaded.
  */
 final class TrainingStreams {
-    /** How many messages are sent at a time. */
+    /** Number of messages sent at a time. */
     private static final int BLOCK = 64;
-    /** How many may be without an answer when the next are sent. */
+    /** Maximum number of unacknowledged messages when the next block is sent. */
     private static final int PIPELINED = 448;
 
     private static final int ROUNDS = 800;
-    /** So many that the tables of subjects grow. */
+    /** Enough keys to make the subject tables grow. */
     private static final int KEYS = 20_000;
 
     private static final int BATCH = 200;
@@ -84,7 +84,7 @@ final class TrainingStreams {
             receive(1);
         }
 
-        /** Publishes blocks; {@code pipelined} messages may wait for their answers meanwhile. */
+        /** Publishes blocks, with up to {@code pipelined} messages awaiting their acknowledgements. */
         void publish(String prefix, int rounds, int size, int subjects, int pipelined) throws IOException {
             String end = ' ' + INBOX + ' ' + size + "\r\n" + "x".repeat(size) + "\r\n";
             publish(rounds, pipelined, () -> "PUB " + prefix + '.' + ids % subjects + end);
@@ -118,7 +118,7 @@ final class TrainingStreams {
             receive(unanswered);
         }
 
-        /** Pulls {@code rounds} batches and acknowledges the messages as they come; each pull is sent while half of the one before is to come. */
+        /** Pulls {@code rounds} batches and acknowledges messages as they arrive. Each pull is sent while half of the previous batch is pending. */
         void pull(String stream, int rounds) throws IOException {
             ask(
                     "$JS.API.CONSUMER.DURABLE.CREATE." + stream + ".train",

@@ -1,4 +1,4 @@
-/** The work that a server does while the JVM records the launcher's cache. */
+/** The workload that a server runs while the JVM records the launcher's startup cache. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.app.training;

@@ -5,8 +5,8 @@ import org.springframework.boot.web.server.WebServer;
 import org.springframework.http.server.reactive.ReactorHttpHandlerAdapter;
 
 /**
- * A Spring web server without a port of its own: it answers on the broker's monitoring port what the broker has no page for. The
- * broker owns the port, and outlives Spring.
+ * A Spring web server without its own port. It serves the requests on the broker's monitoring port that the broker has no endpoint for. The
+ * broker owns the port and outlives Spring.
  */
 final class BrokerWebServer implements WebServer {
     private final MonitoringServer monitoring;

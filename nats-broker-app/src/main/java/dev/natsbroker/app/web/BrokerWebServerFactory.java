@@ -6,14 +6,14 @@ import org.springframework.boot.web.server.reactive.ReactiveWebServerFactory;
 import org.springframework.http.server.reactive.HttpHandler;
 import org.springframework.http.server.reactive.ReactorHttpHandlerAdapter;
 
-/** Puts Spring's pages on the broker's monitoring port. */
+/** Serves Spring's endpoints on the broker's monitoring port. */
 public final class BrokerWebServerFactory implements ReactiveWebServerFactory {
     private final MonitoringServer monitoring;
     private final SpringPages pages;
 
     /**
      * @param monitoring the running monitoring server of the broker
-     * @param pages what is attached to it
+     * @param pages the handler that is attached to it
      */
     public BrokerWebServerFactory(MonitoringServer monitoring, SpringPages pages) {
         this.monitoring = monitoring;

@@ -9,8 +9,8 @@ import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
 
 /**
- * Spring's pages on the broker's monitoring port. A request that comes before Spring is there waits for it; the first one starts it,
- * if nothing has done so yet, because most servers are never asked for one of its pages. Thread-safe.
+ * Spring's endpoints on the broker's monitoring port. Requests wait until Spring has started. The first request starts Spring if nothing else
+ * has, because most servers never receive one. Thread-safe.
  */
 public final class SpringPages implements BiFunction<HttpServerRequest, HttpServerResponse, Mono<Void>> {
     private static final int UNAVAILABLE = 503;
@@ -22,23 +22,23 @@ public final class SpringPages implements BiFunction<HttpServerRequest, HttpServ
     private volatile BiFunction<HttpServerRequest, HttpServerResponse, Mono<Void>> handler =
             (request, response) -> response.sendNotFound();
 
-    /** @param spring brings Spring up; called once at most, on a thread of its own */
+    /** @param spring starts Spring; called at most once, on its own thread */
     public SpringPages(Runnable spring, ServerLog log) {
         this.spring = spring;
         this.log = log;
     }
 
-    /** To be called by who brings Spring up without waiting for a request. */
+    /** Must be called by code that starts Spring without waiting for a request. */
     public void startedElsewhere() {
         started.set(true);
     }
 
-    /** Takes Spring's handler, which is asked from {@link #open} on. */
+    /** Sets Spring's handler, which receives requests after {@link #open}. */
     void answerBy(BiFunction<HttpServerRequest, HttpServerResponse, Mono<Void>> newHandler) {
         handler = newHandler;
     }
 
-    /** Lets the requests through: Spring is up as a whole, and says so on its health page. */
+    /** Lets requests through, once Spring has fully started and its health endpoint reports that. */
     public void open() {
         ready.complete(null);
     }
@@ -70,7 +70,7 @@ public final class SpringPages implements BiFunction<HttpServerRequest, HttpServ
                 .then();
     }
 
-    /** Spring has not come up. */
+    /** Thrown when Spring has failed to start. */
     private static final class SpringFailedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

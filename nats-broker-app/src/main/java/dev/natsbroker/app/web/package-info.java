@@ -1,4 +1,4 @@
-/** Serves Spring's pages on the broker's own monitoring port. */
+/** Serves Spring's endpoints on the broker's own monitoring port. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.app.web;

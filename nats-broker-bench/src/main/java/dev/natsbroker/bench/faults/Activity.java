@@ -3,7 +3,7 @@ package dev.natsbroker.bench.faults;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One thing that an application does again and again: how often it has worked, and how long it has stood still. Thread-safe. */
+/** Tracks an operation that an application repeats: how often it has succeeded, and how long it has stalled. Thread-safe. */
 final class Activity {
     private final String name;
     private final AtomicLong count = new AtomicLong();
@@ -20,7 +20,7 @@ final class Activity {
         count.incrementAndGet();
     }
 
-    /** Waits until it has worked so often that not all of it can have been under way already. */
+    /** Waits for more successes than can have been in flight already. */
     void awaitProgress() {
         long goal = count.get() + 20;
         Patience.await("more " + name, () -> count.get() >= goal);

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** A connection of the official client that stays with one server, so that both sides of a partition are asked. Thread-safe. */
+/** A connection of the official client that is pinned to one server, so that both sides of a partition receive requests. Thread-safe. */
 record Client(Connection connection) implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -59,7 +59,7 @@ record Client(Connection connection) implements AutoCloseable {
         }
     }
 
-    /** The answer, which may be a refusal; fails if there is none in time. */
+    /** Sends a request and returns the response, which may be an error. Fails on timeout. */
     CompletableFuture<JsonNode> send(String subject, @Nullable Headers headers, String body, Duration timeout) {
         try {
             return connection
@@ -78,12 +78,12 @@ record Client(Connection connection) implements AutoCloseable {
         return GoJson.tree(answer.getData().length == 0 ? "{}".getBytes(UTF_8) : answer.getData());
     }
 
-    /** Sends to JetStream's API; {@code json} has single quotes for double ones. */
+    /** Sends a JetStream API request. {@code json} uses single quotes for double quotes. */
     CompletableFuture<JsonNode> ask(String endpoint, String json) {
         return send("$JS.API." + endpoint, null, json.replace('\'', '"'), TIMEOUT);
     }
 
-    /** The same, but it waits, and a refusal fails. */
+    /** Sends a JetStream API request and waits for the response. Throws on an error response. */
     JsonNode call(String endpoint, String json) throws IOException {
         return accepted(await(ask(endpoint, json)));
     }
@@ -103,7 +103,7 @@ record Client(Connection connection) implements AutoCloseable {
         return answer;
     }
 
-    /** The {@code err_code} of a refusal, else 0. */
+    /** The {@code err_code} of an error response, otherwise 0. */
     static int errorOf(JsonNode answer) {
         return answer.path("error").path("err_code").asInt(0);
     }

@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The servers of a round, and what lies between them. Owned by the main thread. */
+/** The servers of a round, and their network. Owned by the main thread. */
 record Cluster(Network network, List<Server> servers) {
 
     static Cluster start(Plan plan, Path launcher, Path folder) throws IOException {
         Network network = Network.make(plan.servers());
         List<Server> servers = new ArrayList<>();
         for (int host = 1; host <= plan.servers(); host++) {
-            // The script has given this process a /run of its own.
+            // The script has given this process a private /run.
             Volume volume =
                     Volume.make(Path.of("/run/disks/s" + host), folder.resolve("s" + host + ".ext4"), plan.diskBytes());
             servers.add(new Server(host, network, volume, launcher, folder));
@@ -46,7 +46,7 @@ record Cluster(Network network, List<Server> servers) {
         });
     }
 
-    /** See {@link Server#countLogged}; of all servers together. */
+    /** The sum of {@link Server#countLogged} over all servers. */
     long countLogged(String words) throws IOException {
         long count = 0;
         for (Server server : servers) {
@@ -55,7 +55,7 @@ record Cluster(Network network, List<Server> servers) {
         return count;
     }
 
-    /** Writes what the servers know beside their logs. */
+    /** Saves the state of the servers next to their logs. */
     void keepEvidence() {
         for (Server server : servers) {
             try {

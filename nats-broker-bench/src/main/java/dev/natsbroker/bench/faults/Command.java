@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Runs tools of the system. */
+/** Runs system commands. */
 final class Command {
     private Command() {}
 
-    /** Runs the words of {@code line}, followed by arguments that may hold spaces. */
+    /** Runs the words of {@code line}, followed by arguments that may contain spaces. */
     static void run(String line, Object... arguments) throws IOException {
         List<String> words = Stream.concat(
                         Stream.of(line.split(" ", -1)), Stream.of(arguments).map(String::valueOf))

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** What can be done to a cluster; {@link Saboteur} does it. */
+/** A fault that {@link Saboteur} can inject into a cluster. */
 enum Fault {
     KILL_LEADER,
     KILL_MAJORITY,
@@ -34,7 +34,7 @@ enum Fault {
                         new IllegalArgumentException("There is no fault \"" + name + "\": use " + List.of(values())));
     }
 
-    /** Whether it cannot be done to a tmpfs. */
+    /** Whether the fault needs ext4 and cannot be injected on a tmpfs. */
     boolean needsExt4() {
         return this == HANGING_DISK || this == POWER_CUT_ONE || this == POWER_CUT_ALL;
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** Real servers under load and faults, and the check of what they have promised. {@code faults.sh} starts it, in namespaces of its own. */
+/** Runs real servers under load and faults, and checks their guarantees. {@code faults.sh} starts it in its own namespaces. */
 public final class FaultRound {
     private static final int SHOWN_MAX = 20;
 
@@ -31,7 +31,7 @@ public final class FaultRound {
         this.workloads = List.of(ledger, new KeyValueLoad(clients, new Random(plan.seed())), new QueueLoad(clients));
     }
 
-    /** Takes the launcher of the server, a folder for logs and disks, and the options. Ends with 0 if all promises were kept. */
+    /** Takes the server launcher, a directory for logs and disks, and the options. Exits with 0 if all guarantees held. */
     public static void main(String[] arguments) throws IOException {
         Plan plan;
         try {
@@ -60,7 +60,7 @@ public final class FaultRound {
                 cluster.keepEvidence();
             }
             Progress.say((hasPassed ? "PASSED " : "FAILED ") + plan);
-            System.exit(hasPassed ? 0 : 1); // the servers end with the first process of their namespace
+            System.exit(hasPassed ? 0 : 1); // the servers terminate with the first process of their namespace
         }
     }
 
@@ -86,7 +86,7 @@ public final class FaultRound {
         return hasPassed;
     }
 
-    /** Each fault has its turn before any comes again. */
+    /** Injects every fault once before repeating any. */
     private void inflictFaults() throws IOException {
         List<Fault> deck = new ArrayList<>(plan.faults());
         deck.removeIf(fault -> fault.needsExt4() && !cluster.canLosePower());

@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Damages files of a server that does not run. */
+/** Corrupts files of a stopped server. */
 final class FileDamage {
     private static final String REPLICAS = "jetstream/cluster";
     private static final Pattern MESSAGE = Pattern.compile("ledger-(\\d+) ");
@@ -27,7 +27,7 @@ final class FileDamage {
 
     private FileDamage() {}
 
-    /** Damages between a tenth and a third of the files of the replicas below {@code store}, and says how. */
+    /** Corrupts between a tenth and a third of the replica files under {@code store}, and returns a description of each change. */
     static List<String> inflict(Path store, Random random) throws IOException {
         Path replicas = store.resolve(REPLICAS);
         List<Path> files = shuffledFiles(store, random);
@@ -40,10 +40,10 @@ final class FileDamage {
     }
 
     /**
-     * Changes a byte of some messages of the ledger, in a few segments below {@code store}.
+     * Changes a byte in some ledger messages, in a few segments under {@code store}.
      *
-     * @param numbers which messages may be hit, by the numbers in their texts
-     * @return how many were
+     * @param numbers selects the eligible messages by the number in their payload
+     * @return the number of corrupted messages
      */
     static int inflictOnMessages(Path store, LongPredicate numbers, Random random) throws IOException {
         List<Path> segments = shuffledFiles(store, random).stream()
@@ -94,7 +94,7 @@ final class FileDamage {
         };
     }
 
-    /** Logs are filled with zeros ahead of time; damage there would prove little. */
+    /** Logs are preallocated with zeros; corruption there would prove little. */
     private static int usedLength(byte[] bytes) {
         int length = bytes.length;
         while (length > 1 && bytes[length - 1] == 0) {

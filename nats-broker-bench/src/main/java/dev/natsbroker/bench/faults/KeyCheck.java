@@ -9,8 +9,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Whether the calls on one key are linearizable. Revisions tell the order of the writes, so there is nothing to search: each write needs a
- * moment that is not before that of the last one, and that suits all who saw the one or the other. The history has to end with a read.
+ * Checks that the operations on one key are linearizable. Revisions give the order of the writes, so no search is needed: each write needs a
+ * linearization point that is not before that of the previous write, and is consistent with all operations that observed either. The history
+ * must end with a read.
  */
 final class KeyCheck {
     private final Map<String, KeyCall> writesByValue = new HashMap<>();

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Each replica has every acknowledged message once and at its sequence, nothing unsent, and the same as the others. */
+/**
+ * Checks that each replica has every acknowledged message exactly once and at its sequence, has no message that was never sent, and equals the
+ * other replicas.
+ */
 final class LedgerCheck {
     private LedgerCheck() {}
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Appends to a stream that keeps everything. */
+/** Appends to a stream that retains all messages. */
 final class LedgerLoad implements Workload {
     static final int PER_SECOND = 150;
 
@@ -26,7 +26,7 @@ final class LedgerLoad implements Workload {
         publishing.start(clients, PER_SECOND, publisher::publish);
     }
 
-    /** About how much it writes. */
+    /** The approximate write rate. */
     long bytesPerSecond() {
         return (long) PER_SECOND * Math.max(padding.bytes(), USUAL_BYTES);
     }
@@ -48,7 +48,7 @@ final class LedgerLoad implements Workload {
     @Override
     public List<String> check(List<String> servers) {
         List<Stored> acknowledged = publisher.acknowledged();
-        // A message that is still under way may be stored between two readings, so all read up to the same one.
+        // A message in flight may be stored between two reads, so all replicas are read up to the same message.
         long last = Patience.retry("a last message", () -> publisher.publishAndWait(stream.client()));
         Map<String, List<Stored>> replicas = new TreeMap<>();
         servers.forEach(server -> replicas.put(server, read(server, last)));

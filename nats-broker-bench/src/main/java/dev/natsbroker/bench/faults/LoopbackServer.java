@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A server process on the loopback interface, which keeps its ports and its store from start to start. Owned by the main thread. */
+/** A server process on the loopback interface, which keeps its ports and its store across restarts. Owned by the main thread. */
 final class LoopbackServer {
     private static final String CONFIGURATION = """
             server_name: %s
@@ -44,7 +44,7 @@ final class LoopbackServer {
         this.folder = folder;
     }
 
-    /** Configures {@code count} servers that know each other, and starts none. {@code NATS_SERVER_JAVA_OPTS} goes before {@code javaOptions}. */
+    /** Configures a cluster of {@code count} servers without starting them. {@code NATS_SERVER_JAVA_OPTS} precedes {@code javaOptions}. */
     static List<LoopbackServer> cluster(int count, Path launcher, String javaOptions, Path folder) throws IOException {
         List<Integer> free = freePorts(3 * count);
         List<LoopbackServer> servers = IntStream.range(0, count)
@@ -64,7 +64,7 @@ final class LoopbackServer {
         return servers;
     }
 
-    /** All are open at the same time, so that they differ. */
+    /** Opens all ports at the same time, so that they are distinct. */
     private static List<Integer> freePorts(int count) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         try {
@@ -131,7 +131,7 @@ final class LoopbackServer {
         Patience.retry("the health of " + name, () -> page("/healthz"));
     }
 
-    /** A page of the monitoring port; fails unless its status is 200. */
+    /** Fetches a monitoring endpoint; fails unless the status is 200. */
     byte[] page(String path) throws IOException {
         requireRunning();
         URI page = URI.create("http://127.0.0.1:" + ports.monitoring() + path);
@@ -144,7 +144,7 @@ final class LoopbackServer {
         }
     }
 
-    /** Ends the process if there is one. Any thread. */
+    /** Terminates the process if there is one. May be called from any thread. */
     void destroy() {
         Process running = process;
         if (running != null) {

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/** A stream of the round, as an operator manages it. */
+/** Administrative operations on a stream of the round. */
 record ManagedStream(Client client, String name, int replicas) {
 
-    /** Creates it; {@code settings} are further members of its configuration. */
+    /** Creates the stream. {@code settings} are additional fields of its configuration. */
     static ManagedStream create(Client client, String name, int replicas, String settings) {
         Patience.retry(
                 "stream " + name,
@@ -30,7 +30,7 @@ record ManagedStream(Client client, String name, int replicas) {
         return leader;
     }
 
-    /** Waits until it has as many current replicas as it should, all on these servers, and returns where. */
+    /** Waits until the stream has its full number of current replicas, all on these servers, and returns their servers. */
     List<String> awaitWhole(List<String> servers) {
         return Patience.retry("all replicas of " + name, () -> {
             JsonNode cluster = info().path("cluster");
@@ -48,7 +48,7 @@ record ManagedStream(Client client, String name, int replicas) {
         });
     }
 
-    /** Makes a server the leader, which answers from its own replica, and reads; again if it has lost the lead meanwhile. */
+    /** Makes a server the leader, so that it serves reads from its own replica, and reads. Retries if it has lost leadership meanwhile. */
     <T> T readFrom(String server, Patience.Attempt<T> read) {
         return Patience.retry(name + " as " + server + " has it", () -> {
             if (!leader().equals(server)) {

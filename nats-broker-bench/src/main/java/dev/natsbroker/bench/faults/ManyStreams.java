@@ -15,7 +15,10 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
-/** Makes and checks numbered streams, each with durable consumers and one message. Owned by the main thread, which waits for those that ask. */
+/**
+ * Creates and checks numbered streams, each with durable consumers and one message. Owned by the main thread, which waits for the threads that
+ * send the requests.
+ */
 final class ManyStreams {
     static final int REPLICAS = 3;
     static final List<String> CONSUMERS = List.of("c1", "c2");
@@ -50,7 +53,7 @@ final class ManyStreams {
         insist(endpoint, () -> client.call(endpoint, json));
     }
 
-    /** The message is the name of its stream, and has an id so that it may be repeated. */
+    /** Publishes to each stream its name, with a message id so that the publish can be retried. */
     void publish() {
         forEachStream(stream -> insist(
                 "a message in " + stream,
@@ -58,7 +61,7 @@ final class ManyStreams {
                         Client.await(client.send(stream, new Headers().put("Nats-Msg-Id", stream), stream, TIMEOUT)))));
     }
 
-    /** What is not as it was made, according to the leaders. */
+    /** Differences between what was created and what the leaders report. */
     List<String> violations() {
         Queue<String> found = new ConcurrentLinkedQueue<>();
         forEachStream(stream -> check(stream, found::add));
@@ -85,13 +88,13 @@ final class ManyStreams {
         }
     }
 
-    /** That something does not exist is an answer; other refusals may pass. */
+    /** A not-found error is a final response; other errors may be temporary. */
     private JsonNode lookUp(String endpoint, String json) throws IOException {
         JsonNode answer = Client.await(client.ask(endpoint, json));
         return NOT_FOUND.contains(Client.errorOf(answer)) ? answer : Client.accepted(answer);
     }
 
-    /** How many requests were refused or not answered, and so were sent again, since the last call. */
+    /** The number of requests that were retried after an error or a timeout since the last call. */
     int takeRepetitions() {
         return repetitions.getAndSet(0);
     }

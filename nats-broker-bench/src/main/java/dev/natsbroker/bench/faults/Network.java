@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A network namespace for each server, and a bridge to them in that of this process, where the clients are. Nothing leads outside. The kernel
- * removes it all when this process ends. Hosts count from 1.
+ * A network namespace for each server, bridged to the namespace of this process, where the clients run. There is no external connectivity. The
+ * kernel removes everything when this process exits. Hosts are numbered from 1.
  */
 record Network(int hosts) {
 
@@ -35,7 +35,7 @@ record Network(int hosts) {
         return "198.18.0." + host;
     }
 
-    /** Drops packets where they arrive, so that the sender gets no error. */
+    /** Drops packets at the receiver, so that the sender gets no error. */
     void drop(List<Server> senders, List<Server> receivers) throws IOException {
         String addresses = senders.stream().map(Server::address).collect(Collectors.joining(","));
         for (Server receiver : receivers) {
@@ -43,14 +43,14 @@ record Network(int hosts) {
         }
     }
 
-    /** Lets at most so many bytes a second reach a server. */
+    /** Limits the inbound bandwidth of a server. */
     void slowDown(Server server, long bytesPerSecond) throws IOException {
         Command.run(
                 "tc qdisc replace dev " + namespaceOf(server.host()) + " root tbf burst 256kb latency 100ms rate",
                 8 * bytesPerSecond);
     }
 
-    /** Takes {@link #slowDown} back. */
+    /** Reverts {@link #slowDown}. */
     void speedUp(Server server) throws IOException {
         Command.run("tc qdisc delete dev " + namespaceOf(server.host()) + " root");
     }

@@ -3,9 +3,9 @@ package dev.natsbroker.bench.faults;
 import java.util.SplittableRandom;
 
 /**
- * Fills texts up with letters that follow from the text. So a whole payload can be checked by one who keeps only its text.
+ * Pads a string with letters derived from it, so that a whole payload can be verified from the string alone.
  *
- * @param bytes the least size of a payload; a text that has it stays as it is
+ * @param bytes the minimum size of a payload; a string of at least this size is not padded
  */
 record Padding(int bytes) {
     static final Padding NONE = new Padding(0);
@@ -13,7 +13,7 @@ record Padding(int bytes) {
     private static final char MARK = '|';
     private static final int SHOWN_MAX = 24;
 
-    /** The payload for an ASCII text without {@code |}. */
+    /** The payload for an ASCII string without {@code |}. */
     String add(String text) {
         if (text.length() >= bytes) {
             return text;
@@ -26,7 +26,7 @@ record Padding(int bytes) {
         return payload.toString();
     }
 
-    /** The text of a payload; if its padding is not exactly that of {@link #add}, a short description that equals no text. */
+    /** The string in a payload. If the padding differs from that of {@link #add}, returns a short description that equals no valid string. */
     String remove(String payload) {
         int mark = payload.indexOf(MARK);
         String text = mark < 0 ? payload : payload.substring(0, mark);

@@ -3,11 +3,11 @@ package dev.natsbroker.bench.faults;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Waiting. The limit is so far off that it tells "never" from "slowly" on a busy machine. */
+/** Waits and retries. The timeout is long enough to distinguish "never" from "slowly" on a busy machine. */
 final class Patience {
     static final Duration LIMIT = Duration.ofMinutes(3);
 
-    /** Something that fails until the cluster is ready for it. */
+    /** An operation that fails until the cluster is ready for it. */
     interface Attempt<T> {
         T run() throws IOException;
     }

@@ -6,16 +6,16 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * What a round is asked to do.
+ * The parameters of a round.
  *
- * @param seed decides the order of the faults, whom they hit and how long they last
- * @param duration for how long new faults begin
+ * @param seed determines the order, targets and durations of the faults
+ * @param duration the period in which new faults start
  * @param payloadBytes the size that messages of the ledger are padded to; 0 for none
  */
 record Plan(long seed, Duration duration, int servers, List<Fault> faults, int payloadBytes) {
     private static final int SECONDS_MAX = 7_200;
     private static final int PAYLOAD_BYTES_MAX = 65_536;
-    /** The load goes on during the last fault, and until the cluster is whole. */
+    /** The load continues during the last fault, and until the cluster has recovered. */
     private static final int OVERTIME_SECONDS = 60;
 
     /** Reads {@code --name=value} arguments. */
@@ -61,7 +61,7 @@ record Plan(long seed, Duration duration, int servers, List<Fault> faults, int p
         }
     }
 
-    /** The size of a disk that the load alone does not fill: logs grow while no majority is complete, and a server leaves a quarter free. */
+    /** A disk size that the load alone does not fill: logs grow while no majority is up to date, and a server leaves a quarter free. */
     long diskBytes() {
         return (256L << 20) + duration.toSeconds() * (256 << 10) + 5 * paddingBytes() / 2;
     }
@@ -70,7 +70,7 @@ record Plan(long seed, Duration duration, int servers, List<Fault> faults, int p
         return (duration.toSeconds() + OVERTIME_SECONDS) * LedgerLoad.PER_SECOND * payloadBytes;
     }
 
-    /** Refuses a payload with which the disks, and one copy of a store, may outgrow the free space of the round's folder. */
+    /** Rejects a payload size with which the disks, plus one copy of a store, may exceed the free space in the round's directory. */
     void requireRoom(long freeBytes) {
         long neededBytes = (servers + 1) * diskBytes();
         if (payloadBytes > 0 && neededBytes > freeBytes) {

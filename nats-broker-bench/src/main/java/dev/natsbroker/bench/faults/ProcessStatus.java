@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 
-/** What Linux tells about a running process in {@code /proc}. */
+/** Reads the status of a running process from Linux's {@code /proc}. */
 record ProcessStatus(ProcessHandle process) {
 
     /** Whether all its threads have stopped. */
@@ -21,7 +21,7 @@ record ProcessStatus(ProcessHandle process) {
         }
     }
 
-    /** Of all its threads, since its start. */
+    /** The CPU time of all its threads since it started. */
     Duration processorTime() throws IOException {
         return process.info()
                 .totalCpuDuration()

@@ -1,6 +1,6 @@
 package dev.natsbroker.bench.faults;
 
-/** Tells what happens, with the time of day so that it can be laid beside the logs of the servers. */
+/** Prints progress with the time of day, so that it can be correlated with the server logs. */
 final class Progress {
     private Progress() {}
 

@@ -13,10 +13,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.databind.JsonNode;
 
-/** Publishes texts that differ, without waiting. Every other one has a message id, and is sent again if it is not acknowledged. Thread-safe. */
+/** Publishes unique messages asynchronously. Every second message has a message id, and is resent if it is not acknowledged. Thread-safe. */
 final class Publisher {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    /** Longer than any round, so that no repetition may be stored. */
+    /** Longer than any round, so that no duplicate may be stored. */
     static final String DUPLICATE_WINDOW =
             "'duplicate_window':" + Duration.ofDays(1).toNanos();
 
@@ -28,13 +28,13 @@ final class Publisher {
     private final Queue<Long> toRepeat = new ConcurrentLinkedQueue<>();
     private final AckGaps gaps = new AckGaps();
 
-    /** It remembers the texts without their padding. */
+    /** Creates a publisher, which records its messages without their padding. */
     Publisher(String subject, Padding padding) {
         this.subject = subject;
         this.padding = padding;
     }
 
-    /** Publishes a new message, and an old one if any waits. */
+    /** Publishes a new message, and resends an earlier one if any is due. */
     void publish(Client client) {
         if (client.connection().getStatus() == Connection.Status.CONNECTED) {
             Long old = toRepeat.poll();

@@ -7,12 +7,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Every acknowledged job reaches a worker, none is unsent, and none comes again once the server has confirmed that it is done. Thread-safe. */
+/**
+ * Checks that every acknowledged job reaches a worker, that every delivered job was sent, and that no job is redelivered after the server has
+ * confirmed its ack. Thread-safe.
+ */
 final class QueueCheck {
     private final Map<String, Long> lastPulledNanos = new ConcurrentHashMap<>();
     private final Map<String, Long> firstConfirmedNanos = new ConcurrentHashMap<>();
 
-    /** Notes a delivery by the time of its request: one that was under way during the confirmation breaks no promise. */
+    /** Records a delivery with the time of its pull request: a delivery that was in flight during the confirmation is not a violation. */
     void delivered(String job, long pulledNanos) {
         lastPulledNanos.merge(job, pulledNanos, Math::max);
     }

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.databind.JsonNode;
 
-/** Fills a work queue of three replicas, and empties it by workers that have their acknowledgements confirmed. */
+/** Fills a work queue with three replicas, and drains it with workers that wait for their acks to be confirmed. */
 final class QueueLoad implements Workload {
     private static final int PER_SECOND = 30;
     private static final int BATCH = 10;
-    /** One delivery of so many is not acknowledged, so that each fault meets jobs that are due again. */
+    /** One in this many deliveries is not acknowledged, so that every fault coincides with pending redeliveries. */
     private static final int IGNORED_ONE_OF = 20;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -38,7 +38,7 @@ final class QueueLoad implements Workload {
         working.start(clients, PER_SECOND, this::work);
     }
 
-    /** Each request has an inbox of its own, which tells when a delivery was asked for. */
+    /** Each pull request has its own inbox, which identifies when a delivery was requested. */
     private void work(Client client) throws IOException {
         try {
             Subscription inbox =
@@ -84,7 +84,7 @@ final class QueueLoad implements Workload {
         publishing.stop();
     }
 
-    /** The workers go on meanwhile: a replica that has kept a confirmed job either delivers it, or never becomes empty. */
+    /** The workers keep running: a replica that has retained a confirmed job either delivers it or never becomes empty. */
     @Override
     public List<String> check(List<String> servers) {
         List<Stored> acknowledged = publisher.acknowledged();

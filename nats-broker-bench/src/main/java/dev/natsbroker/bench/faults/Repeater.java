@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Repeats a step for each client, on a thread of its own. Thread-safe. */
+/** Repeats a step for each client, on its own thread. Thread-safe. */
 final class Repeater {
 
-    /** Fails if the cluster does not answer, which is expected. */
+    /** A step, which is expected to fail when the cluster does not respond. */
     interface Step {
         void take(Client client) throws IOException;
     }
@@ -16,7 +16,7 @@ final class Repeater {
     private final List<CompletableFuture<Void>> threads = new CopyOnWriteArrayList<>();
     private volatile boolean isStopped;
 
-    /** Begins, with at most {@code perSecond} steps of all clients together. */
+    /** Starts at most {@code perSecond} steps per second across all clients. */
     void start(List<Client> clients, int perSecond, Step step) {
         long pauseMillis = 1000L * clients.size() / perSecond;
         for (Client client : clients) {
@@ -36,7 +36,7 @@ final class Repeater {
         }
     }
 
-    /** Waits for the last steps, and fails if a thread has. */
+    /** Waits for the last steps, and throws if a thread has failed. */
     void stop() {
         isStopped = true;
         threads.forEach(CompletableFuture::join);

@@ -17,13 +17,13 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Takes the processes of a cluster away in turn, in each of four ways, while an application of the starter works. It has to go on while a server is
- * away, and to keep its promises; speed is shown and not judged.
+ * Takes down the servers of a cluster in turn, in each of four ways, while an application that uses the starter runs. The application must
+ * make progress while a server is down, and its guarantees must hold. Speed is reported but not checked.
  */
 public final class RestartRound {
     private static final int SERVERS = 3;
 
-    /** How a server goes. */
+    /** How a server is taken down. */
     private enum Absence {
         LAME_DUCK("USR2"),
         TERMINATED("TERM"),
@@ -47,7 +47,7 @@ public final class RestartRound {
         this.connection = connection;
     }
 
-    /** Runs a round with the launcher that the argument names; ends with 1 if it fails. */
+    /** Runs a round with the launcher that the argument names. Exits with 1 on failure. */
     public static void main(String[] args) throws IOException {
         Path folder = Files.createTempDirectory("nats-restarts-");
         System.out.println("Logs and stores are in " + folder + ", which stays if the round fails");
@@ -98,7 +98,7 @@ public final class RestartRound {
         print("longest pause, ms", Activity::name);
         for (Absence absence : Absence.values()) {
             List<LoopbackServer> left = new ArrayList<>(servers);
-            while (!left.isEmpty()) { // that of the application first, wherever it has gone
+            while (!left.isEmpty()) { // the application's current server first
                 LoopbackServer next =
                         left.stream().filter(this::isConnected).findFirst().orElse(left.get(0));
                 left.remove(next);

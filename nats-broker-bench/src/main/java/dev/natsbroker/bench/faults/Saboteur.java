@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Random;
 import tools.jackson.databind.JsonNode;
 
-/** Inflicts one fault, lets it last some seconds, and takes it back. Owned by the main thread. */
+/** Injects one fault, lets it last a few seconds, and reverts it. Owned by the main thread. */
 final class Saboteur {
     private static final int NOT_A_MEMBER = 10044;
 
-    /** What may strike while a server catches up: none of it destroys a copy. */
+    /** Faults that may be injected while a server catches up. None of them destroys a replica. */
     private static final List<Fault> SECOND_FAULTS = List.of(
             Fault.KILL_MAJORITY,
             Fault.KILL_ALL,
@@ -22,7 +22,7 @@ final class Saboteur {
             Fault.FULL_DISK,
             Fault.POWER_CUT_ALL);
 
-    /** A slow line has this factor of what the load writes, and some more for all else. */
+    /** The bandwidth of a slow link is this multiple of the load's write rate, plus a margin for other traffic. */
     private static final int LINE_FACTOR = 3;
 
     private static final long LINE_BYTES_MIN = 256 << 10;
@@ -30,7 +30,7 @@ final class Saboteur {
     private final Cluster cluster;
     private final Random random;
     private final Server leader;
-    /** All servers, those to be hit first. The leader is the first more often than not. */
+    /** All servers, in the order in which they are targeted. The leader is first more often than not. */
     private final List<Server> victims;
 
     private final AckGaps gaps;
@@ -86,7 +86,7 @@ final class Saboteur {
         }
     }
 
-    /** From less than an election takes to many times that. */
+    /** Lets the fault last from less than an election to many times as long. */
     private void last() {
         Patience.pause(500 + random.nextInt(7_500));
     }
@@ -158,14 +158,14 @@ final class Saboteur {
         Progress.say("  no acknowledgement for " + gaps.awaitNext() + " ms");
     }
 
-    /** After a stop in order the messages are in the files of the streams, after a kill in the log. */
+    /** After a clean shutdown the messages are in the stream files; after a kill they are in the log. */
     private void damageFiles(Server server) throws IOException {
         end(random.nextBoolean() ? "KILL" : "TERM", List.of(server));
         FileDamage.inflict(server.volume().store(), random).forEach(damage -> Progress.say("  " + damage));
         server.start();
     }
 
-    /** Each message has one server on which it may be hit, for the whole round: damage stays until somebody reads it. */
+    /** Each message may be corrupted on only one server for the whole round, because corruption persists until it is read. */
     private void damageEverywhere() throws IOException {
         end(random.nextBoolean() ? "KILL" : "TERM", victims);
         for (Server server : victims) {
@@ -176,7 +176,7 @@ final class Saboteur {
         start(victims);
     }
 
-    /** The server has missed much, or everything, and gets it over a slow line while further faults strike. */
+    /** The server has missed much or all of the data, and catches up over a slow link while further faults are injected. */
     private void returnSlowly(Server server, int furtherFaults) throws IOException {
         end("KILL", List.of(server));
         if (random.nextBoolean()) {
@@ -208,7 +208,7 @@ final class Saboteur {
         server.start();
     }
 
-    /** The server forgets what it has confirmed since the copy, as after the return to a backup or to a snapshot of its machine. */
+    /** Rolls the server back, so that it loses what it acknowledged since the copy, as after restoring a backup or a machine snapshot. */
     private void oldDisk(Server server, List<Server> others) throws IOException {
         Path copy = server.file("old-store");
         copyStore(server, copy);
@@ -218,7 +218,7 @@ final class Saboteur {
         end("KILL", List.of(server));
         Progress.say("  " + server + " gets its old store back");
         server.volume().restore(copy);
-        if (random.nextBoolean()) { // then no leader remembers how far it was
+        if (random.nextBoolean()) { // then no leader remembers the server's match index
             end("KILL", others);
             start(others);
             others.forEach(other -> Patience.retry("the health of " + other, () -> other.page("/healthz")));
@@ -227,7 +227,7 @@ final class Saboteur {
         server.start();
     }
 
-    /** After a pause the copy is from the middle of a run, after a kill it lacks a whole start. */
+    /** After a pause, the copy is from the middle of a run. After a kill, it misses a whole restart. */
     private void copyStore(Server server, Path copy) throws IOException {
         if (random.nextBoolean()) {
             Progress.say("  SIGSTOP for " + List.of(server));

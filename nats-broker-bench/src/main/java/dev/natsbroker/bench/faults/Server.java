@@ -33,7 +33,7 @@ final class Server {
             }
             system_account: SYS
             """;
-    /** A server tells a loss of power from a crash by the boot id, so it sees one of its own. */
+    /** A server distinguishes a power loss from a crash by the boot id, so each server gets its own. */
     private static final String START = "mount --bind \"$1\" /proc/sys/kernel/random/boot_id && exec \"$2\" -c \"$3\"";
 
     private final int host;
@@ -69,7 +69,7 @@ final class Server {
         return "s" + host + "-" + generation;
     }
 
-    /** From its next start on it is another member. */
+    /** Makes the server a different member from its next start on. */
     void rename() {
         generation++;
     }
@@ -94,7 +94,7 @@ final class Server {
                 .start();
     }
 
-    /** Signals by one command, so that all are hit in the same moment. */
+    /** Signals all servers with one command, so that they are hit at the same time. */
     static void signal(String signal, List<Server> servers) throws IOException {
         servers.forEach(Server::requireRunning);
         String pids =
@@ -117,25 +117,25 @@ final class Server {
         Patience.await("the end of " + this, () -> !process().isAlive());
     }
 
-    /** After SIGSTOP, which lets each thread finish the write that it is in. */
+    /** Waits until SIGSTOP has taken effect: each thread first finishes its current write. */
     void awaitPause() {
         Patience.await("the pause of " + this, new ProcessStatus(process().toHandle())::isPaused);
     }
 
-    /** How many lines of its log, over all its starts, hold these ASCII words. */
+    /** The number of lines in its log, across all restarts, that contain this ASCII string. */
     long countLogged(String words) throws IOException {
-        try (Stream<String> lines = Files.lines(file("log"), ISO_8859_1)) { // a kill may cut a character in two
+        try (Stream<String> lines = Files.lines(file("log"), ISO_8859_1)) { // a kill may truncate a multibyte character
             return lines.filter(line -> line.contains(words)).count();
         }
     }
 
-    /** See {@link Volume#cutPower}; the process has ended. */
+    /** See {@link Volume#cutPower}; the process has exited. */
     boolean cutPower() throws IOException {
         boot = UUID.randomUUID();
         return volume.cutPower();
     }
 
-    /** A page of the monitoring port; fails unless its status is 200. */
+    /** Fetches a monitoring endpoint; fails unless the status is 200. */
     String page(String path) throws IOException {
         HttpURLConnection http = (HttpURLConnection)
                 URI.create("http://" + address() + ":8222" + path).toURL().openConnection();

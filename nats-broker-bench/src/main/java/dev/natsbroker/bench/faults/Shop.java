@@ -22,11 +22,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Configuration;
 
-/** An application of the starter that keeps itself busy, and notes each promise that was broken. Thread-safe. */
+/** An application that uses the starter, generates its own load, and records each violated guarantee. Thread-safe. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 class Shop {
-    /** The pings are what tells the application of a server that hangs. */
+    /** The application detects a hung server by pings. */
     static final List<String> PROPERTIES = List.of(
             "spring.main.banner-mode=off",
             "logging.level.root=off",
@@ -72,14 +72,14 @@ class Shop {
         return List.of(requests, orders, bills, changes, lockings);
     }
 
-    /** Begins the load; the registries stand for instances of the application that compete for a lock. */
+    /** Starts the load. The registries simulate application instances that compete for a lock. */
     void open(
             NatsOperations nats,
             JetStreamOperations jetStream,
             KeyValueOperations keyValue,
             List<NatsLockRegistry> registries) {
         KeyValueBucket<String> stock = keyValue.bucket("stock", String.class);
-        stock.watch(this::changed); // ends with the application
+        stock.watch(this::changed); // stops with the application
         repeat(() -> ask(nats));
         repeat(() -> order(jetStream));
         repeat(() -> written.set(stock.put("tea", "5")));
@@ -92,7 +92,7 @@ class Shop {
                 try {
                     step.run();
                 } catch (NatsException unanswered) {
-                    // expected while a server goes; the activity shows for how long
+                    // expected while a server goes down; the activity records for how long
                 }
                 Patience.pause(PAUSE_MILLIS);
             }
@@ -148,7 +148,7 @@ class Shop {
         }
     }
 
-    /** Ends the load, waits for what is under way, and returns the promises that were broken. */
+    /** Stops the load, waits for operations in flight, and returns the violations. */
     List<String> finish() {
         isStopped = true;
         threads.forEach(CompletableFuture::join);

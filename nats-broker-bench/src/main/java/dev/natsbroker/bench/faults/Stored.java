@@ -12,7 +12,7 @@ record Stored(long sequence, String text) {
 
     private static final int NO_MESSAGE = 10037;
 
-    /** From the answer to {@code STREAM.MSG.GET}. */
+    /** Parses the response to {@code STREAM.MSG.GET}. */
     static Stored of(JsonNode answer) throws IOException {
         if (Client.errorOf(answer) == NO_MESSAGE) {
             return NONE;

@@ -10,11 +10,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads messages from the leader of a stream, by a consumer that is used once. */
+/** Reads messages from the leader of a stream, with a single-use consumer. */
 record StreamReader(ManagedStream stream) {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** The messages between two sequences, both included. Fails if any was lost on its way here, or the stream ends earlier. */
+    /** Reads the messages between two sequences, inclusive. Fails if any was lost in transit, or the stream ends earlier. */
     List<Stored> read(long first, long last) throws IOException {
         Client client = stream.client();
         String name = NUID.nextGlobal();

@@ -10,10 +10,13 @@ import java.util.List;
 import org.springframework.util.FileSystemUtils;
 import tools.jackson.databind.JsonNode;
 
-/** What many replicated streams cost a cluster: to create, at rest, and after a kill of all servers. Nothing may be lost; speed is shown and not judged. */
+/**
+ * Measures the cost of many replicated streams to a cluster: on creation, when idle, and after all servers are killed. Nothing may be lost;
+ * speed is reported but not checked.
+ */
 public final class StreamsRound {
     private static final int SHOWN_MAX = 20;
-    /** A server is not idle before it has written the new messages to their streams' files, which it begins within a minute. */
+    /** A server is not idle before it has written the new messages to their streams' files, which it starts within a minute. */
     private static final Duration REST = Duration.ofSeconds(100);
 
     private static final Duration WATCH = Duration.ofSeconds(20);
@@ -26,7 +29,7 @@ public final class StreamsRound {
         this.streams = streams;
     }
 
-    /** Takes the launcher of the server and the number of streams. Ends with 1 if the round fails, and with 2 for a wrong argument. */
+    /** Takes the server launcher and the number of streams. Exits with 1 if the round fails, and with 2 for an invalid argument. */
     public static void main(String[] args) throws IOException {
         if (args.length != 2 || !args[1].matches("[1-9][0-9]{0,5}")) {
             System.err.println(
@@ -35,7 +38,7 @@ public final class StreamsRound {
         }
         Path folder = Files.createTempDirectory("nats-streams-");
         System.out.println("Logs and stores are in " + folder + ", which stays if the round fails");
-        // The figures are those of a server as the launcher starts it.
+        // Measures servers with the launcher's default JVM options.
         List<LoopbackServer> servers = LoopbackServer.cluster(ManyStreams.REPLICAS, Path.of(args[0]), "", folder);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> servers.forEach(LoopbackServer::destroy)));
         List<String> broken;
@@ -143,7 +146,7 @@ public final class StreamsRound {
         return broken;
     }
 
-    /** The numbers of its own streams, consumers and messages, whether it leads them or not. */
+    /** The numbers of streams, consumers and messages that a server stores, whether or not it is their leader. */
     private static List<Integer> heldBy(LoopbackServer server) {
         JsonNode totals = GoJson.tree(Patience.retry("the totals of " + server, () -> server.page("/jsz")));
         return List.of(

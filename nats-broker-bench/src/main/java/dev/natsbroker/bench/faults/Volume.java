@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * The disk of one server.
  *
  * @param root where it is mounted
- * @param image the file that holds its ext4; null for a tmpfs, which cannot lose power
+ * @param image the file that holds its ext4 file system; null for a tmpfs, which cannot lose power
  */
 record Volume(Path root, @Nullable Path image) {
 
-    /** An ext4 if the machine can cut its power, else a tmpfs. */
+    /** Creates an ext4 volume if the machine can simulate a power loss on it, otherwise a tmpfs. */
     static Volume make(Path root, Path image, long bytes) throws IOException {
         Files.createDirectories(root);
         try {
@@ -32,7 +32,7 @@ record Volume(Path root, @Nullable Path image) {
         }
     }
 
-    /** The long interval keeps the journal from saving what nobody has synced. */
+    /** The long commit interval keeps the journal from persisting unsynced data. */
     private void mount() throws IOException {
         Command.run("mount -o loop,commit=600", Objects.requireNonNull(image), root);
     }
@@ -41,7 +41,7 @@ record Volume(Path root, @Nullable Path image) {
         return root.resolve("store");
     }
 
-    /** Stops the file system without writing its cache or its journal, and mounts it again. Returns whether an unsynced file was lost by that. */
+    /** Shuts the file system down without flushing its cache or journal, and remounts it. Returns whether an unsynced file was lost. */
     boolean cutPower() throws IOException {
         requireMounted();
         Path witness = Files.writeString(root.resolve("unsynced-" + UUID.randomUUID()), "not synced");
@@ -51,7 +51,7 @@ record Volume(Path root, @Nullable Path image) {
         return !Files.exists(witness) || Files.size(witness) == 0;
     }
 
-    /** Makes every write wait until {@link #thaw}. */
+    /** Blocks all writes until {@link #thaw}. */
     void freeze() throws IOException {
         requireMounted();
         Command.run("xfs_io -x -c freeze", root);
@@ -61,14 +61,14 @@ record Volume(Path root, @Nullable Path image) {
         Command.run("xfs_io -x -c thaw", root);
     }
 
-    /** A shutdown or a freeze hits whichever file system holds the path. */
+    /** A shutdown or a freeze affects whichever file system contains the path. */
     private void requireMounted() throws IOException {
         if (Files.getFileStore(root).equals(Files.getFileStore(root.resolve("..")))) {
             throw new IOException("Cannot stop the file system of " + root + ": its image is not mounted");
         }
     }
 
-    /** Takes all space that is left. */
+    /** Fills all remaining space. */
     void fill() throws IOException {
         long taken = 0;
         long piece = 256 << 20;
@@ -90,15 +90,15 @@ record Volume(Path root, @Nullable Path image) {
         Command.run("rm -r", store());
     }
 
-    /** Copies the store, which nobody writes to meanwhile, to a new folder on another disk. */
+    /** Copies the store to a new directory on another disk. Nothing writes to the store meanwhile. */
     void copyStore(Path copy) throws IOException {
         Command.run("cp -a -T", store(), copy);
     }
 
-    /** Puts a copy in the place of the store, and deletes the copy. */
+    /** Replaces the store with a copy, and deletes the copy. */
     void restore(Path copy) throws IOException {
         empty();
-        // Space that the server had reserved stays reserved, and a later power cut does not take what it had synced.
+        // Space that the server had reserved stays reserved, and a later power cut does not lose what it had synced.
         Command.run("cp -a -T --sparse=never", copy, store());
         Command.run("sync -f", store());
         Command.run("rm -r", copy);

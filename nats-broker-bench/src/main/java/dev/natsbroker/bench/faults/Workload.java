@@ -2,17 +2,17 @@ package dev.natsbroker.bench.faults;
 
 import java.util.List;
 
-/** Clients that use one stream and remember what they were told. */
+/** Clients that use one stream and record the responses they receive. */
 interface Workload {
 
     ManagedStream stream();
 
-    /** Ends the writing. */
+    /** Stops writing. */
     void stop();
 
-    /** Reads the replicas on these servers, and returns the promises that were broken. */
+    /** Reads the replicas on these servers, and returns the violations. */
     List<String> check(List<String> servers);
 
-    /** What was done, in numbers. */
+    /** A summary of the operation counts. */
     String summary();
 }

@@ -1,4 +1,4 @@
-/** Server processes under load while they, their disks and their network fail; and checks of what they have promised. */
+/** Fault injection: runs servers under load while processes, disks and the network fail, and checks their guarantees. */
 @NullMarked
 package dev.natsbroker.bench.faults;
 

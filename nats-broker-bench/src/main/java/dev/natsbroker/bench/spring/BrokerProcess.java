@@ -17,11 +17,11 @@ import java.util.concurrent.TimeoutException;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * A broker, and a publisher to it, in a JVM of their own: so that the processor time of the measuring JVM is that of the client.
- * It ends when its standard input does.
+ * Runs a broker and a publisher in a separate JVM, so that the CPU time of the measuring JVM is only the client's. The process exits when its
+ * standard input is closed.
  */
 final class BrokerProcess implements AutoCloseable {
-    /** Subject on which a receiver says that it has got {@link #CREDIT} messages more. */
+    /** Subject on which a receiver reports that it has received another {@link #CREDIT} messages. */
     static final String CREDIT_SUBJECT = "bench.credit";
 
     static final int CREDIT = 10_000;
@@ -43,7 +43,7 @@ final class BrokerProcess implements AutoCloseable {
         return url;
     }
 
-    /** Has the publisher send so many messages of 128 bytes, as the receiver gives credit. */
+    /** Makes the publisher send {@code count} messages of 128 bytes, as the receiver grants credit. */
     void publish(String subject, int count) {
         commands.println(subject + " " + count);
     }
@@ -58,7 +58,7 @@ final class BrokerProcess implements AutoCloseable {
         }
     }
 
-    /** Runs the broker and does what standard input says. */
+    /** Runs the broker and executes the commands from standard input. */
     @SuppressWarnings("try") // close() of a jnats connection may throw InterruptedException
     public static void main(String[] args) throws IOException, InterruptedException {
         Path store = Files.createTempDirectory("listener-bench");

@@ -7,13 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A JVM like this one that runs a class and tells its result on a line of its standard output. */
+/** A child JVM like the current one, which runs a class and reports its result as a line on standard output. */
 final class ChildJvm {
     private static final String TOLD = "result: ";
 
     private ChildJvm() {}
 
-    /** Runs the class; options of the JVM are to be added to the command after its first element. */
+    /** Builds the command that runs the class. Insert JVM options after its first element. */
     static ProcessBuilder of(String classPath, Class<?> main, String... args) {
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPath, main.getName());
@@ -21,7 +21,7 @@ final class ChildJvm {
         return builder.redirectError(ProcessBuilder.Redirect.INHERIT);
     }
 
-    /** What a process tells with {@link #tell}; it may write its log before that. */
+    /** Reads the result that a process reports with {@link #tell}, skipping any log output before it. */
     static String told(Process process) throws IOException {
         BufferedReader output =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
@@ -33,7 +33,7 @@ final class ChildJvm {
         throw new IOException("A process has ended without a result; its errors are above");
     }
 
-    /** Tells the process that started this one. */
+    /** Reports a result to the parent process. */
     static void tell(Object result) {
         System.out.println(TOLD + result);
     }

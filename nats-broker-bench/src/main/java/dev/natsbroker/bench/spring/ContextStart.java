@@ -16,11 +16,10 @@ import java.util.stream.Collectors;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * What one listener adds to the start of a Boot application beyond the client library's own connecting, see {@link StartProbe}:
- * in a JVM that has done all this before; in JVMs that have loaded nothing, where most of the time goes into classes; and in JVMs
- * with an archive of the classes of an earlier run, each probe with its own (up to JDK 24 a class data archive, then an AOT
- * cache). Fresh JVMs have the class path of an application with the starter alone; the probes without NATS do without the starter
- * on it.
+ * Measures what one listener adds to the startup of a Boot application beyond the client library's own connect; see {@link StartProbe}. It
+ * measures in a warm JVM; in cold JVMs, where class loading dominates; and in JVMs with a class archive from an earlier run of the same probe
+ * (a CDS archive up to JDK 24, then an AOT cache). Fresh JVMs have the class path of an application with only the starter; probes without NATS
+ * omit the starter.
  */
 public final class ContextStart {
     private static final int WARM_UP_ROUNDS = 5;
@@ -30,7 +29,7 @@ public final class ContextStart {
 
     private ContextStart() {}
 
-    /** Measures, and prints three tables; as a child process one line of figures. */
+    /** Measures and prints three tables, or one line of results as a child process. */
     public static void main(String[] args) throws IOException, InterruptedException {
         if (args.length == 2) {
             long nanos = StartProbe.valueOf(args[0]).nanos(args[1]);
@@ -100,7 +99,7 @@ public final class ContextStart {
         return Runtime.version().feature() >= FIRST_JDK_WITH_AOT_CACHE;
     }
 
-    /** Has each probe leave its archive; the options that use them. */
+    /** Creates an archive for each probe, and returns the JVM options that use them. */
     private static Map<StartProbe, String> record(Path directory, BrokerProcess broker)
             throws IOException, InterruptedException {
         Map<StartProbe, String> options = new EnumMap<>(StartProbe.class);
@@ -124,7 +123,7 @@ public final class ContextStart {
                 probe.name(),
                 broker.url());
         List<String> command = new ArrayList<>(java.command());
-        // Archives are for these classes, whatever the JVM finds to say about single ones.
+        // Suppresses the JVM's warnings about individual classes.
         command.addAll(1, List.of("-Xlog:disable", "-Xlog:all=error:stderr"));
         command.addAll(1, List.of(options));
         Process process = java.command(command).start();

@@ -20,8 +20,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * How fast a {@code @JetStreamListener} with auto ack takes 100,000 messages of 128 bytes from a stream, against {@code consume} of
- * the client library with an ack in its handler. The broker is in another JVM. Rounds alternate, each with a new consumer.
+ * Measures how fast a {@code @JetStreamListener} with auto ack consumes 100,000 messages of 128 bytes from a stream, against {@code consume}
+ * of the client library with an ack in its handler. The broker is in another JVM. Rounds alternate, each with a new consumer.
  */
 public final class JetStreamListenerThroughput {
     private static final int MESSAGES = 100_000;

@@ -14,9 +14,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Processor time for each message of a {@code @Subscribe} method that takes a {@code byte[]}, against a dispatcher of the client
- * library on the same connection. Broker and publisher are in another JVM. What counts is the time of all threads of this JVM
- * (the compiler's and the collector's are not among them); that of the whole process is shown, too. Rounds alternate.
+ * Measures the CPU time per message of a {@code @Subscribe} method that takes a {@code byte[]}, against a dispatcher of the client library on
+ * the same connection. Broker and publisher are in another JVM. The main metric is the time of all threads of this JVM, excluding compiler and
+ * GC threads; the time of the whole process is also shown. Rounds alternate.
  */
 public final class ListenerOverhead {
     private static final int MESSAGES = 500_000;
@@ -81,7 +81,7 @@ public final class ListenerOverhead {
         return sum;
     }
 
-    /** One of the two that are compared. */
+    /** One side of the comparison. */
     private static final class Side {
         private final String subject;
         private final Medians threads = new Medians();
@@ -117,7 +117,7 @@ public final class ListenerOverhead {
         }
     }
 
-    /** Takes the messages of one side at a time, all on one thread, and gives the publisher credit. */
+    /** Receives the messages of one side at a time, all on one thread, and grants the publisher credit. */
     static class Receiver {
         private final Connection connection;
         private volatile CountDownLatch done = new CountDownLatch(0);

@@ -3,11 +3,11 @@ package dev.natsbroker.bench.spring;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Figures of one side of a comparison. */
+/** The measurements of one side of a comparison. */
 final class Medians {
     private final List<Double> values = new ArrayList<>();
 
-    /** Adds the figure of a round and gives it back. */
+    /** Adds the measurement of a round and returns it. */
     double add(double value) {
         values.add(value);
         return value;

@@ -3,9 +3,9 @@ package dev.natsbroker.bench.spring;
 import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
-/** Wall time, processor time of all threads from the start of the JVM (with compiler and collector), and loaded classes. */
+/** Wall time, CPU time of all threads since the JVM started (including compiler and GC), and loaded classes. */
 record StartFigures(double wallMillis, double cpuMillis, double classes) {
-    /** Those of this JVM, which has taken so long to start. */
+    /** The measurements of this JVM, whose startup took {@code nanos}. */
     static StartFigures after(long nanos) {
         long classes = ManagementFactory.getClassLoadingMXBean().getTotalLoadedClassCount();
         OperatingSystemMXBean system = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
@@ -33,7 +33,7 @@ record StartFigures(double wallMillis, double cpuMillis, double classes) {
                 : String.format("%8.0f ms %5.0f ms %5.0f", wallMillis, cpuMillis, classes);
     }
 
-    /** Those of all rounds. */
+    /** The measurements of all rounds. */
     static final class Column {
         private final Medians wallMillis = new Medians();
         private final Medians cpuMillis = new Medians();

@@ -9,9 +9,9 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Configuration;
 
-/** What is started and measured. */
+/** A startup scenario to measure. */
 enum StartProbe {
-    /** An application with a listener that is subscribed. */
+    /** An application with a subscribed listener. */
     LISTENER {
         @Override
         long nanos(String url) {
@@ -23,7 +23,7 @@ enum StartProbe {
             }
         }
     },
-    /** The same without NATS. */
+    /** The same application without NATS. */
     BARE {
         @Override
         long nanos(String url) {
@@ -34,7 +34,7 @@ enum StartProbe {
             }
         }
     },
-    /** That one, connecting with the client library when it has started. */
+    /** The application without NATS, which connects with the client library after startup. */
     BARE_THEN_CONNECT {
         @Override
         @SuppressWarnings("try") // close() of a jnats connection may throw InterruptedException
@@ -48,7 +48,7 @@ enum StartProbe {
             }
         }
     },
-    /** The client library's connecting alone. */
+    /** Only the client library's connect. */
     CONNECT {
         @Override
         @SuppressWarnings("try") // close() of a jnats connection may throw InterruptedException

@@ -1,4 +1,4 @@
-/** What the Spring side costs beside the plain client library. */
+/** Measures the overhead of the Spring integration over the plain client library. */
 @NullMarked
 package dev.natsbroker.bench.spring;
 

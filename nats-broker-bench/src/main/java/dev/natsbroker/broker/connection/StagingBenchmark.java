@@ -15,14 +15,14 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** What it costs to encode one delivery. */
+/** Measures the cost of encoding one delivery. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class StagingBenchmark {
     private static final int MESSAGES = 256;
 
-    /** Bytes of payload. */
+    /** Payload size in bytes. */
     @Param({"16", "128", "4096"})
     public int size;
 
@@ -30,7 +30,7 @@ public class StagingBenchmark {
     private final Message message = new Message();
     private final byte[] sid = {'1'};
 
-    /** Makes the message. */
+    /** Creates the message. */
     @Setup
     public void fill() {
         String line = "PUB orders.new " + size + "\r\n";
@@ -40,7 +40,7 @@ public class StagingBenchmark {
         message.tail(bytes, 15, bytes.length - 15);
     }
 
-    /** Encodes a batch and drops it. */
+    /** Encodes a batch and discards it. */
     @Benchmark
     @OperationsPerInvocation(MESSAGES)
     public long encode() {

@@ -13,14 +13,14 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** What it costs to recognise one message in a full read buffer. */
+/** Measures the cost of decoding one message from a full read buffer. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class DecoderBenchmark {
     private static final int MESSAGES = 256;
 
-    /** Which form of publish fills the buffer. */
+    /** The form of publish that fills the buffer. */
     @Param({"PUB orders.new 128", "PUB orders.new _INBOX.abcdef.1 128", "PUB  orders.new 128", "HPUB orders.new 12 128"
     })
     public String line = "";

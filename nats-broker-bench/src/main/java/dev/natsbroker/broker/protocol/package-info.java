@@ -1,4 +1,4 @@
-/** Benchmarks of the engine's package of the same name: they stand there, so that nothing has to be public for them. */
+/** Benchmarks of the engine package of the same name. They share its name so that nothing has to be made public for them. */
 @NullMarked
 package dev.natsbroker.broker.protocol;
 

@@ -11,18 +11,18 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** What it costs to find the receivers of a subject when no cache knows them. */
+/** Measures the cost of matching a subject on a cache miss. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class SubjectIndexBenchmark {
     private static final int SUBJECTS = 1024;
 
-    /** Subscriptions on distinct literal subjects. */
+    /** Number of subscriptions on distinct literal subjects. */
     @Param({"1000", "1000000"})
     public int literals;
 
-    /** Subscriptions with wildcards besides. */
+    /** Number of additional wildcard subscriptions. */
     @Param({"0", "1000"})
     public int wildcards;
 
@@ -44,7 +44,7 @@ public class SubjectIndexBenchmark {
         }
     }
 
-    /** Finds the receivers of one subject. */
+    /** Finds the subscriptions that match one subject. */
     @Benchmark
     public Matches<Integer> match() {
         byte[] subject = subjects[next++ & (SUBJECTS - 1)];

@@ -26,14 +26,14 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.springframework.util.FileSystemUtils;
 
-/** What a stream's files cost per message, without the journal. */
+/** Measures the cost per message of a stream's files, without the journal. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class FileStoreBenchmark {
     private static final int MESSAGES = 100_000;
 
-    /** A log that keeps nothing. */
+    /** A log that stores nothing. */
     private static final class NoLog implements CommandLog {
         private long position;
 
@@ -48,7 +48,7 @@ public class FileStoreBenchmark {
         }
     }
 
-    /** Distinct subjects of the messages. */
+    /** Number of distinct subjects. */
     @Param({"10", "10000"})
     public int subjects;
 
@@ -64,7 +64,7 @@ public class FileStoreBenchmark {
         return Objects.requireNonNull(open);
     }
 
-    /** Makes a stream of messages. */
+    /** Creates a stream and fills it with messages. */
     @Setup(Level.Iteration)
     public void fill() throws IOException {
         names = new byte[subjects][];
@@ -103,7 +103,7 @@ public class FileStoreBenchmark {
         work.done();
     }
 
-    /** Reads messages in their order. */
+    /** Reads messages in order. */
     @Benchmark
     @OperationsPerInvocation(MESSAGES)
     public long read() {
