@@ -1,7 +1,7 @@
 """Compares this server with another one, as standalone servers or as clusters of three.
 
 Both sides run at once, and each is idle while the other is measured. A scenario runs once unmeasured on each, then alternately; the results are
-medians. `ns` is the CPU time per message of all servers of a side. A ratio above 1 means that ours has the higher throughput.
+medians. `ns` is the CPU time per message of all servers of a side. A ratio above 1 means that ours is better.
 """
 import argparse
 import statistics

@@ -127,7 +127,7 @@ class LoginsTest {
         String jwt = KEYS.user(false).jwt();
 
         assertThatThrownBy(() -> login(server(), "nats.jwt=" + jwt))
-                .hasStackTraceContaining("nkey-seed is not: a JWT that is no bearer token is of no use")
+                .hasStackTraceContaining("nkey-seed is not: a JWT that is not a bearer token requires")
                 .hasMessageNotContaining(jwt);
     }
 

@@ -62,7 +62,7 @@ final class AccessChecks {
     private static void requireCallout(Setting setting) {
         if (setting.key().equals("authcallout") && setting.text().isBlank() && !setting.hasChildren()) {
             throw setting.rejected(
-                    "is empty, so no service would be asked; set issuer and auth-users, or remove the property");
+                    "is empty, so auth callout would be disabled; set issuer and auth-users, or remove the property");
         }
     }
 
@@ -104,7 +104,7 @@ final class AccessChecks {
             requireResolved(setting);
         }
         if (key.equals("password") && setting.text().isBlank() && hasText(setting, "user")) {
-            throw setting.rejected("is empty, so the name of the user alone would log in; set it (in quotes, if YAML"
+            throw setting.rejected("is empty, so the user name alone would authenticate; set it (in quotes, if YAML"
                     + " could read it as null or a comment), or remove it for a user without a password");
         }
         if (key.equals("account")

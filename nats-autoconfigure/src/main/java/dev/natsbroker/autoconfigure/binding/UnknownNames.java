@@ -42,9 +42,10 @@ final class UnknownNames {
         if (!known.contains(letters(name))) {
             ConfigurationProperty property = source.getConfigurationProperty(name);
             String place = property == null || property.getOrigin() == null ? "" : " (" + property.getOrigin() + ")";
-            throw new IllegalArgumentException(Names.show(name) + place + " is no known property; correct its name. The"
-                    + " name of an account or a role needs brackets if it has a dot (\"[a.b]\": in YAML), and cannot"
-                    + " have an underscore in an environment variable");
+            throw new IllegalArgumentException(
+                    Names.show(name) + place + " is not a known property; correct its name. The"
+                            + " name of an account or a role needs brackets if it has a dot (\"[a.b]\": in YAML), and cannot"
+                            + " have an underscore in an environment variable");
         }
     }
 

@@ -81,11 +81,11 @@ final class EmptyLogins {
             String value = binder.bind(ConfigurationPropertyName.adapt(name, '.'), Bindable.of(String.class))
                     .orElse(null);
             if (value != null && value.isBlank()) {
-                throw new IllegalArgumentException(name + " is empty and there is no other login, so everybody could"
+                throw new IllegalArgumentException(name + " is empty and no other credentials are set, so anyone could"
                         + " connect; give it a value, or remove it to run without authentication");
             }
             if (value != null && property.endsWith(".password")) {
-                throw new IllegalArgumentException(name + " has no user beside it, so everybody could connect; set the"
+                throw new IllegalArgumentException(name + " is set without a user, so anyone could connect; set the"
                         + " user too, or use a token");
             }
         }

@@ -88,9 +88,9 @@ public final class NatsBrokerLifecycle implements SmartLifecycle, DisposableBean
                 running.reload(withKeys.apply(running.options()));
             }
             options = withKeys.apply(options);
-            log.info("The broker uses the certificates of its SSL bundle that have been reloaded");
+            log.info("The broker now uses the reloaded certificates of its SSL bundle");
         } catch (RuntimeException e) {
-            log.error("The broker keeps its old certificates: it cannot use those that have been reloaded", e);
+            log.error("The broker keeps its old certificates: the reloaded ones cannot be used", e);
         } finally {
             lock.unlock();
         }

@@ -243,8 +243,8 @@ public final class NatsBrokerOptionsMapper {
         }
         if ((user || token) && options.allUsers().findAny().isPresent()) {
             String single = user ? "authorization.user" : "authorization.token";
-            throw contradiction(single + " is set beside a list of users; "
-                    + "keep either, or move the single one into authorization.users");
+            throw contradiction(single + " is set together with a list of users; "
+                    + "keep one of them, or move the single user into authorization.users");
         }
     }
 

@@ -17,7 +17,7 @@ public final class OverruledBrokerAutoConfiguration {
     /** Called by Spring. */
     public OverruledBrokerAutoConfiguration() {
         log.info(
-                "The application connects to nats.servers, not to the embedded broker that nats.broker.embedded=true asks for;"
-                        + " with nats.broker.embedded=always the broker wins");
+                "The application connects to nats.servers, not to the embedded broker that nats.broker.embedded=true enables;"
+                        + " set nats.broker.embedded=always to use the embedded broker");
     }
 }

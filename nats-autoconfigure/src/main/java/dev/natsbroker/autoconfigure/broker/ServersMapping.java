@@ -101,7 +101,7 @@ final class ServersMapping {
     static List<ServerUrl> urlsOf(LeafNodesProperties.Remote remote) {
         String path = "leaf-nodes.remotes.urls";
         if (remote.urls().isEmpty()) {
-            throw problem(path, "there is none; use nats-leaf://host:port");
+            throw problem(path, "no URL is set; use nats-leaf://host:port");
         }
         return urls(path, remote.urls()).stream().map(ServersMapping::leafUrl).toList();
     }
@@ -152,7 +152,7 @@ final class ServersMapping {
     private static @Nullable ServerLogin login(String path, @Nullable String user, @Nullable String password) {
         String name = textOrNull(user);
         if (name == null && textOrNull(password) != null) {
-            throw problem(path + ".password", "there is no user beside it; set " + path + ".user, too");
+            throw problem(path + ".password", "it is set without a user; set " + path + ".user, too");
         }
         return name == null ? null : new ServerLogin(name, textOrNull(password));
     }

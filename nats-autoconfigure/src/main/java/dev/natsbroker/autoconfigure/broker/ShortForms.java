@@ -84,7 +84,7 @@ final class ShortForms {
         }
         if (is(LEAF_LOGIN)) {
             throw refused(
-                    "is no property; write a single user as a list, too: leaf-nodes.users: [{user: a, password: b, account: A}]");
+                    "is not a property; write a single user as a list, too: leaf-nodes.users: [{user: a, password: b, account: A}]");
         }
     }
 
@@ -94,7 +94,7 @@ final class ShortForms {
         }
         Matcher address = ADDRESS.matcher(text());
         if (!address.matches()) {
-            throw refused("is no address; write host:port, \"[::1]:4222\" or a port");
+            throw refused("is not an address; write host:port, \"[::1]:4222\" or a port");
         }
         ConfigurationPropertyName block = name.name().getParent();
         String given = address.group(1) == null ? address.group(2) : address.group(1);

@@ -18,7 +18,8 @@ final class TemporaryStore implements DisposableBean {
                 folder = Files.createTempDirectory("nats-broker");
             } catch (IOException e) {
                 throw new UncheckedIOException(
-                        "No temporary folder for an embedded broker; set nats.broker.jetstream.store-dir", e);
+                        "Cannot create a temporary directory for the embedded broker; set nats.broker.jetstream.store-dir",
+                        e);
             }
         }
         return folder;

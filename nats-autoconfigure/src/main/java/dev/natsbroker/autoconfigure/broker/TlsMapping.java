@@ -98,7 +98,7 @@ final class TlsMapping {
                 || tls.caFile() != null
                 || !tls.certs().isEmpty();
         if (files) {
-            throw new IllegalArgumentException(prefix + "bundle '" + bundle + "' is set beside files; "
+            throw new IllegalArgumentException(prefix + "bundle '" + bundle + "' is set together with files; "
                     + "keep the bundle, or cert-file, key-file, ca-file and certs");
         }
     }

@@ -21,7 +21,7 @@ final class JetStreamFailureAnalyzer extends AbstractFailureAnalyzer<JetStreamEx
         int code = failure.getErrorCode();
         if (isNotEnabled(failure)) {
             return "Start the server with JetStream (nats-server -js), and allow it for the account of this application."
-                    + " In a test, @EmbeddedNats has it.";
+                    + " In a test, @EmbeddedNats enables it.";
         }
         if (code == STREAM_NOT_FOUND) {
             return "Create the stream, or declare it: by nats.jetstream.streams.<name>.subjects, or as a bean of type"
@@ -29,11 +29,11 @@ final class JetStreamFailureAnalyzer extends AbstractFailureAnalyzer<JetStreamEx
         }
         if (code == SUBJECTS_OVERLAP) {
             return "A subject belongs to one stream only. Change nats.jetstream.streams.<name>.subjects, or delete or"
-                    + " change the stream that has it already (nats stream subjects).";
+                    + " change the stream that already captures it (nats stream subjects).";
         }
         if (failure instanceof TopologyException) {
             return "Make the declaration and the server agree; nats.jetstream.provision=update changes the server,"
-                    + " nats.jetstream.provision=create only creates what is missing, and none leaves all to others."
+                    + " nats.jetstream.provision=create only creates what is missing, and none changes nothing."
                     + " For its own consumer a listener has an attribute provision.";
         }
         return "Make the stream and consumer on the server and the declarations of this application agree.";

@@ -42,7 +42,7 @@ final class NamedConnectionsRegistrar implements BeanRegistrar {
             throw new InvalidNatsPropertiesException(
                     "connections.default",
                     "set",
-                    "the options of the default connection stand directly below nats",
+                    "the options of the default connection belong directly under nats",
                     null);
         }
         String factoryName = name + "NatsConnectionFactory";

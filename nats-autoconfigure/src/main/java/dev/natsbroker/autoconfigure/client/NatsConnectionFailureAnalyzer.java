@@ -35,12 +35,12 @@ final class NatsConnectionFailureAnalyzer extends AbstractFailureAnalyzer<NatsCo
         }
         if (find(failure, SSLException.class) != null) {
             return "Check nats.ssl.bundle: it must trust the server's certificate, and have one of its own if the server"
-                    + " wants it. If TLS begins before the server's first message, set nats.ssl.tls-first=true.";
+                    + " requires one. If TLS begins before the server's first message, set nats.ssl.tls-first=true.";
         }
         if (find(failure, ConnectException.class) != null || find(failure, UnknownHostException.class) != null) {
-            return "Start the server, or set nats.servers to where it is." + LATER;
+            return "Start the server, or set nats.servers to its address." + LATER;
         }
-        return "Check nats.servers, and nats.ssl if the server wants TLS." + LATER;
+        return "Check nats.servers, and nats.ssl if the server requires TLS." + LATER;
     }
 
     private static @Nullable Throwable find(Throwable failure, Class<? extends Throwable> type) {

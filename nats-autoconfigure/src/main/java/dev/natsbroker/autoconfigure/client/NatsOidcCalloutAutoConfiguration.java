@@ -42,7 +42,7 @@ public final class NatsOidcCalloutAutoConfiguration {
                 throw new InvalidNatsPropertiesException(
                         PROPERTIES + ".audiences",
                         "not set",
-                        "it must name what tokens for this server have in 'aud': else a token for any application would do",
+                        "it must list the 'aud' values of tokens for this server; otherwise any application's token would be accepted",
                         null);
             }
             // There may be two consecutive requests: one to discover the location of the keys, and one for the keys.

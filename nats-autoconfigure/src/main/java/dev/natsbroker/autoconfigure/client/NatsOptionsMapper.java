@@ -98,7 +98,7 @@ final class NatsOptionsMapper {
             throw new InvalidNatsPropertiesException(
                     "options",
                     "of " + properties.getOptions().keySet(),
-                    "the client library refuses one: " + Secrets.hideIn(e.getMessage()),
+                    "the client library rejects one: " + Secrets.hideIn(e.getMessage()),
                     Secrets.hideIn(e));
         }
     }
@@ -178,13 +178,16 @@ final class NatsOptionsMapper {
                 throw new InvalidNatsPropertiesException(
                         "jwt",
                         "set",
-                        "nkey-seed is not: a JWT that is no bearer token is of no use without the seed of its key",
+                        "nkey-seed is not: a JWT that is not a bearer token requires the seed of its key",
                         null);
             }
         }
         if (ways.size() > 1) {
             throw new InvalidNatsPropertiesException(
-                    ways.get(0), "set", "so is " + ways.get(1) + ": a connection has one way to be let in", null);
+                    ways.get(0),
+                    "set",
+                    "so is " + ways.get(1) + ": a connection can use only one authentication method",
+                    null);
         }
     }
 
@@ -212,8 +215,8 @@ final class NatsOptionsMapper {
         if (!credentials.contains("BEGIN NATS USER JWT")) {
             throw new InvalidNatsPropertiesException(
                     "credentials",
-                    "a text without a JWT",
-                    "must be what a credentials file holds, such as 'nsc generate creds' prints",
+                    "a string without a JWT",
+                    "must be the contents of a credentials file, such as 'nsc generate creds' prints",
                     null);
         }
     }

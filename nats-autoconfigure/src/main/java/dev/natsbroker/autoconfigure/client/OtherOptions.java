@@ -47,7 +47,7 @@ final class OtherOptions extends Properties {
         for (String name : unknown) {
             if (WARNED.add(connection + ' ' + name)) {
                 log.warn(
-                        "NATS connection '{}': nats.options.{} does nothing, since the client library has no option {}{}",
+                        "NATS connection '{}': nats.options.{} has no effect, since the client library has no option {}{}",
                         connection,
                         name,
                         LIBRARY_PREFIX,

@@ -31,7 +31,7 @@ final class RenewedToken implements Supplier<char[]> {
             last = next == null ? last : next;
         } catch (RuntimeException e) {
             log.warn(
-                    "NATS connection '{}' gets no new token, so it logs in with the last one: {}",
+                    "NATS connection '{}' cannot get a new token, so it authenticates with the previous one: {}",
                     connection,
                     Secrets.hide(e.toString()));
         }

@@ -89,7 +89,7 @@ public final class NatsEndpoint {
             return ListenerAction.valueOf(action.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
             throw new InvalidEndpointRequestException(
-                    "Action '" + action + "' is none of pause, resume, start and stop", "Unknown action");
+                    "Action '" + action + "' is not one of pause, resume, start and stop", "Unknown action");
         }
     }
 

@@ -26,7 +26,7 @@ final class NatsConnectionMeters implements MeterBinder {
 
     private static void bind(MeterRegistry registry, NatsConnectionFactory connection) {
         Gauge.builder("nats.client.connected", connection, NatsConnectionMeters::connected)
-                .description("1 while there is a connection, 0 while there is none")
+                .description("1 while connected, otherwise 0")
                 .tag("connection", connection.getName())
                 .register(registry);
         counter(
@@ -44,7 +44,7 @@ final class NatsConnectionMeters implements MeterBinder {
                 connection,
                 "nats.client.reconnects",
                 "reconnects",
-                "How often the connection was lost and made again",
+                "Number of reconnects",
                 Statistics::getReconnects);
         counter(
                 registry,

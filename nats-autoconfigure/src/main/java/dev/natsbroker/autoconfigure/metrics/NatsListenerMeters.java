@@ -40,7 +40,7 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
         count(
                 listener,
                 "nats.listener.processed",
-                "Messages whose handler has ended well",
+                "Messages whose handler has succeeded",
                 tags,
                 ListenerSnapshot::processed);
         count(listener, "nats.listener.failed", "Messages whose handler has failed", tags, ListenerSnapshot::failed);
@@ -51,7 +51,7 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
                 tags,
                 ListenerSnapshot::dropped);
         gauge(listener, "nats.listener.in.flight", "Messages that are being handled", tags, ListenerSnapshot::inFlight);
-        gauge(listener, "nats.listener.lag", "Messages that wait for the listener", tags, NatsListenerMeters::lag);
+        gauge(listener, "nats.listener.lag", "Messages pending for the listener", tags, NatsListenerMeters::lag);
         if (listener instanceof JetStreamListenerContainer jetStream) {
             bindJetStream(jetStream, tags);
         }
@@ -62,7 +62,7 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
         countOfStream(
                 listener,
                 "nats.listener.nacked",
-                "Messages given back, to be delivered again",
+                "Messages negatively acknowledged for redelivery",
                 tags,
                 JetStreamListenerState::nacked);
         countOfStream(

@@ -442,7 +442,7 @@ class NatsBrokerOptionsMapperTest {
                     .withMessageContaining("authorization.user and authorization.token are both set");
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> bind("authorization.token=t", "accounts.A.users[0].user=b"))
-                    .withMessageContaining("nats.broker.authorization.token is set beside a list of users");
+                    .withMessageContaining("nats.broker.authorization.token is set together with a list of users");
         }
 
         @Test
@@ -527,7 +527,7 @@ class NatsBrokerOptionsMapperTest {
         void shouldRefuseABundleBesideFiles() {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> bind("tls.bundle=server", "tls.cert-file=cert.pem"))
-                    .withMessageContaining("nats.broker.tls.bundle 'server' is set beside files");
+                    .withMessageContaining("nats.broker.tls.bundle 'server' is set together with files");
         }
     }
 
@@ -567,7 +567,7 @@ class NatsBrokerOptionsMapperTest {
 
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> bind("config-file=" + file, "authorization.token=t"))
-                    .withMessageContaining("authorization.token is set beside a list of users");
+                    .withMessageContaining("authorization.token is set together with a list of users");
         }
     }
 }

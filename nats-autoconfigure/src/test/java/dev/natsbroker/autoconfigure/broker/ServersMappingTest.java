@@ -171,9 +171,9 @@ class ServersMappingTest {
             delimiter = '|',
             value = {
                 "cluster.routes=nats://u:s3cret@ | nats.broker.cluster.routes: '' has no host",
-                "cluster.password=s3cret | nats.broker.cluster.password: there is no user beside it",
+                "cluster.password=s3cret | nats.broker.cluster.password: it is set without a user",
                 "cluster.port=70000 | cluster port 70000 is out of range",
-                "leaf-nodes.remotes[0].account=A | nats.broker.leaf-nodes.remotes.urls: there is none"
+                "leaf-nodes.remotes[0].account=A | nats.broker.leaf-nodes.remotes.urls: no URL is set"
             })
     void shouldNameWhatIsWrong(String property, String problem) {
         assertThatThrownBy(() -> bind(property))

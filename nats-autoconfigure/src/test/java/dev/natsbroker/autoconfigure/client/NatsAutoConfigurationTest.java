@@ -279,7 +279,7 @@ class NatsAutoConfigurationTest {
                     .run(context -> assertThat(context)
                             .getFailure()
                             .hasMessageContaining("connections.default")
-                            .hasMessageContaining("directly below nats"));
+                            .hasMessageContaining("directly under nats"));
         }
     }
 
@@ -342,7 +342,7 @@ class NatsAutoConfigurationTest {
                             .rootCause()
                             .hasMessageContaining("username")
                             .hasMessageContaining("token")
-                            .hasMessageContaining("one way"));
+                            .hasMessageContaining("only one"));
             contextRunner
                     .withPropertyValues("nats.jwt=x")
                     .run(context -> assertThat(context).getFailure().rootCause().hasMessageContaining("nkey-seed"));

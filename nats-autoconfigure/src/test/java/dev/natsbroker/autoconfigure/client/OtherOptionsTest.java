@@ -38,7 +38,7 @@ class OtherOptionsTest {
                 .run(context -> assertThat(context).hasNotFailed());
 
         assertThat(output.getAll())
-                .contains("nats.options.socket.solinger does nothing")
+                .contains("nats.options.socket.solinger has no effect")
                 .contains("has a user without a password")
                 .doesNotContain("nats.options.noecho");
     }

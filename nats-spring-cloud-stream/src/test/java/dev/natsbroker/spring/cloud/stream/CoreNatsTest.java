@@ -155,6 +155,6 @@ class CoreNatsTest {
                         "Destination 'batches' has batch-mode, which core NATS cannot do; remove it, or 'core' for a"
                                 + " stream");
         assertThatThrownBy(() -> fixture.send("kept", producer))
-                .hasMessageContaining("has required groups [group], but core NATS keeps nothing for them");
+                .hasMessageContaining("has required groups [group], but core NATS stores no messages for them");
     }
 }

@@ -218,7 +218,7 @@ class ProvisioningTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            two words   | Destination 'two words' is no subject
+            two words   | Destination 'two words' is not a valid subject
             a..b        | no token may be empty
             orders.*    | has wildcards; only input bindings
             orders.{id} | has placeholders, which only annotated

@@ -10,6 +10,6 @@ public final class OutputUnavailableException extends MessageHandlingException {
 
     /** Creates an exception whose cause is the publish failure. */
     public OutputUnavailableException(Message<?> message, String subject, NatsException cause) {
-        super(message, "Cannot publish to '" + subject + "' for now: " + cause.getMessage(), cause);
+        super(message, "Temporarily unable to publish to '" + subject + "': " + cause.getMessage(), cause);
     }
 }

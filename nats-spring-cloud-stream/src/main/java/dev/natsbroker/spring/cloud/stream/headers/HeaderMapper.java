@@ -71,7 +71,7 @@ public final class HeaderMapper {
     private static void put(String name, Object value, Headers target, List<String> types) {
         HeaderValues values = HeaderValues.of(value);
         if (values == null) {
-            log.debug("Header '{}' is not sent: {} has no text form", name, value);
+            log.debug("Header '{}' is not sent: {} cannot be converted to a string", name, value);
             return;
         }
         OutboundMessage.putHeader(target, name, values.texts());

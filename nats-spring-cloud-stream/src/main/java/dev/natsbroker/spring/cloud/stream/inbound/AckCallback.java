@@ -83,7 +83,7 @@ final class AckCallback implements AcknowledgmentCallback {
         try {
             ack.inProgress();
         } catch (IllegalStateException e) {
-            log.debug("No progress signal without a connection", e);
+            log.debug("Cannot signal progress while disconnected", e);
         }
         return true;
     }

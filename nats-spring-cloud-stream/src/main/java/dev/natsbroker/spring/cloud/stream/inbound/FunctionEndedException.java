@@ -7,6 +7,6 @@ final class FunctionEndedException extends NatsException {
     private static final long serialVersionUID = 1L;
 
     FunctionEndedException(String binding) {
-        super("The flux of the function of binding '" + binding + "' has ended at this message", null);
+        super("The flux of the function of binding '" + binding + "' terminated while processing this message", null);
     }
 }

@@ -80,7 +80,7 @@ final class GroupConsumers {
         try {
             jetStream.execute(open -> open.jetStreamManagement().deleteConsumer(consumer.stream(), consumer.name()));
         } catch (NatsException | IllegalStateException e) {
-            log.debug("Consumer '{}' is left to its inactive threshold", consumer.name(), e);
+            log.debug("Consumer '{}' was not deleted; it expires after its inactive threshold", consumer.name(), e);
         }
     }
 }

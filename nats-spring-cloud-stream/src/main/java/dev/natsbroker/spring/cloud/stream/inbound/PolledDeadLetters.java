@@ -31,8 +31,7 @@ public final class PolledDeadLetters implements MessageHandler {
         Message<?> failed = PolledFailures.failedMessageOf(error);
         if (failed == null
                 || !(failed.getHeaders().get(NatsHeaders.NATIVE_MESSAGE) instanceof io.nats.client.Message polled)) {
-            throw new MessagingException(
-                    message, "There is no message of NATS in the error, so that no dead letter can be made of it");
+            throw new MessagingException(message, "Cannot create a dead letter: the error contains no NATS message");
         }
         try {
             letters.publish(polled, ChannelSender.causeOf(error.getPayload()));

@@ -60,7 +60,7 @@ final class RedeliveryDecision implements JetStreamErrorHandler {
             return retry;
         }
         return errors.areHandled(messages.of(message, Ack.of(message, Duration.ZERO)), failure)
-                ? new ErrorAction.Discard("an error handler has dealt with: " + failure)
+                ? new ErrorAction.Discard("handled by an error handler: " + failure)
                 : new ErrorAction.DeadLetter();
     }
 }

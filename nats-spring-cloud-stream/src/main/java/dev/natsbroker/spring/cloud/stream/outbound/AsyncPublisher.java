@@ -52,17 +52,17 @@ final class AsyncPublisher implements Publisher {
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         if (errors == null) {
             log.error(
-                    "A message to '{}' was not stored, or that is not known; to handle this, enable the binding's error channel",
+                    "A message to '{}' was not stored, or the outcome is unknown; to handle this, enable the binding's error channel",
                     subject,
                     cause);
             return;
         }
         MessageDeliveryException error = new MessageDeliveryException(
-                message, "Message to '" + subject + "' was not stored, or that is not known", cause);
+                message, "Message to '" + subject + "' was not stored, or the outcome is unknown", cause);
         try {
             errors.send(strategy.buildErrorMessage(error, ErrorMessageUtils.getAttributeAccessor(message, message)));
         } catch (RuntimeException e) {
-            log.error("The error channel failed on what happened to a message to '{}': {}", subject, cause, e);
+            log.error("The error channel failed to handle a failed publish to '{}': {}", subject, cause, e);
         }
     }
 }

@@ -74,7 +74,7 @@ final class OutboundHandler extends AbstractMessageHandler implements Manageable
     }
 
     private boolean awaitRetry(String to, NatsException failure) {
-        log.warn("Publishing to '{}' is tried again after {}: {}", to, RETRY_INTERVAL, failure.getMessage());
+        log.warn("Retrying the publish to '{}' after {}: {}", to, RETRY_INTERVAL, failure.getMessage());
         try {
             Thread.sleep(RETRY_INTERVAL.toMillis());
             return running;

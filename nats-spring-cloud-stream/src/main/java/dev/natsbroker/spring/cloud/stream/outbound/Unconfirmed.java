@@ -54,7 +54,7 @@ public final class Unconfirmed implements SmartLifecycle {
                 places.release(MAX);
             } else {
                 log.warn(
-                        "{} messages were published, but not confirmed within {}",
+                        "{} messages were published, but not acknowledged within {}",
                         MAX - places.availablePermits(),
                         stopLimit);
             }

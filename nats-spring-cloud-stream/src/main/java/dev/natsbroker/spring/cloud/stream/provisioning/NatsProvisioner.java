@@ -71,7 +71,7 @@ public final class NatsProvisioner
             if (hasGroups) {
                 throw new ProvisioningException("Destination '" + name + "' has required groups "
                         + List.of(properties.getRequiredGroups())
-                        + ", but core NATS keeps nothing for them; remove the groups, or 'core' for a stream");
+                        + ", but core NATS stores no messages for them; remove the groups, or 'core' for a stream");
             }
             return new OutputDestination(name, null);
         }
@@ -111,7 +111,7 @@ public final class NatsProvisioner
         if (properties.getExtension().isAutoBindDlq() && !isNamed) {
             throw new ProvisioningException("Destination '" + name
                     + "' has auto-bind-dlq, but no group, and so a consumer whose name changes at each start; set a group, or a"
-                    + " dead-letter-subject that a stream takes");
+                    + " dead-letter-subject that a stream captures");
         }
         if (properties.getExtension().isCore()) {
             requireCoreOnly(name, properties);
@@ -188,7 +188,8 @@ public final class NatsProvisioner
         try {
             return SubjectPattern.parse(destination);
         } catch (IllegalArgumentException e) {
-            throw new ProvisioningException("Destination '" + destination + "' is no subject: " + e.getMessage(), e);
+            throw new ProvisioningException(
+                    "Destination '" + destination + "' is not a valid subject: " + e.getMessage(), e);
         }
     }
 }

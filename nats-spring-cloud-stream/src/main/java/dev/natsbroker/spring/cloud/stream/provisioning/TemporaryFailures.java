@@ -29,7 +29,7 @@ public final class TemporaryFailures {
                         || System.nanoTime() - deadline > 0) {
                     throw e;
                 }
-                log.info("Provisioning is tried again: {}", e.getMessage());
+                log.info("Retrying provisioning: {}", e.getMessage());
                 pause(e);
             }
         }
