@@ -126,7 +126,7 @@ class LauncherTest {
     void shouldStartWhenTheFirstCacheCannotBeMade() throws Exception {
         Files.writeString(root.resolve("refused"), "-Dnatsbroker.training=core");
 
-        assertThat(launch().output()).contains("going on without a cache", "started");
+        assertThat(launch().output()).contains("continuing without a cache", "started");
     }
 
     private void javaIs(String version, String system, String libc) throws IOException {

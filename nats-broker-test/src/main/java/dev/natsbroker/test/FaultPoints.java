@@ -110,7 +110,7 @@ final class FaultPoints {
         return silent.isEmpty() && refused.isEmpty();
     }
 
-    // ---- acknowledgments ----
+    // ---- acknowledgements ----
 
     void lose(LostAcks acks) {
         lostAcks.add(acks);
@@ -152,7 +152,7 @@ final class FaultPoints {
         return false;
     }
 
-    /** Drops acknowledgments on their way to consumers. */
+    /** Drops acknowledgements on their way to consumers. */
     private final class LosingReceiver implements LaneReceiver {
         private final LaneReceiver receiver;
 
@@ -173,7 +173,7 @@ final class FaultPoints {
         }
     }
 
-    /** Drops publish acknowledgments on their way to publishers. */
+    /** Drops publish acknowledgements on their way to publishers. */
     private final class LosingPublishers implements AccountPublishers {
         private final AccountPublishers publishers;
 

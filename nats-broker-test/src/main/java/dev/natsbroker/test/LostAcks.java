@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A fault that drops the next publish acknowledgments of one stream, or the next client acknowledgments for one consumer. Thread-safe. */
+/** A fault that drops the next publish acknowledgements of one stream, or the next client acknowledgements for one consumer. Thread-safe. */
 final class LostAcks {
     private static final String ACK_PREFIX = "$JS.ACK.";
     /** {@code $JS.ACK.<domain>.<account hash>.<stream>.<consumer>.…} has at least this many tokens; the other form has nine. */
@@ -24,7 +24,7 @@ final class LostAcks {
     /**
      * Creates the fault.
      *
-     * @param consumer null to drop the stream's publish acknowledgments
+     * @param consumer null to drop the stream's publish acknowledgements
      */
     LostAcks(String account, String stream, @Nullable String consumer, int count) {
         this.account = account;
@@ -56,7 +56,7 @@ final class LostAcks {
                 && isPositive(message);
     }
 
-    /** Matches only positive acknowledgments, not progress signals or naks. */
+    /** Matches only positive acknowledgements, not progress signals or naks. */
     private static boolean isPositive(Message message) {
         int headers = message.headersLength();
         String body = text(message.buffer(), message.bodyOffset() + headers, message.bodyLength() - headers);
@@ -73,7 +73,7 @@ final class LostAcks {
         return consumer == null && publisherAccount.equals(account) && isPublishAck(message) && takeOne();
     }
 
-    /** A stored message may look like a publish acknowledgment, but its subject differs from the subject that it is delivered to. */
+    /** A stored message may look like a publish acknowledgement, but its subject differs from the subject that it is delivered to. */
     private boolean isPublishAck(OutboundMessage message) {
         Message view = message.view();
         int headers = view.headersLength();

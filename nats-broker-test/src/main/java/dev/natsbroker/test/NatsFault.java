@@ -18,7 +18,7 @@ public final class NatsFault implements AutoCloseable {
     }
 
     /**
-     * Number of times the fault has taken effect: acknowledgments dropped, responses withheld or connections rejected. Always 0 for subject,
+     * Number of times the fault has taken effect: acknowledgements dropped, responses withheld or connections rejected. Always 0 for subject,
      * server and link faults.
      */
     public int hits() {

@@ -305,7 +305,7 @@ public final class NatsFaults {
         });
     }
 
-    /** Drops the next {@code count} publish acknowledgments of a stream: the messages are stored, but their publishers are not notified. */
+    /** Drops the next {@code count} publish acknowledgements of a stream: the messages are stored, but their publishers are not notified. */
     public NatsFault losePublishAcks(String stream, int count) {
         return lose(
                 count + " acknowledgements of stream " + stream + " are lost",
@@ -313,8 +313,8 @@ public final class NatsFaults {
     }
 
     /**
-     * Drops the next {@code count} client acknowledgments for a consumer, so that the messages are redelivered. Naks and in-progress
-     * acknowledgments are neither counted nor dropped.
+     * Drops the next {@code count} client acknowledgements for a consumer, so that the messages are redelivered. Naks and in-progress
+     * acknowledgements are neither counted nor dropped.
      */
     public NatsFault loseAcks(String stream, String consumer, int count) {
         return lose(

@@ -14,7 +14,7 @@ public interface Consensus extends AutoCloseable {
      * @param directory holds the log and the votes, and nothing else
      * @param initialMembers the names of the initial members, each with the id that its store had at bootstrap
      * @param isBootstrapping whether this server is an initial member that has never participated; otherwise a replica without an intact log
-     *     has lost its votes and acknowledgments, and neither votes nor counts toward a quorum until the leader admits it as a new member
+     *     has lost its votes and acknowledgements, and neither votes nor counts toward a quorum until the leader admits it as a new member
      * @param firstLeader the initial member that starts the first election without waiting
      * @param checkpoint the position up to which the owner's files hold the log's effects
      */

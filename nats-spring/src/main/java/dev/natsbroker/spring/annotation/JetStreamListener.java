@@ -24,7 +24,7 @@ import org.springframework.aot.hint.annotation.Reflective;
  * expose the stream, consumer, sequence, delivery count and timestamp. With {@link #batch}, the argument is a {@code List} of payloads, client
  * library messages or Spring messages.
  *
- * <p>The return value is published to the {@code @SendTo} subjects before the acknowledgment. Its message id is derived from the position of
+ * <p>The return value is published to the {@code @SendTo} subjects before the acknowledgement. Its message id is derived from the position of
  * the message in the stream, so that a redelivery does not duplicate it.
  *
  * <p>String attributes support <code>${…}</code> placeholders and <code>#{…}</code> SpEL expressions. Unset attributes use the defaults of the
@@ -48,7 +48,7 @@ public @interface JetStreamListener {
     /** How messages are delivered; {@link DeliveryMode#PULL} if not set. */
     DeliveryMode[] mode() default {};
 
-    /** The acknowledgment mode; {@link AckMode#AUTO} if not set. */
+    /** The acknowledgement mode; {@link AckMode#AUTO} if not set. */
     AckMode[] ackMode() default {};
 
     /** Number of threads that process messages; 1 preserves their order. */
@@ -126,13 +126,13 @@ public @interface JetStreamListener {
      */
     String deadLetter() default "";
 
-    /** Whether in-progress acknowledgments keep resetting the ack wait while the listener holds a message; true if not set. */
+    /** Whether in-progress acknowledgements keep resetting the ack wait while the listener holds a message; true if not set. */
     String progress() default "";
 
     /** The method's timeout, e.g. {@code 5s}, after which it is interrupted and treated as failed. */
     String timeout() default "";
 
-    /** Maximum time to wait for the server to confirm an acknowledgment or a published message. */
+    /** Maximum time to wait for the server to confirm an acknowledgement or a published message. */
     String confirmTimeout() default "";
 
     /** Maximum time to wait for running handlers when the listener stops. */

@@ -79,7 +79,7 @@ public final class JetStreamListenerDefaults {
         return streamDefinitions;
     }
 
-    /** Sets the scheduler for in-progress acknowledgments, which all listeners share. */
+    /** Sets the scheduler for in-progress acknowledgements, which all listeners share. */
     public void setScheduler(ScheduledExecutorService scheduler) {
         this.scheduler = () -> scheduler;
     }

@@ -18,7 +18,7 @@ public interface AtomicBatch {
     /**
      * Sends all messages and waits until the server has stored them.
      *
-     * @return the publish acknowledgment, with the sequence of the last message and the size of the batch
+     * @return the publish acknowledgement, with the sequence of the last message and the size of the batch
      * @throws JetStreamException if the stream rejects a message, in which case none is stored
      * @throws IllegalStateException if the batch is empty or already committed
      */

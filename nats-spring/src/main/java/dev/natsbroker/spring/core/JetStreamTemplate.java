@@ -32,12 +32,12 @@ public class JetStreamTemplate implements JetStreamOperations {
     private final Executor continuations;
     private final DefaultStreamMessageSpec.Sender sender = new ObservedSender();
 
-    /** Creates a template with a 5 s timeout for publish acknowledgments and no observations. */
+    /** Creates a template with a 5 s timeout for publish acknowledgements and no observations. */
     public JetStreamTemplate(NatsConnectionFactory connectionFactory, PayloadConverters converters) {
         this(connectionFactory, converters, DEFAULT_TIMEOUT, SendObservations.NONE);
     }
 
-    /** Creates a template with the given {@code timeout} for publish acknowledgments. */
+    /** Creates a template with the given {@code timeout} for publish acknowledgements. */
     public JetStreamTemplate(
             NatsConnectionFactory connectionFactory,
             PayloadConverters converters,

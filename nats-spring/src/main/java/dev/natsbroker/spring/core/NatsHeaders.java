@@ -75,7 +75,7 @@ public final class NatsHeaders {
     public static final String NATIVE_MESSAGE = "nats_message";
 
     /**
-     * Acknowledgment (dev.natsbroker.spring.listener.jetstream.Ack) of a received message, for Spring Cloud Stream functions that acknowledge
+     * Acknowledgement (dev.natsbroker.spring.listener.jetstream.Ack) of a received message, for Spring Cloud Stream functions that acknowledge
      * manually; never sent on the wire.
      */
     public static final String ACK = "nats_ack";

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * {@code PayloadTooLargeException} for one that exceeds the server's maximum payload. Implementations are thread-safe.
  */
 public interface NatsOperations {
-    /** Publishes a message. Returns as soon as the client library has accepted it; there is no acknowledgment. */
+    /** Publishes a message. Returns as soon as the client library has accepted it; there is no acknowledgement. */
     void publish(String subject, @Nullable Object payload);
 
     /**

@@ -52,7 +52,7 @@ public interface StreamMessageSpec {
      */
     StreamMessageSpec deliverOnSchedule(String schedule, String target);
 
-    /** Sets how long to wait for the publish acknowledgment. */
+    /** Sets how long to wait for the publish acknowledgement. */
     StreamMessageSpec timeout(Duration timeout);
 
     /** Publishes, and waits until the server has stored the message. */

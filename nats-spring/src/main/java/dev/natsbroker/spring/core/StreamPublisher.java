@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes to streams with a request whose reply is the publish acknowledgment, and retries during a leader change. */
+/** Publishes to streams with a request whose reply is the publish acknowledgement, and retries during a leader change. */
 final class StreamPublisher {
     /** ADR-22. */
     private static final int RETRIES = 2;
@@ -72,7 +72,7 @@ final class StreamPublisher {
         }
     }
 
-    /** A cheap check that avoids parsing acknowledgments twice. */
+    /** A cheap check that avoids parsing acknowledgements twice. */
     private static boolean isRefusal(byte @Nullable [] answer) {
         return answer != null && Arrays.mismatch(answer, REFUSAL_START) == REFUSAL_START.length;
     }

@@ -10,7 +10,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * A message from a consumer that must be acknowledged. An acknowledgment is sent only when its {@code Mono} is subscribed to.
+ * A message from a consumer that must be acknowledged. An acknowledgement is sent only when its {@code Mono} is subscribed to.
  *
  * @param <T> type of the value
  */

@@ -19,7 +19,7 @@ public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperati
     private final NatsConnectionFactory connections;
     private final PayloadConverters converters;
 
-    /** Creates a template with a 5 s timeout for publish acknowledgments and no observations. */
+    /** Creates a template with a 5 s timeout for publish acknowledgements and no observations. */
     public ReactiveJetStreamTemplate(NatsConnectionFactory connections, PayloadConverters converters) {
         this(new JetStreamTemplate(connections, converters), connections, converters);
     }

@@ -11,7 +11,7 @@ import reactor.core.publisher.Mono;
  * Thread-safe.
  */
 public interface ReactiveNatsOperations {
-    /** Publishes a message; completes when the client library has accepted it. There is no acknowledgment. */
+    /** Publishes a message; completes when the client library has accepted it. There is no acknowledgement. */
     Mono<Void> publish(String subject, @Nullable Object payload);
 
     /**

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.replication.log;
 
 import java.io.IOException;
 
-/** Thrown when a replica's files have lost synced data, so that it can no longer honor its votes and acknowledgments. */
+/** Thrown when a replica's files have lost synced data, so that it can no longer honor its votes and acknowledgements. */
 public final class DamagedLogException extends IOException {
     private static final long serialVersionUID = 1L;
 

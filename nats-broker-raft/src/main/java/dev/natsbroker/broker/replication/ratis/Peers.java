@@ -13,7 +13,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 
 /**
  * Member ids. A member is one incarnation of a server: a server that has lost its log returns as a different member, with no votes or
- * acknowledgments to honor.
+ * acknowledgements to honor.
  */
 final class Peers {
     private static final char SEPARATOR = '/';

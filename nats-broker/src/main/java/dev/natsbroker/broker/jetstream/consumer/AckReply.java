@@ -4,7 +4,7 @@ import dev.natsbroker.broker.message.Digits;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reply subject of a delivered message, which acknowledgments are sent to (ADR-15):
+ * The reply subject of a delivered message, which acknowledgements are sent to (ADR-15):
  *
  * <pre>
  * v1  $JS.ACK.stream.consumer.deliveries.stream-seq.consumer-seq.time.pending                           9 tokens

@@ -12,9 +12,9 @@ import dev.natsbroker.broker.text.GoDuration;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Processes all kinds of acknowledgments. Owned by the lane. */
+/** Processes all kinds of acknowledgements. Owned by the lane. */
 final class AckTracker {
-    /** Receives the pull request that may come with an acknowledgment. */
+    /** Receives the pull request that may come with an acknowledgement. */
     interface NextTaker {
         void next(byte[] bytes, int offset, int length, byte[] buffer, int replyOffset, int replyLength);
     }

@@ -67,7 +67,7 @@ final class ConsumerContext {
         return filter;
     }
 
-    /** Whether deliveries wait for an acknowledgment. */
+    /** Whether deliveries wait for an acknowledgement. */
     boolean isAcked() {
         return config.ackPolicy() != AckPolicy.NONE;
     }

@@ -1,4 +1,4 @@
-/** Consumers: delivery by pull and push, acknowledgments, redelivery, priority groups, flow control. */
+/** Consumers: delivery by pull and push, acknowledgements, redelivery, priority groups, flow control. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.consumer;

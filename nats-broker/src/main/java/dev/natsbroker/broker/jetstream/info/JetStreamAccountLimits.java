@@ -16,7 +16,7 @@ import tools.jackson.core.JsonGenerator;
  * @param maxStorage bytes in files
  * @param maxStreams the number of streams
  * @param maxConsumers the number of consumers
- * @param maxAckPending pending acknowledgments of a consumer
+ * @param maxAckPending pending acknowledgements of a consumer
  * @param memoryStreamBytesMax bytes of a stream in memory
  * @param storageStreamBytesMax bytes of a stream in files
  * @param maxBytesRequired whether streams must set {@code max_bytes}

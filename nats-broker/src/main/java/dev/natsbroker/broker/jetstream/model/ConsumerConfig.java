@@ -22,14 +22,14 @@ import tools.jackson.core.JsonGenerator;
  * @param optStartSeq first sequence for by_start_sequence, unsigned
  * @param optStartTime first time for by_start_time
  * @param ackPolicy how messages are acknowledged
- * @param ackWaitNanos how long it waits for an acknowledgment
+ * @param ackWaitNanos how long it waits for an acknowledgement
  * @param maxDeliver maximum deliveries of a message, -1 for no limit
  * @param backoffNanos ack wait by delivery count; the last one repeats
  * @param filterSubject the only filter
  * @param filterSubjects the filters, when they were given as a list
  * @param replayPolicy how fast stored messages are delivered
  * @param rateLimitBps bits per second, 0 for no limit
- * @param sampleFrequency percentage of acknowledgments that are sampled
+ * @param sampleFrequency percentage of acknowledgements that are sampled
  * @param maxWaiting maximum waiting pull requests
  * @param maxAckPending maximum unacknowledged messages, -1 for no limit
  * @param flowControl whether a push subscriber paces the delivery

@@ -3,11 +3,11 @@ package dev.natsbroker.broker.jetstream.model;
 import dev.natsbroker.broker.json.JsonType;
 import java.util.Map;
 
-/** Whether publish acknowledgments wait for the disk. */
+/** Whether publish acknowledgements wait for the disk. */
 public enum PersistMode implements WireName {
-    /** Acknowledgments wait for the disk. */
+    /** Acknowledgements wait for the disk. */
     DEFAULT("default"),
-    /** Acknowledgments do not wait for the disk. */
+    /** Acknowledgements do not wait for the disk. */
     ASYNC("async");
 
     static final JsonType<PersistMode> JSON = WireName.json(values(), WireName::unknownValue, Map.of("", "default"));

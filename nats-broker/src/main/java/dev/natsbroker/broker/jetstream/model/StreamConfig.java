@@ -27,7 +27,7 @@ import tools.jackson.core.JsonGenerator;
  * @param discard what is discarded at a limit
  * @param storage where messages are stored
  * @param numReplicas number of replicas
- * @param noAck whether publishers get no acknowledgment
+ * @param noAck whether publishers get no acknowledgement
  * @param duplicateWindowNanos how long message ids are remembered, 0 for no deduplication
  * @param placement which servers may host it
  * @param mirror the stream of which it is a copy
@@ -49,7 +49,7 @@ import tools.jackson.core.JsonGenerator;
  * @param allowMsgCounter whether it is a counter stream
  * @param allowAtomic whether atomic batches are allowed
  * @param allowMsgSchedules whether scheduled messages are allowed
- * @param persistMode whether acknowledgments wait for the disk
+ * @param persistMode whether acknowledgements wait for the disk
  * @param allowBatched whether fast batches are allowed
  * @param metadata user metadata, and {@code _nats.*}
  */

@@ -4,15 +4,15 @@ import java.util.Arrays;
 
 /**
  * Buffers the changes of a {@link ConsumerState} until they are logged: one effect for a whole round of deliveries and
- * acknowledgments. Owned by the stream's lane.
+ * acknowledgements. Owned by the stream's lane.
  *
  * <pre>
  * effect = record*            numbers are varints of 7 bits per byte, low bits first; times have 8 bytes, high byte first
  *
  * record:  1 START       first sequence, end of the skip list (or 0)
- *          2 TIME        time                                      for the records after it, and the acknowledgments since the last one
+ *          2 TIME        time                                      for the records after it, and the acknowledgements since the last one
  *          3 DELIVERED   first sequence, count                     for the first time; consecutive; pending
- *          4 DONE        first sequence, count                     the same without acknowledgments
+ *          4 DONE        first sequence, count                     the same without acknowledgements
  *          5 AGAIN       sequence                                  redelivered
  *          6 ACKED       first sequence, count                     acknowledged, terminated, or gone; consecutive
  *          7 ACKED_ALL   sequence, consumer sequence               with all before it

@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
  * number of messages                                                                 varint
  * each, sorted:  sequence - last one, consumer sequence (0: exhausted), deliveries   varints
  *                time, due                                                           8 bytes each
- * version 2 only: time of the last delivery, of the last acknowledgment             8 bytes each
+ * version 2 only: time of the last delivery, of the last acknowledgement             8 bytes each
  * CRC-32C of all before                                                              4 bytes, high byte first
  * </pre>
  */

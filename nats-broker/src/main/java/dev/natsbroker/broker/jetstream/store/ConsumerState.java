@@ -85,7 +85,7 @@ public final class ConsumerState implements DurableState {
     /**
      * Records the first delivery of a message.
      *
-     * @param isAcked whether an acknowledgment is expected
+     * @param isAcked whether an acknowledgement is expected
      */
     public void deliver(long sequence, long time, boolean isAcked) {
         effects.time(time);

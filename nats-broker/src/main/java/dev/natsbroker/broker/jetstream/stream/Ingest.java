@@ -17,7 +17,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes messages into a stream: check → append → effects → acknowledgment. Owned by the lane; nothing is allocated for a message without
+ * Writes messages into a stream: check → append → effects → acknowledgement. Owned by the lane; nothing is allocated for a message without
  * headers.
  */
 final class Ingest implements Intake {
@@ -164,7 +164,7 @@ final class Ingest implements Intake {
             commit.stored(sequence, furtherFields, message.reply(), start, length);
             return;
         }
-        // The publisher must no longer see the rolled-up messages. Acknowledgments of later messages overtake this
+        // The publisher must no longer see the rolled-up messages. Acknowledgements of later messages overtake this
         // one.
         byte[] reply = Arrays.copyOfRange(message.reply(), start, start + length);
         commit.stored(sequence, reply, 0, 0);

@@ -127,7 +127,7 @@ final class MessageEffects {
         }
     }
 
-    /** Whether a roll-up is in progress for which no acknowledgment waits yet. */
+    /** Whether a roll-up is in progress for which no acknowledgement waits yet. */
     boolean isRollingUp() {
         return !rollingUp.isDone();
     }

@@ -1,4 +1,4 @@
-/** Streams: validation, storage and acknowledgment of published messages, limits, retention and mirroring. */
+/** Streams: validation, storage and acknowledgement of published messages, limits, retention and mirroring. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.jetstream.stream;

@@ -20,6 +20,6 @@ public enum AckMode {
     /** The handler acknowledges through its {@link Ack} argument. Unsettled messages are redelivered after the ack wait. */
     MANUAL,
 
-    /** No acknowledgments: the consumer's ack policy is none, so each message is delivered at most once and there are no retries. */
+    /** No acknowledgements: the consumer's ack policy is none, so each message is delivered at most once and there are no retries. */
     NONE
 }

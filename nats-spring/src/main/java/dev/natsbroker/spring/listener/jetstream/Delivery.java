@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A delivered message and its acknowledgment state. It is settled once; the first caller wins.
+ * A delivered message and its acknowledgement state. It is settled once; the first caller wins.
  *
- * <p>Thread-safe. The lock orders a progress signal before the final acknowledgment: sent after a delayed nak, it would shift the redelivery.
+ * <p>Thread-safe. The lock orders a progress signal before the final acknowledgement: sent after a delayed nak, it would shift the redelivery.
  */
 final class Delivery implements Ack {
     private static final Logger log = LoggerFactory.getLogger(Delivery.class);

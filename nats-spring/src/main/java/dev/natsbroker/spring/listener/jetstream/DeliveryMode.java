@@ -9,7 +9,7 @@ public enum DeliveryMode {
     PUSH,
 
     /**
-     * An ephemeral ordered consumer: each instance receives every message in order, without acknowledgments. After a connection loss or server
+     * An ephemeral ordered consumer: each instance receives every message in order, without acknowledgements. After a connection loss or server
      * outage, it is recreated to resume after the last received message.
      */
     ORDERED

@@ -38,7 +38,7 @@ final class Handling implements Worker.WorkerListener {
     private final Delivery end = Delivery.end();
     private final CountDownLatch ended;
 
-    /** Without acknowledgments, this is the only bound on the queue. */
+    /** Without acknowledgements, this is the only bound on the queue. */
     private final @Nullable Room room;
 
     /** Whether a rejected message will be received again. */
@@ -99,7 +99,7 @@ final class Handling implements Worker.WorkerListener {
         waiting.forEach(delivery -> (mustStay(delivery) ? queue : parked).add(delivery));
     }
 
-    /** Whether the message would not be redelivered: there are no acknowledgments, or this is its last delivery. */
+    /** Whether the message would not be redelivered: there are no acknowledgements, or this is its last delivery. */
     private boolean mustStay(Delivery delivery) {
         return !acknowledged || failures.isLast(delivery);
     }
@@ -227,7 +227,7 @@ final class Handling implements Worker.WorkerListener {
     }
 
     /**
-     * Stops the workers after their current message or, without acknowledgments, after the queued messages. The source must be closed.
+     * Stops the workers after their current message or, without acknowledgements, after the queued messages. The source must be closed.
      * Interrupts the workers after {@code limit}.
      */
     void stop(Duration limit) {

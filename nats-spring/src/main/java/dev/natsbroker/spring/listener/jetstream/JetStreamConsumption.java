@@ -278,7 +278,7 @@ final class JetStreamConsumption implements Recovery.Target {
         flush();
     }
 
-    /** Acknowledgments must be sent before the connection is closed. */
+    /** Acknowledgements must be sent before the connection is closed. */
     private void flush() {
         try {
             if (connection.getStatus() == Connection.Status.CONNECTED) {

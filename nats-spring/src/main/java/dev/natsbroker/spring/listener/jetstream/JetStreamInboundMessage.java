@@ -30,7 +30,7 @@ public final class JetStreamInboundMessage extends InboundMessage {
     @Override
     protected void collectHeaders(Map<String, Object> target) {
         super.collectHeaders(target);
-        // the reply subject is for acknowledgments, not for replies
+        // the reply subject is for acknowledgements, not for replies
         target.remove(NatsHeaders.REPLY_TO);
         NatsJetStreamMetaData about = getNativeMessage().metaData();
         target.put(NatsHeaders.STREAM, about.getStream());

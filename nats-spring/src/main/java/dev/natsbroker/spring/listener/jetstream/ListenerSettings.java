@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The message processing settings of a JetStream listener.
  *
  * @param id name of the listener, for logs and threads
- * @param ackMode the acknowledgment mode
+ * @param ackMode the acknowledgement mode
  * @param concurrency threads that handle messages; messages stay in order only with 1
  * @param prefetch maximum number of messages that the listener holds, including those being processed; at least the concurrency
  * @param batchSize maximum batch size, for batch handlers and {@link AckMode#BATCH}
@@ -84,7 +84,7 @@ public record ListenerSettings(
             this.id = id;
         }
 
-        /** Sets the acknowledgment mode; {@link AckMode#AUTO} if not set. */
+        /** Sets the acknowledgement mode; {@link AckMode#AUTO} if not set. */
         public Builder ackMode(AckMode value) {
             this.ackMode = value;
             return this;

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pulls from an ephemeral consumer without acknowledgments, and reports itself lost at the first gap in its deliveries (ADR-17); the next
+ * Pulls from an ephemeral consumer without acknowledgements, and reports itself lost at the first gap in its deliveries (ADR-17); the next
  * source resumes after the last message. Slow handlers apply back pressure.
  *
  * <p>Design note: the ordered consumer of jnats recreates itself, but after one failed attempt it waits for its heartbeat alarm, which takes

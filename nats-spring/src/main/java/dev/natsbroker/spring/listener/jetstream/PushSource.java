@@ -59,7 +59,7 @@ final class PushSource implements MessageSource {
 
     @Override
     public void released() {
-        // the acknowledgment notifies the server
+        // the acknowledgement notifies the server
     }
 
     /** The server does not report that a push consumer is gone, so a long idle period triggers a check. */

@@ -1,4 +1,4 @@
-/** Containers that consume from JetStream: acknowledgment, retries, dead letters, declared consumers. */
+/** Containers that consume from JetStream: acknowledgement, retries, dead letters, declared consumers. */
 @NullMarked
 package dev.natsbroker.spring.listener.jetstream;
 

@@ -51,7 +51,7 @@ public final class ListenerMethodFactory {
      * Creates a listener method for the given bean and method.
      *
      * @param method can be invoked on the bean, which may be a proxy
-     * @param providedTypes types of arguments that the container passes to {@code invoke} with each call, e.g. an acknowledgment
+     * @param providedTypes types of arguments that the container passes to {@code invoke} with each call, e.g. an acknowledgement
      * @throws IllegalStateException if an argument cannot be resolved or validated
      */
     public ListenerMethod create(Object bean, Method method, Class<?>... providedTypes) {

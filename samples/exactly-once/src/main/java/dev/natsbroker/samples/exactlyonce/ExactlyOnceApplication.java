@@ -29,7 +29,7 @@ class ExactlyOnceApplication {
             for (int i = 1; i <= 3; i++) {
                 Payment payment = new Payment("payment-" + i, "account-7", BigDecimal.TEN);
                 log(payment, till.publish(payment));
-                log(payment, till.publish(payment)); // simulates a retry after a lost publish acknowledgment
+                log(payment, till.publish(payment)); // simulates a retry after a lost publish acknowledgement
             }
             jetStream
                     .fetch("BOOKINGS", "report", 3, Duration.ofSeconds(5), Booking.class)

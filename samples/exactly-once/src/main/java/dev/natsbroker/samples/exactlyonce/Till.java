@@ -17,7 +17,7 @@ class Till {
     }
 
     /**
-     * Retries until the stream acknowledges the payment. Without an acknowledgment, the payment may or may not be stored, so it is published
+     * Retries until the stream acknowledges the payment. Without an acknowledgement, the payment may or may not be stored, so it is published
      * again with the same id; if the stream already has it, it reports a duplicate instead of storing it twice.
      */
     @Retryable(

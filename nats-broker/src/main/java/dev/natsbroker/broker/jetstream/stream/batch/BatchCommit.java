@@ -20,7 +20,7 @@ import dev.natsbroker.broker.json.GoJson;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits a batch: validates all its messages, stores them as one atomic group of the store, and sends a single acknowledgment. Owned by the
+ * Commits a batch: validates all its messages, stores them as one atomic group of the store, and sends a single acknowledgement. Owned by the
  * lane.
  */
 final class BatchCommit {
@@ -69,7 +69,7 @@ final class BatchCommit {
         return level < 0 || level > API_LEVEL;
     }
 
-    /** The additional fields in the acknowledgment of a batch. */
+    /** The additional fields in the acknowledgement of a batch. */
     static String fields(String id, long count) {
         return ",\"batch\":" + GoJson.compactText(id) + ",\"count\":" + count;
     }

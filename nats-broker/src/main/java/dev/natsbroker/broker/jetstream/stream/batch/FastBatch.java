@@ -85,12 +85,12 @@ final class FastBatch {
         return Arrays.copyOf(reply, replyLength);
     }
 
-    /** How many messages there are between two acknowledgments. */
+    /** How many messages there are between two acknowledgements. */
     int flow() {
         return flow;
     }
 
-    /** Returns whether an acknowledgment is due, and if so advances it and adjusts the flow. Concurrent batches share the window of a single one. */
+    /** Returns whether an acknowledgement is due, and if so advances it and adjusts the flow. Concurrent batches share the window of a single one. */
     boolean advance(int openBatches) {
         if (last < acknowledged + flow) {
             return false;

@@ -96,7 +96,7 @@ final class FastBatchReply {
         return new String(bytes, idStart, idLength, StandardCharsets.UTF_8);
     }
 
-    /** How many messages the client would send between two acknowledgments. */
+    /** How many messages the client would send between two acknowledgements. */
     int flowMax() {
         return flow;
     }

@@ -124,7 +124,7 @@ final class FastBatches {
         }
     }
 
-    /** Handles a ping, in which a client that is missing acknowledgments reports its progress. */
+    /** Handles a ping, in which a client that is missing acknowledgements reports its progress. */
     private void ping(FastBatch batch, IncomingMessage incoming) {
         long number = reply.number();
         if (number > batch.last) {

@@ -9,7 +9,7 @@ import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.Arrays;
 
-/** The rejection reasons in message traces, worded as by nats-server, where some differ from those in the acknowledgment. */
+/** The rejection reasons in message traces, worded as by nats-server, where some differ from those in the acknowledgement. */
 public final class TraceErrors {
     private TraceErrors() {}
 

@@ -8,7 +8,7 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the acknowledgments of one stream as JSON: its name and the sequence, or an error (ADR-22). Owned by the lane. */
+/** Writes the acknowledgements of one stream as JSON: its name and the sequence, or an error (ADR-22). Owned by the lane. */
 final class PublishAcks {
     private static final byte[] END = {'}'};
     private static final byte[] DUPLICATE_END = ascii(",\"duplicate\": true}"); // the space is a quirk of the protocol

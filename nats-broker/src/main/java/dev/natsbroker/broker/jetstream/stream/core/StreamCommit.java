@@ -269,7 +269,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         }
     }
 
-    /** The further fields in the acknowledgment of a counter. */
+    /** The further fields in the acknowledgement of a counter. */
     public static String counterFields(@Nullable String total) {
         return ",\"val\":\"" + total + '"';
     }

@@ -222,7 +222,7 @@ public final class IncomingMessage {
         this.ttlSeconds = value;
     }
 
-    /** The new total of a counter, for the acknowledgment. */
+    /** The new total of a counter, for the acknowledgement. */
     public @Nullable String counterTotal() {
         return counterTotal;
     }
