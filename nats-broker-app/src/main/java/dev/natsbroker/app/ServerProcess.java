@@ -201,7 +201,8 @@ final class ServerProcess {
             case USR1 -> log().reopen();
             case USR2 -> ready.join().enterLameDuckMode();
             case TERM -> {
-                // A supervisor that started lame duck mode may also send this signal; clients keep the time they were given.
+                // A supervisor that started lame duck mode may also send this signal; clients keep the time they were
+                // given.
                 if (!ready.join().view().isLameDuck()) {
                     stop(ready.join());
                 }

@@ -372,7 +372,7 @@ public final class NatsFaults {
                 ? null
                 : new PermissionOptions(
                         new SubjectRules(null, refusedPublish), new SubjectRules(null, refusedSubscribe), null);
-        accounts.find(account).forEach(each -> each.refuse(refused));
+        accounts.find(account).forEach(each -> each.reject(refused));
         broker.running().forEach(server -> server.view().clients().refresh());
     }
 

@@ -49,7 +49,7 @@ public interface ReplicatedLog extends AutoCloseable {
     CompletableFuture<CommittedBlocks> read(LogPosition after, int bytesMax);
 
     /** If this server leads, sends the current commit index to {@code server} without the usual delay, because a reader there is waiting. */
-    void tellCommitted(String server);
+    void notifyCommitted(String server);
 
     /**
      * Reports that the owner's files durably hold everything up to {@code mark}, so that the log may be compacted. The position may come from

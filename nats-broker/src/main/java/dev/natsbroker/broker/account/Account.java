@@ -86,8 +86,8 @@ public final class Account {
     }
 
     /** Denies subjects to all clients of the account, regardless of user permissions; for tests. Connections apply it when their settings change. */
-    public void refuse(@Nullable PermissionOptions newRefused) {
-        this.refused = newRefused;
+    public void reject(@Nullable PermissionOptions newRejected) {
+        this.refused = newRejected;
     }
 
     /** Restricts a user's permissions (null: unrestricted) by the subjects that this account denies. */

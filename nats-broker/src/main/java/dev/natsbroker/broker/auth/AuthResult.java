@@ -14,19 +14,19 @@ public sealed interface AuthResult {
      * The peer is rejected, with an error that reveals no details.
      *
      * @param reason for the log
-     * @param refusal for the peer, and for monitoring
+     * @param rejection for the peer, and for monitoring
      * @param callout the details of the auth callout; null if none was consulted
      */
     record Rejected(
-            String reason, Refusal refusal, @Nullable ByCallout callout) implements AuthResult {
+            String reason, Rejection rejection, @Nullable ByCallout callout) implements AuthResult {
         /** A rejection by the server itself. */
-        public Rejected(String reason, Refusal refusal) {
-            this(reason, refusal, null);
+        public Rejected(String reason, Rejection rejection) {
+            this(reason, rejection, null);
         }
 
         /** A rejection for wrong or missing credentials. */
         public Rejected(String reason) {
-            this(reason, Refusal.CREDENTIALS);
+            this(reason, Rejection.CREDENTIALS);
         }
     }
 
@@ -41,7 +41,7 @@ public sealed interface AuthResult {
             String account, String reason, @Nullable UserIdentity entry) {}
 
     /** The reason for a rejection. */
-    enum Refusal {
+    enum Rejection {
         /** Wrong or missing credentials. */
         CREDENTIALS(ProtocolError.AUTHORIZATION_VIOLATION, CloseReason.AUTHENTICATION_FAILURE),
         /** An authenticated user has expired. */
@@ -58,7 +58,7 @@ public sealed interface AuthResult {
         private final ProtocolError error;
         private final CloseReason closeReason;
 
-        Refusal(ProtocolError error, CloseReason closeReason) {
+        Rejection(ProtocolError error, CloseReason closeReason) {
             this.error = error;
             this.closeReason = closeReason;
         }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.auth;
 
-import dev.natsbroker.broker.auth.AuthResult.Refusal;
+import dev.natsbroker.broker.auth.AuthResult.Rejection;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.Timers;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,7 @@ public final class Authentication {
         void readmitted(UserIdentity user);
 
         /** The peer is rejected and must be closed. */
-        void rejected(AuthResult.Rejected rejection);
+        void rejected(AuthResult.Rejected result);
 
         /** Called after a callback outside of a read: flushes the staged output, and decodes the buffered input. */
         void resume();
@@ -114,8 +114,8 @@ public final class Authentication {
 
     private void decided(AuthResult result) {
         awaited = null;
-        if (result instanceof AuthResult.Rejected rejection) {
-            reject(rejection);
+        if (result instanceof AuthResult.Rejected rejected) {
+            reject(rejected);
             return;
         }
         UserIdentity user = ((AuthResult.Accepted) result).identity();
@@ -143,16 +143,16 @@ public final class Authentication {
             if (clock.epochNanos() < expires) {
                 awaitExpiry(limits);
             } else {
-                Refusal refusal = limits.endsWithAccount() ? Refusal.ACCOUNT_ENDED : Refusal.EXPIRED;
-                reject(new AuthResult.Rejected("authentication expired", refusal));
+                Rejection rejection = limits.endsWithAccount() ? Rejection.ACCOUNT_ENDED : Rejection.EXPIRED;
+                reject(new AuthResult.Rejected("authentication expired", rejection));
                 peer.resume();
             }
         });
     }
 
-    private void reject(AuthResult.Rejected rejection) {
+    private void reject(AuthResult.Rejected result) {
         end();
-        peer.rejected(rejection);
+        peer.rejected(result);
     }
 
     /** Called when the connection has closed; late results are discarded. */

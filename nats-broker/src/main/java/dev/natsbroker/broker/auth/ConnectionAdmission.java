@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.auth;
 
-import dev.natsbroker.broker.auth.AuthResult.Refusal;
+import dev.natsbroker.broker.auth.AuthResult.Rejection;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConnectionType;
 import java.util.EnumMap;
@@ -52,7 +52,7 @@ public final class ConnectionAdmission {
     public CompletionStage<AuthResult> admit(Credentials credentials) {
         if (isUnpinned(credentials)) { // a reload happened between the TLS handshake and CONNECT
             return CompletableFuture.completedFuture(
-                    credentials.rejected("certificate is not pinned", Refusal.CREDENTIALS));
+                    credentials.rejected("certificate is not pinned", Rejection.CREDENTIALS));
         }
         if (proxies.isEmpty() || credentials.proxySig() == null) {
             return admit(credentials, null);
@@ -60,7 +60,7 @@ public final class ConnectionAdmission {
         return CompletableFuture.supplyAsync(() -> proxies.signerOf(credentials), slow)
                 .thenCompose(proxy -> proxy == null
                         ? CompletableFuture.completedFuture(
-                                credentials.rejected("proxy is not trusted", Refusal.PROXY_NOT_TRUSTED))
+                                credentials.rejected("proxy is not trusted", Rejection.PROXY_NOT_TRUSTED))
                         : admit(credentials, proxy));
     }
 
@@ -76,10 +76,10 @@ public final class ConnectionAdmission {
         Port port = portOf(credentials.type());
         String proxy = known.proxy();
         if (proxy != null && !proxies.trusts(proxy)) {
-            return CompletableFuture.completedFuture(ended(known, Refusal.PROXY_NOT_TRUSTED));
+            return CompletableFuture.completedFuture(ended(known, Rejection.PROXY_NOT_TRUSTED));
         }
         if (isUnpinned(credentials)) {
-            return CompletableFuture.completedFuture(ended(known, Refusal.CREDENTIALS));
+            return CompletableFuture.completedFuture(ended(known, Rejection.CREDENTIALS));
         }
         return port.authenticator()
                 .reauthenticate(credentials, known)
@@ -104,20 +104,20 @@ public final class ConnectionAdmission {
             return new AuthResult.Accepted(accepted.identity().through(proxy));
         }
         return accepted.identity().proxyRequired()
-                ? credentials.rejected("proxy connection required", Refusal.PROXY_REQUIRED)
+                ? credentials.rejected("proxy connection required", Rejection.PROXY_REQUIRED)
                 : result;
     }
 
     /** Subscriptions cannot move to another account, so the peer must authenticate again. */
     private static AuthResult inSameAccount(UserIdentity known, AuthResult result) {
         if (result instanceof AuthResult.Rejected rejected) {
-            return rejected.callout() == null ? ended(known, rejected.refusal()) : rejected;
+            return rejected.callout() == null ? ended(known, rejected.rejection()) : rejected;
         }
         String account = ((AuthResult.Accepted) result).identity().accountName();
-        return account.equals(known.accountName()) ? result : ended(known, Refusal.CREDENTIALS);
+        return account.equals(known.accountName()) ? result : ended(known, Rejection.CREDENTIALS);
     }
 
-    private static AuthResult ended(UserIdentity known, Refusal refusal) {
-        return new AuthResult.Rejected("authentication no longer valid - " + known.logName(), refusal);
+    private static AuthResult ended(UserIdentity known, Rejection rejection) {
+        return new AuthResult.Rejected("authentication no longer valid - " + known.logName(), rejection);
     }
 }

@@ -120,9 +120,9 @@ public record Credentials(
         return new AuthResult.Rejected(label == null ? ERROR : ERROR + " - " + label);
     }
 
-    AuthResult rejected(String why, AuthResult.Refusal refusal) {
+    AuthResult rejected(String why, AuthResult.Rejection rejection) {
         String label = label();
-        return new AuthResult.Rejected(ERROR + " - " + (label == null ? why : label + " - " + why), refusal);
+        return new AuthResult.Rejected(ERROR + " - " + (label == null ? why : label + " - " + why), rejection);
     }
 
     /** Returns a copy for the user that a certificate or the {@code no_auth_user} maps to. */

@@ -91,7 +91,7 @@ public final class Dialer {
     }
 
     /** The other server is known to be up: skips the rest of the delay. */
-    public void hurry() {
+    public void expedite() {
         if (pause != null) {
             owner.timers().cancel(pause);
             dial();

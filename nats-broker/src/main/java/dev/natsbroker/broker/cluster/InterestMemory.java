@@ -21,19 +21,19 @@ final class InterestMemory {
         this.bytesMax = bytesMax;
     }
 
-    /** @param refusal closes the connection with this error; called on any thread */
-    Share newShare(Consumer<String> refusal) {
-        return new Share(refusal);
+    /** @param rejection closes the connection with this error; called on any thread */
+    Share newShare(Consumer<String> rejection) {
+        return new Share(rejection);
     }
 
     /** The memory that one connection uses. */
     final class Share {
-        private final Consumer<String> refusal;
+        private final Consumer<String> rejection;
         private long held;
         private boolean isClosed;
 
-        private Share(Consumer<String> refusal) {
-            this.refusal = refusal;
+        private Share(Consumer<String> rejection) {
+            this.rejection = rejection;
         }
 
         /** Reserves {@code bytes} more; returns false if this connection is closed instead. */
@@ -57,7 +57,7 @@ final class InterestMemory {
             } finally {
                 lock.unlock();
             }
-            largest.refusal.accept("Maximum Subscriptions Exceeded: remote subscriptions are limited to "
+            largest.rejection.accept("Maximum Subscriptions Exceeded: remote subscriptions are limited to "
                     + (bytesMax >> 20) + " MB, half of the heap, and this connection uses the most."
                     + " Subscribe to fewer subjects, or give the server that rejects them a larger heap (-Xmx)");
             return largest != this;

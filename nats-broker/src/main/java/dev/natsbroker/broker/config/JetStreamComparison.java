@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * grow. Unlike in nats-server, enabling or disabling JetStream requires a restart.
  */
 final class JetStreamComparison {
-    private static final String REFUSED = "config reload not supported for ";
+    private static final String REJECTED = "config reload not supported for ";
 
     private final JetStreamOptions running;
     private final JetStreamOptions wanted;
@@ -42,7 +42,7 @@ final class JetStreamComparison {
 
     private void storeDirectory() {
         if (!Objects.equals(running.storeDirectory(), wanted.storeDirectory())) {
-            refused.add(REFUSED
+            refused.add(REJECTED
                     + (wanted.storeDirectory() == null ? "jetstream storage dir" : "jetstream storage directory"));
         }
     }
@@ -51,7 +51,7 @@ final class JetStreamComparison {
         String memory = problemOfSpace(running.maxMemoryBytes(), wanted.maxMemoryBytes());
         String file = problemOfSpace(running.maxFileBytes(), wanted.maxFileBytes());
         if (memory != null || file != null) {
-            refused.add(REFUSED + (memory == null ? file : memory));
+            refused.add(REJECTED + (memory == null ? file : memory));
             return;
         }
         grown("max_mem_store", running.maxMemoryBytes(), wanted.maxMemoryBytes());
@@ -95,7 +95,7 @@ final class JetStreamComparison {
         Object before = value.apply(running);
         Object after = value.apply(wanted);
         if (!before.equals(after)) {
-            refused.add(REFUSED + name + ": old=" + before + ", new=" + after);
+            refused.add(REJECTED + name + ": old=" + before + ", new=" + after);
         }
     }
 

@@ -145,7 +145,7 @@ final class OptionsComparison {
                 && after == null
                 && wanted.allUsers().map(UserOptions::identity).noneMatch(before::equals);
         if (!Objects.equals(before, after) && !goes) {
-            refuse("NoAuthUser", text(before), text(after));
+            reject("NoAuthUser", text(before), text(after));
         }
     }
 
@@ -154,7 +154,7 @@ final class OptionsComparison {
         String after = text(wanted.systemAccount());
         boolean named = before.equals(BrokerOptions.DEFAULT_SYSTEM_ACCOUNT) && after.isEmpty();
         if (!before.equals(after) && !named) {
-            refuse("SystemAccount", before, after);
+            reject("SystemAccount", before, after);
         }
     }
 
@@ -190,7 +190,7 @@ final class OptionsComparison {
         if (!before.timeout().equals(after.timeout())) {
             reloaded.add("tls timeout = " + GoFormat.seconds(after.timeout()));
         }
-        refuseIfChanged("TLSMap", before.verifyAndMap(), after.verifyAndMap());
+        rejectIfChanged("TLSMap", before.verifyAndMap(), after.verifyAndMap());
         // Certificates may have been renewed in place, so TLS is reapplied on each reload.
         if (wanted.tls() != null) {
             reloaded.add("tls = enabled");
@@ -200,7 +200,7 @@ final class OptionsComparison {
         if (!before.pinnedCerts().equals(after.pinnedCerts())) {
             reloaded.add(after.pinnedCerts().size() + " pinned_certs");
         }
-        refuseIfChanged("TLSRateLimit", before.connectionRateLimit(), after.connectionRateLimit());
+        rejectIfChanged("TLSRateLimit", before.connectionRateLimit(), after.connectionRateLimit());
         handshakeFirst(before.handshakeFirst(), after.handshakeFirst());
         fixed("AllowNonTLS", BrokerOptions::allowNonTls);
     }
@@ -311,16 +311,16 @@ final class OptionsComparison {
 
     /** Compares an option that cannot be reloaded. */
     private void fixed(String name, Function<BrokerOptions, Object> value) {
-        refuseIfChanged(name, value.apply(running), value.apply(wanted));
+        rejectIfChanged(name, value.apply(running), value.apply(wanted));
     }
 
-    private void refuseIfChanged(String name, Object before, Object after) {
+    private void rejectIfChanged(String name, Object before, Object after) {
         if (!before.equals(after)) {
-            refuse(name, before, after);
+            reject(name, before, after);
         }
     }
 
-    private void refuse(String name, Object before, Object after) {
+    private void reject(String name, Object before, Object after) {
         refused.add("config reload not supported for " + name + ": old=" + before + ", new=" + after);
     }
 

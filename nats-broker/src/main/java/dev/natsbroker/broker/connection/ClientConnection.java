@@ -137,7 +137,7 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
 
     @Override
     public void throttled() {
-        session.refuse(ProtocolError.CONNECTION_THROTTLED.line());
+        session.reject(ProtocolError.CONNECTION_THROTTLED.line());
         close(CloseReason.MAX_CONNECTIONS_EXCEEDED);
     }
 

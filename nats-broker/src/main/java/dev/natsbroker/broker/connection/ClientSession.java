@@ -330,12 +330,12 @@ final class ClientSession implements ClientOperations {
 
     /** Sends and logs an error without closing the connection. */
     void deny(byte[] line, String logText) {
-        refuse(line);
+        reject(line);
         clients.log().error(connection.label() + logText);
     }
 
     /** Sends an error without logging it or closing the connection. */
-    void refuse(byte[] line) {
+    void reject(byte[] line) {
         connection.send(line);
         trace.outError(line);
     }

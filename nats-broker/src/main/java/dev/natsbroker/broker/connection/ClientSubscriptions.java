@@ -196,7 +196,7 @@ final class ClientSubscriptions {
                 String quotedQueue = queue == null ? "" : Subjects.quote(queue);
                 String quoted = Subjects.quote(subscription.subject());
                 String quotedSid = Subjects.quote(subscription.sid());
-                connection.session().refuse(ControlLines.subscriptionRemoved(quoted, quotedQueue, quotedSid));
+                connection.session().reject(ControlLines.subscriptionRemoved(quoted, quotedQueue, quotedSid));
                 clients.log()
                         .info("Removed sub " + quoted + (queue == null ? "" : " using queue " + quotedQueue) + " (sid "
                                 + quotedSid + ") for " + login.logUser() + " - not authorized");

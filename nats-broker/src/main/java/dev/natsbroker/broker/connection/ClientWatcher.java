@@ -11,7 +11,7 @@ public interface ClientWatcher {
     default void loggedIn(ClientConnection client) {}
 
     /** A client was rejected after the auth callout of an account was consulted. */
-    default void refusedByService(ClosedClient client, Account account, String reason) {}
+    default void rejectedByService(ClosedClient client, Account account, String reason) {}
 
     /** A connection has closed, whether or not its client had authenticated. */
     default void closed(ClosedClient client) {}

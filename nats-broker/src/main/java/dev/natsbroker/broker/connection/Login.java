@@ -3,7 +3,7 @@ package dev.natsbroker.broker.connection;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.ResponseWatcher;
 import dev.natsbroker.broker.auth.AuthResult;
-import dev.natsbroker.broker.auth.AuthResult.Refusal;
+import dev.natsbroker.broker.auth.AuthResult.Rejection;
 import dev.natsbroker.broker.auth.Authentication;
 import dev.natsbroker.broker.auth.ClientDetails;
 import dev.natsbroker.broker.auth.Credentials;
@@ -177,21 +177,21 @@ final class Login implements Authentication.Peer {
     }
 
     @Override
-    public void rejected(AuthResult.Rejected rejection) {
+    public void rejected(AuthResult.Rejected result) {
         if (!bound || session.isConnecting()) {
             refusedName = credentials().displayName();
         }
-        if (rejection.callout() != null) {
-            tellService(rejection.callout());
+        if (result.callout() != null) {
+            reportToCallout(result.callout());
         }
-        Refusal refusal = rejection.refusal();
-        if (refusal.error() == ProtocolError.AUTHORIZATION_VIOLATION) {
-            clients.log().error(connection.label() + rejection.reason());
+        Rejection rejection = result.rejection();
+        if (rejection.error() == ProtocolError.AUTHORIZATION_VIOLATION) {
+            clients.log().error(connection.label() + result.reason());
         }
-        session.fail(refusal.error(), refusal.closeReason());
+        session.fail(rejection.error(), rejection.closeReason());
     }
 
-    private void tellService(AuthResult.ByCallout callout) {
+    private void reportToCallout(AuthResult.ByCallout callout) {
         refusedEntry = bound ? null : callout.entry();
         Account asked = clients.accounts().find(callout.account());
         if (asked != null) {
@@ -199,7 +199,7 @@ final class Login implements Authentication.Peer {
                     connection.snapshot(false),
                     CloseReason.AUTHENTICATION_FAILURE,
                     clients.clock().now());
-            clients.watcher().refusedByService(client, asked, callout.reason());
+            clients.watcher().rejectedByService(client, asked, callout.reason());
         }
     }
 

@@ -29,14 +29,14 @@ public final class GoJsonReader {
 
     private GoJsonReader(byte[] b, Unknown unknown, String rootType) {
         this.b = b;
-        this.isStrict = unknown == Unknown.REFUSE;
+        this.isStrict = unknown == Unknown.REJECT;
         this.rootType = rootType;
     }
 
     /** The policy for unknown fields. */
     public enum Unknown {
         /** Fail, as nats-server does by default. */
-        REFUSE,
+        REJECT,
         /** Skip them, as it does with {@code strict: false}. */
         IGNORE
     }

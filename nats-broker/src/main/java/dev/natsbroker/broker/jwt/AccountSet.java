@@ -117,7 +117,7 @@ final class AccountSet {
         Set<String> seen = new HashSet<>();
         return account.imports().stream()
                 .filter(imported -> isFine(key, check.problemOf(key, imported)))
-                .filter(imported -> isFine(key, refusalByExport(key, imported, check)))
+                .filter(imported -> isFine(key, rejectionByExport(key, imported, check)))
                 .filter(imported -> isFine(key, repetition(imported, seen)))
                 .toArray(ImportOptions[]::new);
     }
@@ -131,7 +131,7 @@ final class AccountSet {
                         + ": remove one of them";
     }
 
-    private @Nullable String refusalByExport(String key, ImportOptions imported, SharingCheck check) {
+    private @Nullable String rejectionByExport(String key, ImportOptions imported, SharingCheck check) {
         ExportOptions export = ExportLookup.find(signedExports.getOrDefault(imported.account(), List.of()), imported);
         return export == null || check.problemOf(export) != null
                 ? "the import of " + imported.subject() + " has no valid export: ask the exporter to correct it"

@@ -107,7 +107,7 @@ final class Callouts {
             Service service, @Nullable UserIdentity entry, String eventPrefix, RuntimeException why) {
         return CompletableFuture.completedFuture(new AuthResult.Rejected(
                 "authentication error - auth callout: " + why.getMessage(),
-                AuthResult.Refusal.CREDENTIALS,
+                AuthResult.Rejection.CREDENTIALS,
                 new AuthResult.ByCallout(service.account(), eventPrefix + why.getMessage(), entry)));
     }
 

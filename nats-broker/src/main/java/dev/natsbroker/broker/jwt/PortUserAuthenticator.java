@@ -37,7 +37,7 @@ public record PortUserAuthenticator(Authenticator configured, OperatorMode mode,
         if (account == null || account.token().isExpiredAt(clock.now().getEpochSecond())) {
             return new AuthResult.Rejected(
                     "authentication error - account " + user.accountName() + " is unknown or has expired",
-                    AuthResult.Refusal.ACCOUNT_ENDED);
+                    AuthResult.Rejection.ACCOUNT_ENDED);
         }
         return new AuthResult.Accepted(user.endingWithAccount(account.token().expires()));
     }

@@ -84,9 +84,9 @@ public final class StoredAccounts implements AccountRegistry {
 
     @Override
     public void delete(List<String> accounts) {
-        String refusal = folder.refusesDeletion();
-        if (refusal != null) {
-            throw new IllegalArgumentException(refusal);
+        String rejection = folder.refusesDeletion();
+        if (rejection != null) {
+            throw new IllegalArgumentException(rejection);
         }
         locked(() -> {
             Map<String, @Nullable String> before = new HashMap<>();

@@ -169,10 +169,10 @@ public final class TokenAuthenticator implements Authenticator {
         Token user = Token.readAgain(text, Token.Kind.USER);
         TrustedAccount named = mode.accounts().get(known.accountName());
         if (named == null || !users.knowsAccount(named.key())) {
-            return new AuthResult.Rejected("its account has ended", AuthResult.Refusal.ACCOUNT_ENDED);
+            return new AuthResult.Rejected("its account has ended", AuthResult.Rejection.ACCOUNT_ENDED);
         }
         if (named.hasRevoked(user)) {
-            return new AuthResult.Rejected("its account has revoked it", AuthResult.Refusal.REVOKED);
+            return new AuthResult.Rejected("its account has revoked it", AuthResult.Rejection.REVOKED);
         }
         TrustedAccount account = users.accountOf(user);
         requireProof(user, account, proof);

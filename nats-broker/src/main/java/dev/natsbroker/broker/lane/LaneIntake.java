@@ -106,9 +106,9 @@ public final class LaneIntake implements BatchedOutput {
         } else if (bytes > STALL_BYTES) {
             batch.askToStall(STALL_NANOS);
         }
-        boolean refuse = bytes + message.bodyLength() > waitingBytesMax
+        boolean reject = bytes + message.bodyLength() > waitingBytesMax
                 || waitingMessages.get() + messageBatch.count() >= waitingMessagesMax;
-        messageBatch.add(receiver, message, refuse);
+        messageBatch.add(receiver, message, reject);
     }
 
     /** Called on the lane. */

@@ -18,7 +18,7 @@ final class MessageBatch implements Runnable {
     private static final int KEPT_BYTES_MAX = 1 << 20;
 
     private static final int FIELDS = 5;
-    private static final int REFUSED = -1;
+    private static final int REJECTED = -1;
 
     private final LaneIntake intake;
     private final BatchPool batchPool;
@@ -28,7 +28,7 @@ final class MessageBatch implements Runnable {
     // Lists, see CONTRIBUTING.md: stores into arrays of an interface cause JIT deoptimization.
     private final List<LaneReceiver> receivers = new ArrayList<>(FIRST_MESSAGES);
     private final List<@Nullable MessageSender> origins = new ArrayList<>(FIRST_MESSAGES);
-    /** Per message: offset, subject, reply, headers (or {@link #REFUSED}) and body length. */
+    /** Per message: offset, subject, reply, headers (or {@link #REJECTED}) and body length. */
     private int[] fields = new int[FIRST_MESSAGES * FIELDS];
 
     private int count;
@@ -47,15 +47,15 @@ final class MessageBatch implements Runnable {
     }
 
     /** Adds a copy of {@code message}. */
-    void add(LaneReceiver receiver, Message message, boolean refuse) {
+    void add(LaneReceiver receiver, Message message, boolean reject) {
         int subjectLength = message.shownLength();
-        int bodyLength = refuse ? 0 : message.bodyLength();
+        int bodyLength = reject ? 0 : message.bodyLength();
         ensure(subjectLength + message.replyLength() + bodyLength);
         int field = count * FIELDS;
         fields[field] = length;
         fields[field + 1] = subjectLength;
         fields[field + 2] = message.replyLength();
-        fields[field + 3] = refuse ? REFUSED : message.headersLength();
+        fields[field + 3] = reject ? REJECTED : message.headersLength();
         fields[field + 4] = bodyLength;
         receivers.add(receiver);
         origins.add(message.origin());
@@ -86,7 +86,7 @@ final class MessageBatch implements Runnable {
             int offset = fields[field];
             int subjectLength = fields[field + 1];
             int replyLength = fields[field + 2];
-            boolean refused = fields[field + 3] == REFUSED;
+            boolean refused = fields[field + 3] == REJECTED;
             view.point(bytes, offset, subjectLength, offset + subjectLength, replyLength);
             view.body(offset + subjectLength + replyLength, refused ? 0 : fields[field + 3], fields[field + 4]);
             view.origin(origins.get(i));

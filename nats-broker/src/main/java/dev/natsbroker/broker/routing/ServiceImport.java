@@ -77,7 +77,7 @@ public final class ServiceImport implements AccountBridge {
         // Must come first, since publishing reuses the batch's subject buffer. Skips the server's own messages: one
         // metric would trigger the next.
         if (latency != null && !request.hasReply() && source.kind() != ConnectionKind.SYSTEM) {
-            latency.refuse(request, info.json(request.origin(), null), router);
+            latency.reject(request, info.json(request.origin(), null), router);
         }
         byte[] subject = router.batch().subjectSpace(subjects.spaceFor(request.subjectLength()));
         int length = subjects.map(request.subjectBuffer(), request.subjectOffset(), request.subjectLength(), subject);

@@ -74,7 +74,7 @@ public final class ServiceLatency {
     }
 
     /** Reports a request without a reply subject, if it is sampled. */
-    void refuse(Message request, String requester, Router router) {
+    void reject(Message request, String requester, Router router) {
         Measurement measurement = begin(request, requester);
         if (measurement != null) {
             measurement.failed(BAD_REQUEST, router);

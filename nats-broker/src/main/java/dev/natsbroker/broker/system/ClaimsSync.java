@@ -26,7 +26,7 @@ final class ClaimsSync implements LaneReceiver {
     private final Account system;
     private final StoredAccounts accounts;
     private final Supplier<List<String>> operators;
-    private final SystemServices.Ways ways;
+    private final SystemServices.Channels channels;
     private final ServerLog log;
     private final byte[] inbox;
     private final List<String> gathered = new ArrayList<>();
@@ -37,24 +37,24 @@ final class ClaimsSync implements LaneReceiver {
             Account system,
             StoredAccounts accounts,
             Supplier<List<String>> operators,
-            SystemServices.Ways ways,
+            SystemServices.Channels channels,
             ServerLog log) {
         this.system = system;
         this.accounts = accounts;
         this.operators = operators;
-        this.ways = ways;
+        this.channels = channels;
         this.log = log;
         this.inbox = ("$SYS._INBOX." + view.serverId() + ".claims").getBytes(StandardCharsets.US_ASCII);
     }
 
     /** Callable from any thread. */
     void start(Duration interval) {
-        system.interest().add(new Subscription(ways.intake().sinkOf(this), inbox, null, new byte[] {'c'}));
-        ways.lane().execute(() -> askAfter(interval));
+        system.interest().add(new Subscription(channels.intake().sinkOf(this), inbox, null, new byte[] {'c'}));
+        channels.lane().execute(() -> askAfter(interval));
     }
 
     private void askAfter(Duration interval) {
-        ways.lane().timers().after(interval.toNanos(), () -> {
+        channels.lane().timers().after(interval.toNanos(), () -> {
             askAfter(interval);
             work(this::ask);
         });
@@ -63,7 +63,7 @@ final class ClaimsSync implements LaneReceiver {
     private void ask() {
         OutboundMessage request =
                 new OutboundMessage().to(PACK).reply(inbox, 0, inbox.length).body(new byte[0], accounts.digest());
-        ways.lane().execute(() -> ways.publishers().apply(system).publish(request));
+        channels.lane().execute(() -> channels.publishers().apply(system).publish(request));
     }
 
     /** Lines of {@code account|token}; an empty message ends a server's response. */
@@ -93,7 +93,7 @@ final class ClaimsSync implements LaneReceiver {
     }
 
     private void work(Runnable task) {
-        ways.worker().execute(() -> {
+        channels.worker().execute(() -> {
             try {
                 task.run();
             } catch (IllegalArgumentException | UncheckedIOException e) {

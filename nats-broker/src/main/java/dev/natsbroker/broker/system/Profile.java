@@ -18,11 +18,11 @@ record Profile(byte @Nullable [] profile, String error) {
     static SystemResponse read(Pages pages, Query query) {
         String name = query.text("name");
         Page stacks = name.equals(STACKS) ? pages.render("/stacksz", query) : null;
-        Profile profile = stacks == null ? new Profile(null, refusal(name)) : new Profile(stacks.body(), "");
+        Profile profile = stacks == null ? new Profile(null, rejection(name)) : new Profile(stacks.body(), "");
         return SystemResponse.of(GoJson.tree(GoJson.compact(profile)));
     }
 
-    private static String refusal(String name) {
+    private static String rejection(String name) {
         long process = ProcessHandle.current().pid();
         return name.isEmpty()
                 ? "Profile name not specified"

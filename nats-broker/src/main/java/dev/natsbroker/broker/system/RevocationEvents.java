@@ -10,7 +10,7 @@ import tools.jackson.core.JsonGenerator;
 record RevocationEvents(SystemEvents events) implements RevocationWatcher {
     @Override
     public void linkInvalid(X509Certificate peer, X509Certificate link, String status) {
-        events.tell("OCSP.PEER.LINK.INVALID", "ocsp_peer_link_invalid", json -> {
+        events.publish("OCSP.PEER.LINK.INVALID", "ocsp_peer_link_invalid", json -> {
             write(json, "link", link);
             write(json, "peer", peer);
             json.writeStringProperty("reason", "Invalid OCSP response status: " + status);
@@ -19,7 +19,7 @@ record RevocationEvents(SystemEvents events) implements RevocationWatcher {
 
     @Override
     public void rejected(String kind, X509Certificate peer) {
-        events.tell("OCSP.PEER.CONN.REJECT", "ocsp_peer_reject", json -> {
+        events.publish("OCSP.PEER.CONN.REJECT", "ocsp_peer_reject", json -> {
             json.writeStringProperty("kind", kind);
             write(json, "peer", peer);
             json.writeStringProperty("reason", "client not OCSP valid");

@@ -35,7 +35,7 @@ final class SubscriberQueries implements LaneReceiver {
 
     private final BrokerView view;
     private final Account system;
-    private final SystemServices.Ways ways;
+    private final SystemServices.Channels channels;
     private final String inboxPrefix;
 
     /** The running sums, by the reply subject of their query. */
@@ -43,10 +43,10 @@ final class SubscriberQueries implements LaneReceiver {
 
     private long surveys;
 
-    SubscriberQueries(BrokerView view, Account system, SystemServices.Ways ways) {
+    SubscriberQueries(BrokerView view, Account system, SystemServices.Channels channels) {
         this.view = view;
         this.system = system;
-        this.ways = ways;
+        this.channels = channels;
         this.inboxPrefix = "$SYS._INBOX." + view.serverId() + ".subscribers.";
     }
 
@@ -58,7 +58,7 @@ final class SubscriberQueries implements LaneReceiver {
     void start() {
         if (view.options().hasOtherServers()) {
             system.interest()
-                    .add(new Subscription(ways.intake().sinkOf(this), bytes(inboxPrefix + '*'), null, bytes("n")));
+                    .add(new Subscription(channels.intake().sinkOf(this), bytes(inboxPrefix + '*'), null, bytes("n")));
         }
     }
 
@@ -94,9 +94,9 @@ final class SubscriberQueries implements LaneReceiver {
     }
 
     private void countHere(SubscriberCount question, Consumer<OptionalInt> onLane) {
-        ways.worker().execute(() -> {
+        channels.worker().execute(() -> {
             OptionalInt count = question.in(view.accounts());
-            ways.lane().execute(() -> onLane.accept(count));
+            channels.lane().execute(() -> onLane.accept(count));
         });
     }
 
@@ -107,7 +107,7 @@ final class SubscriberQueries implements LaneReceiver {
             return;
         }
         sums.put(inbox, here);
-        ways.lane()
+        channels.lane()
                 .timers()
                 .after(TIMEOUT_NANOS, () -> finish.accept(answerOf(Objects.requireNonNull(sums.remove(inbox)))));
     }
@@ -118,7 +118,7 @@ final class SubscriberQueries implements LaneReceiver {
                 .to(bytes(OF_SERVERS))
                 .reply(inbox, 0, inbox.length)
                 .body(new byte[0], question.json());
-        return ways.publishers().apply(system).publish(request) > 1;
+        return channels.publishers().apply(system).publish(request) > 1;
     }
 
     /** Receives the count of another server. */

@@ -48,13 +48,13 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     private final EventWriter events;
     private final ServerStats figures;
     private final Executor worker;
-    private final EventInterest interest = new EventInterest(this::begin, this::tellFiguresSoon);
+    private final EventInterest interest = new EventInterest(this::begin, this::publishStatsSoon);
     /** Accounts whose connections have changed since they were last reported. Owned by the lane, as are the following fields. */
     private final Set<String> changed = new LinkedHashSet<>();
 
     private boolean beating;
     private int beats;
-    private boolean areFiguresDue;
+    private boolean areStatsDue;
 
     /** Statistics sent after the shutdown event would make other servers count this one again. */
     private boolean hasLeft;
@@ -121,14 +121,14 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
 
     @Override
     public void closed(SenderInfo peer, PeerTraffic traffic, CloseReason reason) {
-        boolean isTurnedAway = reason == CloseReason.AUTHENTICATION_FAILURE;
+        boolean isRejected = reason == CloseReason.AUTHENTICATION_FAILURE;
         String account = peer.account();
         if (!interest.isPresent()) {
             return;
         }
         Instant stop = events.view().now();
         lane.execute(() -> {
-            if (isTurnedAway) {
+            if (isRejected) {
                 publisher.publish(ofServer("CLIENT.AUTH.ERR"), disconnect(peer, account, traffic, stop, reason.text()));
             } else {
                 changed(account);
@@ -140,13 +140,13 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     }
 
     @Override
-    public void refusedByService(ClosedClient client, Account account, String reason) {
-        refusedByService(client.client().origin(), account, reason);
+    public void rejectedByService(ClosedClient client, Account account, String reason) {
+        rejectedByService(client.client().origin(), account, reason);
     }
 
     /** The operator of the auth callout may have no access to the server's log, which is the only other place that has the reason. */
     @Override
-    public void refusedByService(SenderInfo peer, Account account, String reason) {
+    public void rejectedByService(SenderInfo peer, Account account, String reason) {
         Instant stop = events.view().now();
         lane.execute(() -> new SystemPublisher(publishers.apply(account))
                 .publish(
@@ -286,7 +286,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         if (!beating) {
             return;
         }
-        tellFigures();
+        publishStats();
         beats++;
         if (beats % BEATS_PER_ROUND == 0) {
             events.view().accounts().all().stream()
@@ -301,20 +301,20 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
      * Publishes the statistics for a server that may not know this one yet. Many servers may join at once, so they are sent after a short
      * delay, once for all. Callable from any thread.
      */
-    void tellFiguresSoon() {
+    void publishStatsSoon() {
         lane.execute(() -> {
-            if (!areFiguresDue) {
-                areFiguresDue = true;
+            if (!areStatsDue) {
+                areStatsDue = true;
                 lane.timers().after(FIRST_BEAT_NANOS, () -> {
-                    areFiguresDue = false;
-                    tellFigures();
+                    areStatsDue = false;
+                    publishStats();
                 });
             }
         });
     }
 
     /** Runs on the worker, like the account events: nats-server complains about a server whose events are out of sequence. */
-    private void tellFigures() {
+    private void publishStats() {
         worker.execute(() -> {
             byte[] event = figures.statsz();
             lane.execute(() -> {
@@ -339,7 +339,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     }
 
     /** Publishes an event of this server, if it has a subscriber; {@code event} is the end of its subject. */
-    void tell(String event, String type, Consumer<JsonGenerator> members) {
+    void publish(String event, String type, Consumer<JsonGenerator> members) {
         if (interest.isPresent()) {
             lane.execute(() -> publisher.publish(ofServer(event), events.write(type, members)));
         }

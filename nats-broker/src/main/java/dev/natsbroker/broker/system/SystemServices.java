@@ -71,10 +71,10 @@ public final class SystemServices {
      * @param publishers publish from the lane to each account
      * @param worker processes requests and collects statistics, one at a time
      */
-    public record Ways(Lane lane, LaneIntake intake, Function<Account, Publisher> publishers, Executor worker) {}
+    public record Channels(Lane lane, LaneIntake intake, Function<Account, Publisher> publishers, Executor worker) {}
 
     private final BrokerView view;
-    private final Ways ways;
+    private final Channels channels;
     private final ServerLog log;
     private final SystemResponder answers;
     private final TraceReporter traces;
@@ -94,20 +94,20 @@ public final class SystemServices {
      */
     public SystemServices(
             BrokerView view,
-            Ways ways,
+            Channels channels,
             ServerLog log,
             Supplier<Pages> pages,
             Supplier<String> ids,
             ProcessStats process,
             Administration administration) {
         this.view = view;
-        this.ways = ways;
+        this.channels = channels;
         this.log = log;
         this.administration = administration;
         ServerIdentity server = new ServerIdentity(view);
-        this.traces = new TraceReporter(view, server, ways, log);
+        this.traces = new TraceReporter(view, server, channels, log);
         EventWriter writer = new EventWriter(view, server, ids);
-        this.servers = new KnownServers(view, ways.lane());
+        this.servers = new KnownServers(view, channels.lane());
         ServerStats figures = new ServerStats(view, writer, pages, servers, process);
         AccountRegistry accounts = administration.accounts();
         this.aboutClaims = accounts == null ? List.of() : accounts.requests();
@@ -123,8 +123,8 @@ public final class SystemServices {
         Account system = view.accounts().systemAccount();
         this.events = system == null
                 ? null
-                : new SystemEvents(system, ways.lane(), ways.publishers(), writer, figures, ways.worker());
-        this.subscribers = system == null ? null : new SubscriberQueries(view, system, ways);
+                : new SystemEvents(system, channels.lane(), channels.publishers(), writer, figures, channels.worker());
+        this.subscribers = system == null ? null : new SubscriberQueries(view, system, channels);
     }
 
     /** Starts serving requests and publishing events. */
@@ -149,7 +149,7 @@ public final class SystemServices {
                 && resolver != null
                 && view.options().hasOtherServers()
                 && administration.accounts() instanceof StoredAccounts kept) {
-            new ClaimsSync(view, system, kept, administration.operators(), ways, log).start(resolver.interval());
+            new ClaimsSync(view, system, kept, administration.operators(), channels, log).start(resolver.interval());
         }
     }
 
@@ -157,11 +157,11 @@ public final class SystemServices {
         PeerAccounts peers = new PeerAccounts(
                 view.accounts(), view.serverId(), view.clients().clock());
         if (view.options().cluster().enabled()) {
-            peers.follow(system, ways.intake().sinkOf(peers));
+            peers.follow(system, channels.intake().sinkOf(peers));
         }
-        MessageSink sink = ways.intake().sinkOf(servers);
+        MessageSink sink = channels.intake().sinkOf(servers);
         own.ignore(sink);
-        servers.follow(system, sink, own::tellFiguresSoon, peers::forget);
+        servers.follow(system, sink, own::publishStatsSoon, peers::forget);
     }
 
     /** Serves exactly the accounts that exist now. Called by one thread at a time. */
@@ -183,9 +183,9 @@ public final class SystemServices {
     }
 
     private ServedAccount serve(Account account) {
-        ServedAccount made = new ServedAccount(this, account, ways.publishers());
-        made.subscribe(ways.intake().localSinkOf(made), account.isSystem() ? LOCAL_OF_SYSTEM : USER_INFO);
-        made.subscribe(ways.intake().sinkOf(made), account.isSystem() ? subjectsOfSystem() : OF_ACCOUNTS);
+        ServedAccount made = new ServedAccount(this, account, channels.publishers());
+        made.subscribe(channels.intake().localSinkOf(made), account.isSystem() ? LOCAL_OF_SYSTEM : USER_INFO);
+        made.subscribe(channels.intake().sinkOf(made), account.isSystem() ? subjectsOfSystem() : OF_ACCOUNTS);
         return made;
     }
 
@@ -235,14 +235,14 @@ public final class SystemServices {
         if (events != null
                 && request.reply().length == 0
                 && request.subject().equals(SystemRequest.PREFIX + "SERVER.PING")) {
-            events.tellFiguresSoon(); // this is how nats-server's meta leader discovers the servers
+            events.publishStatsSoon(); // this is how nats-server's meta leader discovers the servers
         }
-        ways.worker().execute(() -> {
+        channels.worker().execute(() -> {
             Encoding encoding = request.isForPage() ? request.encoding() : Encoding.NONE;
             List<byte[]> payloads =
                     answers(request).stream().map(encoding::encode).toList();
             // One at a time: responses are large, and a client that requests many must read them.
-            ways.lane()
+            channels.lane()
                     .ask(() -> {
                         sender.finish(request, encoding.headers(), payloads);
                         return true;

@@ -22,15 +22,15 @@ final class TraceReporter implements TraceReports {
 
     private final BrokerView view;
     private final ServerIdentity server;
-    private final SystemServices.Ways ways;
+    private final SystemServices.Channels channels;
     private final ServerLog log;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    TraceReporter(BrokerView view, ServerIdentity server, SystemServices.Ways ways, ServerLog log) {
+    TraceReporter(BrokerView view, ServerIdentity server, SystemServices.Channels channels, ServerLog log) {
         this.view = view;
         this.server = server;
-        this.ways = ways;
+        this.channels = channels;
         this.log = log;
     }
 
@@ -50,14 +50,14 @@ final class TraceReporter implements TraceReports {
         }
         long weight = trace.weight();
         waitingBytes.addAndGet(weight);
-        ways.lane().execute(() -> {
+        channels.lane().execute(() -> {
             waitingBytes.addAndGet(-weight);
             send(trace);
         });
     }
 
     private void send(Trace trace) {
-        Publisher publisher = ways.publishers().apply(trace.account());
+        Publisher publisher = channels.publishers().apply(trace.account());
         if (!publisher.hasInterest(trace.destination(), 0, trace.destination().length)) {
             return;
         }
@@ -78,7 +78,7 @@ final class TraceReporter implements TraceReports {
         if (!hasWarned.getAndSet(true)) {
             log.warn("Dropped the report on a traced message of account "
                     + Subjects.quote(trace.account().name()) + ": " + why);
-            ways.lane().execute(() -> ways.lane().timers().after(QUIET_NANOS, () -> hasWarned.set(false)));
+            channels.lane().execute(() -> channels.lane().timers().after(QUIET_NANOS, () -> hasWarned.set(false)));
         }
     }
 }

@@ -89,13 +89,13 @@ public final class GoDuration {
             return 0;
         }
         if (at == to || to - from > LENGTH_MAX) {
-            throw refusal("invalid", text, from, to);
+            throw rejection("invalid", text, from, to);
         }
         try {
             long negated = negatedSum(text, from, at, to); // summed as a negative number, whose range is larger by one
             return isNegative ? negated : Math.negateExact(negated);
         } catch (ArithmeticException tooLong) {
-            throw refusal("invalid", text, from, to);
+            throw rejection("invalid", text, from, to);
         }
     }
 
@@ -106,13 +106,13 @@ public final class GoDuration {
             int fraction = point < to && text[point] == '.' ? point + 1 : point;
             int unit = digitsEnd(text, fraction, to);
             if (point == at && unit == fraction) {
-                throw refusal("invalid", text, from, to);
+                throw rejection("invalid", text, from, to);
             }
             int end = unitEnd(text, unit, to);
             long nanos = unitNanos(text, unit, end);
             if (nanos == 0) {
                 String problem = unit == end ? "missing unit" : "unknown unit " + quote(text, unit, end);
-                throw refusal(problem + " in", text, from, to);
+                throw rejection(problem + " in", text, from, to);
             }
             sum = Math.addExact(sum, Math.multiplyExact(negatedNumber(text, at, point), nanos));
             sum = Math.subtractExact(sum, fractionOf(nanos, text, fraction, unit));
@@ -168,7 +168,7 @@ public final class GoDuration {
         return b >= '0' && b <= '9';
     }
 
-    private static IllegalArgumentException refusal(String problem, byte[] text, int from, int to) {
+    private static IllegalArgumentException rejection(String problem, byte[] text, int from, int to) {
         return new IllegalArgumentException("time: " + problem + " duration " + quote(text, from, to));
     }
 

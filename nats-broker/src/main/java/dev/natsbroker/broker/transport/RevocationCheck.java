@@ -89,7 +89,7 @@ final class RevocationCheck {
     private String unanswered(IssuedCertificate link, @Nullable OcspResponse known, String why) {
         String problem = "no response from " + link.responder() + ": " + why;
         boolean wasRevoked = known != null && known.status() == OcspResponse.Status.REVOKED;
-        return options.allowWhenUnreachable() && !wasRevoked ? warn(link, problem) : refuse(link, problem);
+        return options.allowWhenUnreachable() && !wasRevoked ? warn(link, problem) : reject(link, problem);
     }
 
     private String answered(IssuedCertificate link, byte[] body, Consumer<String> onInvalid) {
@@ -98,10 +98,10 @@ final class RevocationCheck {
         try {
             response = OcspResponse.read(body, link, now);
         } catch (GeneralSecurityException e) {
-            return refuse(link, "the response from " + link.responder() + " cannot be used: " + e.getMessage());
+            return reject(link, "the response from " + link.responder() + " cannot be used: " + e.getMessage());
         }
         if (!isCurrent(response)) {
-            return refuse(
+            return reject(
                     link,
                     "the response from " + link.responder() + " is out of date: from " + response.from() + " until "
                             + response.until() + ", now " + now);
@@ -125,10 +125,10 @@ final class RevocationCheck {
             return NO_PROBLEM;
         }
         onInvalid.accept(isRevoked ? "revoked" : "unknown");
-        return refuse(link, isRevoked ? "revoked" : "unknown to its issuer");
+        return reject(link, isRevoked ? "revoked" : "unknown to its issuer");
     }
 
-    private String refuse(IssuedCertificate link, String problem) {
+    private String reject(IssuedCertificate link, String problem) {
         return options.warnOnly() ? warn(link, problem) : "client not OCSP valid: " + text(link, problem);
     }
 

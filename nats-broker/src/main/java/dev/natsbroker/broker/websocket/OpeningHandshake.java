@@ -89,10 +89,11 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     }
 
     private void answer(ChannelHandlerContext channel, FullHttpRequest request) {
-        RequestCheck.Refusal refusal = acceptor.check().refusalOf(request, tls != null, acceptor.leafNodes() != null);
-        if (refusal != null) {
-            fail(channel, refusal.reason());
-            refuse(channel, refusal);
+        RequestCheck.Rejection rejection =
+                acceptor.check().rejectionOf(request, tls != null, acceptor.leafNodes() != null);
+        if (rejection != null) {
+            fail(channel, rejection.reason());
+            reject(channel, rejection);
             return;
         }
         Compression compression =
@@ -164,9 +165,10 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
         socket.config().setAutoRead(true);
     }
 
-    private static void refuse(ChannelHandlerContext channel, RequestCheck.Refusal refusal) {
-        ByteBuf body = ByteBufUtil.writeAscii(channel.alloc(), refusal.status().reasonPhrase() + "\n");
-        FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, refusal.status(), body);
+    private static void reject(ChannelHandlerContext channel, RequestCheck.Rejection rejection) {
+        ByteBuf body =
+                ByteBufUtil.writeAscii(channel.alloc(), rejection.status().reasonPhrase() + "\n");
+        FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, rejection.status(), body);
         response.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")
                 .set(HttpHeaderNames.CONTENT_LENGTH, body.readableBytes())

@@ -39,40 +39,40 @@ final class RequestCheck {
      * @param status for the client
      * @param reason for the log
      */
-    record Refusal(HttpResponseStatus status, String reason) {}
+    record Rejection(HttpResponseStatus status, String reason) {}
 
     /** Returns why the request is rejected; null if it is valid. */
     @Nullable
-    Refusal refusalOf(FullHttpRequest request, boolean encrypted, boolean takesLeafNodes) {
+    Rejection rejectionOf(FullHttpRequest request, boolean encrypted, boolean takesLeafNodes) {
         if (request.decoderResult().isFailure()) {
             return unreadable(request.decoderResult().cause());
         }
         if (!request.method().equals(HttpMethod.GET)) {
-            return new Refusal(HttpResponseStatus.METHOD_NOT_ALLOWED, "request method must be GET");
+            return new Rejection(HttpResponseStatus.METHOD_NOT_ALLOWED, "request method must be GET");
         }
         HttpHeaders headers = request.headers();
         String problem = problemOf(headers);
         if (problem != null) {
-            return new Refusal(HttpResponseStatus.BAD_REQUEST, problem);
+            return new Rejection(HttpResponseStatus.BAD_REQUEST, problem);
         }
         String path = pathOf(request.uri());
         if (path.endsWith("/mqtt")) {
-            return new Refusal(HttpResponseStatus.NOT_FOUND, "mqtt websocket endpoint not enabled");
+            return new Rejection(HttpResponseStatus.NOT_FOUND, "mqtt websocket endpoint not enabled");
         }
         if (isOfLeafNode(request) && !takesLeafNodes) {
-            return new Refusal(HttpResponseStatus.NOT_FOUND, "not configured to accept leaf node connections");
+            return new Rejection(HttpResponseStatus.NOT_FOUND, "not configured to accept leaf node connections");
         }
         String foreign = problemOfOrigin(headers, encrypted);
-        return foreign == null ? null : new Refusal(HttpResponseStatus.FORBIDDEN, "origin not allowed: " + foreign);
+        return foreign == null ? null : new Rejection(HttpResponseStatus.FORBIDDEN, "origin not allowed: " + foreign);
     }
 
-    private static Refusal unreadable(Throwable cause) {
+    private static Rejection unreadable(Throwable cause) {
         if (cause instanceof TooLongHttpHeaderException) {
-            return new Refusal(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, "the headers are too long");
+            return new Rejection(HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, "the headers are too long");
         }
         return cause instanceof TooLongHttpLineException
-                ? new Refusal(HttpResponseStatus.REQUEST_URI_TOO_LONG, "the request line is too long")
-                : new Refusal(HttpResponseStatus.BAD_REQUEST, "not an HTTP request");
+                ? new Rejection(HttpResponseStatus.REQUEST_URI_TOO_LONG, "the request line is too long")
+                : new Rejection(HttpResponseStatus.BAD_REQUEST, "not an HTTP request");
     }
 
     /** Whether the request comes from a leaf node. */

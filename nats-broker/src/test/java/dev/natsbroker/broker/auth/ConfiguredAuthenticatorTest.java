@@ -200,7 +200,7 @@ class ConfiguredAuthenticatorTest {
         }
 
         @Test
-        void shouldRefuseUnknownUser() {
+        void shouldRejectUnknownUser() {
             assertThatThrownBy(() -> users("z", UserOptions.of("a", "x")))
                     .hasMessage("no_auth_user: \"z\" not present as user or nkey in authorization block or account"
                             + " configuration");

@@ -90,7 +90,7 @@ class CurveKeyTest {
     }
 
     @Test
-    void shouldRefuseKeysThatNobodyCanHave() {
+    void shouldRejectKeysThatNobodyCanHave() {
         String zero = NKey.ofPublicBytes(NKey.Type.CURVE, new byte[32]).publicKey();
         String user = NKey.randomPublicKey(NKey.Type.USER, RANDOM);
 

@@ -37,7 +37,7 @@ class Ed25519Test {
     }
 
     @Test
-    void shouldRefuseWhenAnyBitIsChanged() {
+    void shouldRejectWhenAnyBitIsChanged() {
         for (byte[] part : List.of(key, data, signature)) {
             for (int bit = 0; bit < part.length * 8; bit++) {
                 part[bit / 8] ^= (byte) (1 << (bit % 8));
@@ -49,13 +49,13 @@ class Ed25519Test {
     }
 
     @Test
-    void shouldRefuseSignaturesOfAnotherLengthOrOfZeros() {
+    void shouldRejectSignaturesOfAnotherLengthOrOfZeros() {
         assertThat(List.of(new byte[0], new byte[64], Arrays.copyOf(signature, 63), Arrays.copyOf(signature, 65)))
                 .noneMatch(wrong -> Ed25519.verify(key, data, wrong));
     }
 
     @Test
-    void shouldRefuseASignatureThatIsNotReduced() {
+    void shouldRejectASignatureThatIsNotReduced() {
         BigInteger rest = GROUP_ORDER;
         for (int i = 32; i < 64; i++) {
             rest = rest.add(BigInteger.valueOf(signature[i] & 0xff));
@@ -67,7 +67,7 @@ class Ed25519Test {
     }
 
     @Test
-    void shouldRefuseAKeyThatIsNotReduced() {
+    void shouldRejectAKeyThatIsNotReduced() {
         byte[] primePlusOne = new byte[32];
         Arrays.fill(primePlusOne, (byte) 0xff);
         primePlusOne[0] = (byte) 0xee;

@@ -52,7 +52,7 @@ class NKeyTest {
     }
 
     @Test
-    void shouldRefuseForeignOrDamagedSignature() {
+    void shouldRejectForeignOrDamagedSignature() {
         NKey key = NKey.generate(NKey.Type.USER, random);
         byte[] signature = key.sign(NONCE);
         byte[] damaged = signature.clone();
@@ -68,7 +68,7 @@ class NKeyTest {
     }
 
     @Test
-    void shouldRefuseSignatureOfKeyThatIsNoPointOfTheCurve() {
+    void shouldRejectSignatureOfKeyThatIsNoPointOfTheCurve() {
         for (int i = 0; i < 20; i++) {
             String text = NKey.randomPublicKey(NKey.Type.USER, random);
             assertThat(NKey.ofPublicKey(text).verify(NONCE, new byte[64])).isFalse();
@@ -101,7 +101,7 @@ class NKeyTest {
                 "UDXU4RCSJNZOIQHZNWXHXORDPRTGNJAHAHFRGZNEEJCPQTT2M7NLCN!4",
                 SEED
             })
-    void shouldRefuseTextThatIsNoPublicKey(String text) {
+    void shouldRejectTextThatIsNoPublicKey(String text) {
         assertThat(NKey.isPublicKey(NKey.Type.USER, text)).isFalse();
         assertThatThrownBy(() -> NKey.ofPublicKey(text))
                 .isInstanceOf(InvalidNKeyException.class)
@@ -110,7 +110,7 @@ class NKeyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", PUBLIC, "SUACSSL3UAHUDXKFSNVUZRF5UHPMWZ6BFDTJ7M6USDXIEDNPPQYYYCU3VA"})
-    void shouldRefuseTextThatIsNoSeedWithoutShowingIt(String text) {
+    void shouldRejectTextThatIsNoSeedWithoutShowingIt(String text) {
         assertThatThrownBy(() -> NKey.ofSeed(text))
                 .isInstanceOf(InvalidNKeyException.class)
                 .hasMessageContaining("not an NKey seed")

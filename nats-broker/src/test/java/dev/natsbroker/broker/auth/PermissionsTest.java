@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PermissionsTest {
 
     @Test
-    void shouldRefuseMoreThanTheUserMayNot() {
+    void shouldRejectMoreThanTheUserMayNot() {
         PermissionOptions refused =
                 new PermissionOptions(SubjectRules.deny("foo.b"), SubjectRules.deny("secret"), null);
         Permissions granted = publish(new SubjectRules(List.of("foo.*"), List.of("foo.x")));
@@ -158,16 +158,16 @@ class PermissionsTest {
     }
 
     @Test
-    void shouldRefuseBadEntries() {
-        refuse("subject \"a..b\" is not a valid subject", publishRules("a..b"));
-        refuse("subject \"a q\" is not a valid subject", publishRules("a q"));
-        refuse("subject \"a b c\" is not a valid subject", subscribeRules("a b c"));
-        refuse("subject \"a.\" is not a valid subject", subscribeRules("a."));
-        refuse("queue \"q..x\" is not a valid queue", subscribeRules("a q..x"));
-        refuse("subject \"\" is not a valid subject", subscribeRules(""));
+    void shouldRejectBadEntries() {
+        reject("subject \"a..b\" is not a valid subject", publishRules("a..b"));
+        reject("subject \"a q\" is not a valid subject", publishRules("a q"));
+        reject("subject \"a b c\" is not a valid subject", subscribeRules("a b c"));
+        reject("subject \"a.\" is not a valid subject", subscribeRules("a."));
+        reject("queue \"q..x\" is not a valid queue", subscribeRules("a q..x"));
+        reject("subject \"\" is not a valid subject", subscribeRules(""));
     }
 
-    private static void refuse(String message, PermissionOptions options) {
+    private static void reject(String message, PermissionOptions options) {
         assertThatThrownBy(() -> Permissions.of(options))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(message);

@@ -53,20 +53,22 @@ class TrustedProxyReloadTest {
 
     @Test
     void shouldTurnAwayTheClientsOfAProxyThatIsNoLongerTrusted() {
-        assertRefusal(reload(admission(false, PROXY), PROXY, admission(false)), AuthResult.Refusal.PROXY_NOT_TRUSTED);
+        assertRejection(
+                reload(admission(false, PROXY), PROXY, admission(false)), AuthResult.Rejection.PROXY_NOT_TRUSTED);
     }
 
     @Test
     void shouldTurnAwayAClientWithoutAProxyWhenItsUserNeedsOne() {
         assertThat(reload(admission(false, PROXY), null, admission(false, PROXY)))
                 .isInstanceOf(AuthResult.Accepted.class);
-        assertRefusal(reload(admission(false, PROXY), null, admission(true, PROXY)), AuthResult.Refusal.PROXY_REQUIRED);
+        assertRejection(
+                reload(admission(false, PROXY), null, admission(true, PROXY)), AuthResult.Rejection.PROXY_REQUIRED);
     }
 
-    private static void assertRefusal(AuthResult result, AuthResult.Refusal refusal) {
+    private static void assertRejection(AuthResult result, AuthResult.Rejection rejection) {
         assertThat(result)
                 .isInstanceOfSatisfying(
                         AuthResult.Rejected.class,
-                        rejected -> assertThat(rejected.refusal()).isEqualTo(refusal));
+                        rejected -> assertThat(rejected.rejection()).isEqualTo(rejection));
     }
 }

@@ -306,7 +306,7 @@ class JnatsConsumersTest extends JetStreamClientTests {
     }
 
     @Test
-    void shouldRefuseBadConfigurations() {
+    void shouldRejectBadConfigurations() {
         checkError(
                 10059,
                 () -> jsm.createConsumer(

@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
 class JnatsLoginTest {
     /** The client looks at the reason of a refusal only when this time is over, so it is short. */
-    private static final Duration REFUSAL = Duration.ofMillis(800);
+    private static final Duration REJECTION = Duration.ofMillis(800);
 
     @Test
     void shouldLoginWithUserAndPassword() throws Exception {
         try (NatsBroker broker = Brokers.start("authorization { user: joe, password: secret }")) {
             checkServed(Brokers.options(broker).userInfo("joe", "secret").build());
-            checkRefused(Brokers.options(broker).userInfo("joe", "wrong"));
-            checkRefused(Brokers.options(broker));
+            checkRejected(Brokers.options(broker).userInfo("joe", "wrong"));
+            checkRejected(Brokers.options(broker));
         }
     }
 
@@ -38,7 +38,7 @@ class JnatsLoginTest {
     void shouldLoginWithAToken() throws Exception {
         try (NatsBroker broker = Brokers.start("authorization { token: s3cr3t }")) {
             checkServed(Brokers.options(broker).token("s3cr3t".toCharArray()).build());
-            checkRefused(Brokers.options(broker).token("wrong".toCharArray()));
+            checkRejected(Brokers.options(broker).token("wrong".toCharArray()));
         }
     }
 
@@ -51,7 +51,7 @@ class JnatsLoginTest {
             checkServed(Brokers.options(broker)
                     .authHandler(Nats.staticCredentials(null, key.getSeed()))
                     .build());
-            checkRefused(Brokers.options(broker).authHandler(Nats.staticCredentials(null, other.getSeed())));
+            checkRejected(Brokers.options(broker).authHandler(Nats.staticCredentials(null, other.getSeed())));
         }
     }
 
@@ -99,7 +99,7 @@ class JnatsLoginTest {
                     .build());
             assertThatThrownBy(() -> Nats.connect(Brokers.options(broker)
                             .sslContext(TlsFiles.client(null))
-                            .connectionTimeout(REFUSAL)
+                            .connectionTimeout(REJECTION)
                             .noReconnect()
                             .build()))
                     .isInstanceOf(Exception.class);
@@ -123,8 +123,8 @@ class JnatsLoginTest {
         assertThat(subscription.nextMessage(Await.LIMIT)).isNotNull();
     }
 
-    private static void checkRefused(Options.Builder builder) {
-        Options options = builder.connectionTimeout(REFUSAL).build();
+    private static void checkRejected(Options.Builder builder) {
+        Options options = builder.connectionTimeout(REJECTION).build();
         Await.until("a refusal that the client has read in time", () -> {
             Throwable failure = catchThrowable(() -> Nats.connect(options));
             assertThat(failure).isInstanceOf(IOException.class);

@@ -246,7 +246,7 @@ class JnatsPullTest extends JetStreamClientTests {
     }
 
     @Test
-    void shouldDeliverAgainWhatWasRefused() throws Exception {
+    void shouldDeliverAgainWhatWasRejected() throws Exception {
         ConsumerContext consumer = durable(stream("NAK", 1));
 
         consumer.next(Await.LIMIT).nak();

@@ -312,7 +312,7 @@ class JnatsStreamsTest extends JetStreamClientTests {
     }
 
     @Test
-    void shouldRefuseWhatIsTooMuch() throws Exception {
+    void shouldRejectWhatIsTooMuch() throws Exception {
         jsm.addStream(stream("FULL")
                 .maxMessages(2)
                 .discardPolicy(DiscardPolicy.New)

@@ -250,7 +250,7 @@ class JnatsTest {
     }
 
     @Test
-    void shouldRefuseTooLargePayloads() throws Exception {
+    void shouldRejectTooLargePayloads() throws Exception {
         try (Connection connection = Brokers.connect(broker)) {
             assertThat(connection.getMaxPayload()).isEqualTo(1 << 20);
             Subscription subscription = connection.subscribe("large");

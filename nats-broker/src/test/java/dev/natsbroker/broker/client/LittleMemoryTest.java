@@ -40,7 +40,7 @@ class LittleMemoryTest {
     private Path store;
 
     @Test
-    void shouldRefuseMessagesToMemoryStreamsBeforeTheHeapEnds() throws Exception {
+    void shouldRejectMessagesToMemoryStreamsBeforeTheHeapEnds() throws Exception {
         try (BrokerProcess broker = BrokerProcess.start(store, LITTLE);
                 Connection connection = Nats.connect(broker.uri())) {
             // given
@@ -55,9 +55,9 @@ class LittleMemoryTest {
 
             // when: large messages first, then small ones, which need more than their bytes
             JetStreamApiException large = catchThrowableOfType(
-                    JetStreamApiException.class, () -> publishUntilRefused(streams, new byte[900_000], 1));
+                    JetStreamApiException.class, () -> publishUntilRejected(streams, new byte[900_000], 1));
             JetStreamApiException small = catchThrowableOfType(
-                    JetStreamApiException.class, () -> publishUntilRefused(streams, new byte[1], 1_000));
+                    JetStreamApiException.class, () -> publishUntilRejected(streams, new byte[1], 1_000));
 
             // then
             assertThat(large.getApiErrorCode()).isEqualTo(10023);
@@ -67,7 +67,7 @@ class LittleMemoryTest {
         }
     }
 
-    private static void publishUntilRefused(JetStream streams, byte[] payload, int subjects) throws Exception {
+    private static void publishUntilRejected(JetStream streams, byte[] payload, int subjects) throws Exception {
         for (int i = 0; i < 1_000_000; i++) {
             streams.publish("m." + i % subjects, payload);
         }

@@ -50,7 +50,7 @@ class ClusterReloadTest {
     }
 
     @Test
-    void shouldRefuseAnotherPort() {
+    void shouldRejectAnotherPort() {
         assertThatThrownBy(() -> reload(cluster.get(0), options -> options.port(1)))
                 .hasMessageContaining("Cluster");
     }

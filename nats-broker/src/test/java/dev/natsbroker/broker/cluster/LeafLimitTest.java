@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** An account's limit of leaf nodes holds for all servers together. */
 class LeafLimitTest {
-    private static final String REFUSAL = "-ERR 'maximum account active leafnode connections exceeded'";
+    private static final String REJECTION = "-ERR 'maximum account active leafnode connections exceeded'";
     private static final String CONF = """
             leafnodes { listen: "127.0.0.1:-1" }
             accounts {
@@ -46,12 +46,12 @@ class LeafLimitTest {
     }
 
     @Test
-    void shouldRefuseOneMoreUntilAnotherHasLeft() {
+    void shouldRejectOneMoreUntilAnotherHasLeft() {
         NatsBroker hub = servers.start("H", CONF);
         try (RawClient first = knock(hub, "L", "a")) {
             first.readInfo();
             try (RawClient second = knock(hub, "M", "a")) {
-                assertThat(second.readUntilClosed()).isEqualTo(REFUSAL + "\r\n");
+                assertThat(second.readUntilClosed()).isEqualTo(REJECTION + "\r\n");
             }
             assertThat(admits(hub, "b")).isTrue();
         }

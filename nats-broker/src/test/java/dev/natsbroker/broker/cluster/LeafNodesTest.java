@@ -125,7 +125,7 @@ class LeafNodesTest {
     }
 
     @Test
-    void shouldRefuseALeafNodeThatNamesItselfLikeTheCluster() {
+    void shouldRejectALeafNodeThatNamesItselfLikeTheCluster() {
         try (TestCluster cluster = TestCluster.startWith(1, "", "leafnodes { listen: \"127.0.0.1:-1\" }");
                 RawClient leaf = RawClient.open(
                         Objects.requireNonNull(cluster.get(0).leafNodeUri()).getPort())) {

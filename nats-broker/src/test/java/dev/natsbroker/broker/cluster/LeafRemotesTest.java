@@ -73,7 +73,7 @@ class LeafRemotesTest {
     }
 
     @Test
-    void shouldRefuseAnotherNkey() {
+    void shouldRejectAnotherNkey() {
         NatsBroker hub = nkeyHub();
         leaf("L", hub, "nkey: " + STRANGER.seed());
 
@@ -88,7 +88,7 @@ class LeafRemotesTest {
     }
 
     @Test
-    void shouldRefuseACredentialsFileWithTheSeedOfAnotherUser(@TempDir Path folder) throws IOException {
+    void shouldRejectACredentialsFileWithTheSeedOfAnotherUser(@TempDir Path folder) throws IOException {
         NatsBroker hub = operatedHub();
         leaf("L", hub, credentials(folder, STRANGER));
 

@@ -48,7 +48,7 @@ class MappedCertificatesTest {
     }
 
     @Test
-    void shouldRefuseARouteThatOnlyClaimsTheUser() {
+    void shouldRejectARouteThatOnlyClaimsTheUser() {
         NatsBroker first = startCluster("other", "other");
 
         servers.awaitLog("Authorization Violation");
@@ -63,7 +63,7 @@ class MappedCertificatesTest {
     }
 
     @Test
-    void shouldRefuseAGatewayThatOnlyClaimsTheUser() {
+    void shouldRejectAGatewayThatOnlyClaimsTheUser() {
         NatsBroker first = servers.start("A", "gateway { name: GA\n" + fields("other") + "}");
         startGatewayTo(first, "other");
 

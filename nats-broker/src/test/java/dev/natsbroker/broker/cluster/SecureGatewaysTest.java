@@ -53,7 +53,7 @@ class SecureGatewaysTest {
     }
 
     @Test
-    void shouldRefuseACertificateOfAnotherAuthority() {
+    void shouldRejectACertificateOfAnotherAuthority() {
         NatsBroker first = start("GA", tls("peer"));
         start("GB", to(first, "") + tls("client"));
 
@@ -85,7 +85,7 @@ class SecureGatewaysTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "gate:wrong@", "other:secret@"})
-    void shouldRefuseOtherLogins(String login) {
+    void shouldRejectOtherLogins(String login) {
         NatsBroker first = start("GA", LOGIN);
         start("GB", to(first, login));
 

@@ -34,7 +34,7 @@ class AccountResolverOptionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "accounts.example/jwt/", "ftp://accounts.example/", "http:///jwt/", "http://[/"})
-    void shouldRefuseOtherAddresses(String url) {
+    void shouldRejectOtherAddresses(String url) {
         assertThatThrownBy(() -> load("\"URL(" + url + ")\""))
                 .hasMessageContaining(":1:0: a resolver of type URL needs an address such as"
                         + " URL(https://host/jwt/v1/accounts/), not \"" + url + '"');

@@ -71,7 +71,7 @@ class BrokerOptionsTest {
     }
 
     @Test
-    void shouldRefuseValuesOutOfRange() {
+    void shouldRejectValuesOutOfRange() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> BrokerOptions.builder().port(70_000).build())
                 .withMessage("port 70000 is out of range: use 1 to 65535, or -1 for a free port");

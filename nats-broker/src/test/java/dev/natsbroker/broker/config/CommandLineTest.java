@@ -97,7 +97,7 @@ class CommandLineTest {
                 "-t|FAIL|must specify [-c, --config] option to check configuration file syntax",
                 "-sl a=b=c=d|FAIL|invalid signal parameters: [c d]",
             })
-    void shouldRefuse(String line, Action action, String message) {
+    void shouldReject(String line, Action action, String message) {
         CommandLine commandLine = CommandLine.parse(line.split(" "));
 
         assertThat(commandLine.action()).isEqualTo(action);
@@ -255,7 +255,7 @@ class CommandLineTest {
                         + " tools",
                 "-p 70000|port 70000 is out of range: use 1 to 65535, or -1 for a free port",
             })
-    void shouldRefuseWhatCannotBeUsed(String line, String message) {
+    void shouldRejectWhatCannotBeUsed(String line, String message) {
         files.put("cert", "");
         files.put("key", "");
         String[] args = line.equals("-n") ? new String[] {"-n", "a b"} : line.split(" ");

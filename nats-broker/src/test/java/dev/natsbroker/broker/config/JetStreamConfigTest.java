@@ -220,7 +220,7 @@ class JetStreamConfigTest {
     }
 
     @Test
-    void shouldRefuseValuesOutOfRange() {
+    void shouldRejectValuesOutOfRange() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> JetStreamOptions.builder().domain("a.b").build())
                 .withMessage("invalid domain name: may not contain ., * or >");

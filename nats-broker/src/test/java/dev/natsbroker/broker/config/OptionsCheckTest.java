@@ -54,7 +54,7 @@ class OptionsCheckTest {
                 "client_advertise: 'a:b'|invalid ClientAdvertise value of a:b, err=strconv.Atoi: parsing \"b\": invalid"
                         + " syntax",
             })
-    void shouldRefuseContradiction(String config, String message) {
+    void shouldRejectContradiction(String config, String message) {
         BrokerOptions options = load(config.replace('\'', '"'));
 
         assertThatThrownBy(options::validate)

@@ -57,7 +57,7 @@ class OptionsDifferenceTest {
                 "lame_duck_grace_period: '1s'|LameDuckGracePeriod: old=10s, new=1s",
                 "feature_flags { b: true, a: false }|FeatureFlags: old=map[], new=map[a:false b:true]",
             })
-    void shouldRefuse(String wanted, String expected) {
+    void shouldReject(String wanted, String expected) {
         OptionsDifference difference = between("debug: false", wanted);
 
         assertThat(difference.refused()).startsWith("config reload not supported for " + expected);
@@ -198,7 +198,7 @@ class OptionsDifferenceTest {
                 "max_buffered_size: 5|StreamMaxBufferedSize: old=134217728, new=5",
                 "enabled: false|JetStream: old=true, new=false",
             })
-    void shouldRefuseForJetStream(String field, String expected) {
+    void shouldRejectForJetStream(String field, String expected) {
         String store = field.startsWith("store") ? "" : "store_dir: s, ";
         OptionsDifference difference = between(
                 "jetstream { store_dir: s, max_mem: 1G, max_file: 1G }",

@@ -30,7 +30,7 @@ class SharingCheckTest {
                 "{service:x.y},{service:x.y,accounts:[C]} | {service:{account:A,subject:x.y}} | Error adding service import \"x.y\": service import not authorized",
                 "{service:x} | {service:{account:C,subject:z},to:x} | Error adding service import \"z\": import forms a cycle",
             })
-    void shouldRefuse(String exports, String imports, String problem) {
+    void shouldReject(String exports, String imports, String problem) {
         BrokerOptions options = options(exports, imports);
 
         assertThatThrownBy(options::validate)

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class UnsupportedOptionsTest {
     @Test
-    void shouldRefuseATransportThatIsNotThere() {
+    void shouldRejectATransportThatIsNotThere() {
         BrokerOptions options = BrokerOptions.builder()
                 .engine(engine -> engine.transport(EngineOptions.Transport.IO_URING))
                 .build();

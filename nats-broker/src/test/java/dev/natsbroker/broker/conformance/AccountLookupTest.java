@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 /** How resolvers ask for accounts, and their limits. A client of the system account plays the other servers. */
 class AccountLookupTest {
     private static final String LOOKUPS = "$SYS.REQ.ACCOUNT.*.CLAIMS.LOOKUP";
-    private static final String REFUSED = "-ERR 'Authorization Violation'\r\n";
+    private static final String REJECTED = "-ERR 'Authorization Violation'\r\n";
     private static final NKey A = Tokens.key(NKey.Type.ACCOUNT);
     private static final NKey B = Tokens.key(NKey.Type.ACCOUNT);
     private static final NKey C = Tokens.key(NKey.Type.ACCOUNT);
@@ -77,8 +77,8 @@ class AccountLookupTest {
         Files.writeString(folder.resolve(B.publicKey() + ".jwt.deleted"), token(B));
         try (OperatedServer operated = start("type: full")) {
             knockAndAnswer(operated, A, Tokens.account(Tokens.key(NKey.Type.OPERATOR), A, "", ""))
-                    .expect(REFUSED);
-            knockAndAnswer(operated, B, token(B)).expect(REFUSED);
+                    .expect(REJECTED);
+            knockAndAnswer(operated, B, token(B)).expect(REJECTED);
 
             assertThat(listed(operated)).doesNotContain(A.publicKey(), B.publicKey());
         }
@@ -103,12 +103,12 @@ class AccountLookupTest {
 
             operated.server().advance(Duration.ofMillis(300));
 
-            client.expect(REFUSED);
+            client.expect(REJECTED);
         }
     }
 
     @Test
-    void shouldRefuseNewAccountsBeyondTheLimit() {
+    void shouldRejectNewAccountsBeyondTheLimit() {
         try (OperatedServer operated = start("type: full, limit: 2")) {
             operated.push(A, "");
 

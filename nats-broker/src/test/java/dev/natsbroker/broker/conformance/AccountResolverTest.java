@@ -143,7 +143,7 @@ class AccountResolverTest {
                 "'limits':{'conn':[1]}",
                 "'exports':[{'subject':'x','type':'stream','token_req':{}}]"
             })
-    void shouldRefuseWronglyNestedClaims(String claims) {
+    void shouldRejectWronglyNestedClaims(String claims) {
         JsonNode answer = ask("CLAIMS.UPDATE", Tokens.account(OPERATOR, A, "", claims));
 
         assertThat(answer.at("/error/code").asInt(0)).as("%s", answer).isEqualTo(500);
@@ -151,7 +151,7 @@ class AccountResolverTest {
     }
 
     @Test
-    void shouldRefuseClaimsThatAreNestedTooDeeply() {
+    void shouldRejectClaimsThatAreNestedTooDeeply() {
         String claims = "'more':" + "[".repeat(300_000) + "]".repeat(300_000);
 
         JsonNode answer = ask("CLAIMS.UPDATE", Tokens.account(OPERATOR, A, "", claims));
@@ -161,7 +161,7 @@ class AccountResolverTest {
     }
 
     @Test
-    void shouldRefuseAHugeToken() {
+    void shouldRejectAHugeToken() {
         String token = Tokens.account(OPERATOR, A, "", "'tags':['" + "x".repeat(1 << 20) + "']");
 
         JsonNode answer = ask("CLAIMS.UPDATE", token);
@@ -177,7 +177,7 @@ class AccountResolverTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNoToken() {
+    void shouldRejectWhatIsNoToken() {
         JsonNode answer = ask("CLAIMS.UPDATE", "nonsense");
 
         assertThat(answer.path("error"))

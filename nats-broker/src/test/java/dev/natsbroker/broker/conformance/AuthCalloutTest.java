@@ -153,12 +153,12 @@ class AuthCalloutTest {
 
     @Test
     void shouldTellTheServiceWhyItsAnswerLetNobodyIn() {
-        int refusals = service.listen("$SYS.ACCOUNT.CLIENT.AUTH.ERR");
+        int rejections = service.listen("$SYS.ACCOUNT.CLIENT.AUTH.ERR");
         try (RawClient client = connect("alice")) {
             answer(ISSUER, "NOPE", "");
 
             client.expect("-ERR 'Authorization Violation'\r\n");
-            assertThat(service.next(refusals).payload())
+            assertThat(service.next(rejections).payload())
                     .contains("alice", "NOPE")
                     .doesNotContain("secret");
         }

@@ -165,7 +165,7 @@ class CalloutLoginTest {
         JetStreamWire auth = as("auth", "auth");
         int connects = admin.listen("$SYS.ACCOUNT.APP.CONNECT");
         int disconnects = admin.listen("$SYS.ACCOUNT.APP.DISCONNECT");
-        int refusals = auth.listen("$SYS.ACCOUNT.CLIENT.AUTH.ERR");
+        int rejections = auth.listen("$SYS.ACCOUNT.CLIENT.AUTH.ERR");
 
         try (LoginPeer leaf = LoginPeer.open(server, Port.LEAF, false)) {
             assertThat(leaf.logIn(ALICE)).isEqualTo("APP");
@@ -173,7 +173,7 @@ class CalloutLoginTest {
         service.decide(request -> null);
         assertThat(open(Port.LEAF).logIn(ALICE)).isNull();
 
-        assertThat(Stream.of(admin.next(connects), admin.next(disconnects), auth.next(refusals))
+        assertThat(Stream.of(admin.next(connects), admin.next(disconnects), auth.next(rejections))
                         .map(event -> event.json().path("client")))
                 .extracting(client -> client.path("kind").asString() + " "
                         + client.path("user").asString() + " "

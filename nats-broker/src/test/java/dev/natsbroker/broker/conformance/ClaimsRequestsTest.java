@@ -27,7 +27,7 @@ class ClaimsRequestsTest {
         return type.equals("MEMORY") ? "resolver: MEMORY" : "resolver { type: " + type + ", dir: \"" + folder + "\" }";
     }
 
-    private static String refusal(JsonNode answer) {
+    private static String rejection(JsonNode answer) {
         return answer.at("/error/description").asString("");
     }
 
@@ -46,7 +46,7 @@ class ClaimsRequestsTest {
                     .ask(subject.formatted(ACCOUNT.publicKey()), token)
                     .json();
 
-            assertThat(refusal(wrong)).endsWith("subject does not match jwt content");
+            assertThat(rejection(wrong)).endsWith("subject does not match jwt content");
             assertThat(right.at("/data/message").asString("")).startsWith("jwt updated");
             client.expect("-ERR 'User Authentication Revoked'\r\n");
         }
@@ -116,12 +116,13 @@ class ClaimsRequestsTest {
         try (OperatedServer operated = new OperatedServer(full(folder))) {
             operated.push(ACCOUNT, "");
 
-            assertThat(refusal(operated.delete(stranger, stranger, ACCOUNT.publicKey())))
+            assertThat(rejection(operated.delete(stranger, stranger, ACCOUNT.publicKey())))
                     .isEqualTo("delete accounts request by " + stranger.publicKey() + " failed - not trusted");
-            assertThat(refusal(operated.delete(OPERATOR, stranger, ACCOUNT.publicKey())))
+            assertThat(rejection(operated.delete(OPERATOR, stranger, ACCOUNT.publicKey())))
                     .endsWith("not self signed");
-            assertThat(refusal(operated.delete(OPERATOR, OPERATOR, "nonsense"))).endsWith("malformed request");
-            assertThat(refusal(operated.delete(OPERATOR, OPERATOR, SYSTEM.publicKey())))
+            assertThat(rejection(operated.delete(OPERATOR, OPERATOR, "nonsense")))
+                    .endsWith("malformed request");
+            assertThat(rejection(operated.delete(OPERATOR, OPERATOR, SYSTEM.publicKey())))
                     .endsWith("not allowed to delete system account");
             operated.logIn(ACCOUNT);
         }
@@ -130,7 +131,7 @@ class ClaimsRequestsTest {
     @Test
     void shouldDeleteNothingUnlessThatIsEnabled() {
         try (OperatedServer operated = new OperatedServer(resolver("full"))) {
-            assertThat(refusal(operated.delete(OPERATOR, OPERATOR, ACCOUNT.publicKey())))
+            assertThat(rejection(operated.delete(OPERATOR, OPERATOR, ACCOUNT.publicKey())))
                     .endsWith("delete must be enabled in server config");
         }
     }
@@ -139,7 +140,7 @@ class ClaimsRequestsTest {
     void shouldNotPretendToDeleteAPreloadedAccount() {
         assumeFalse(TestServer.isReference(), "nats-server deletes it until its next start");
         try (OperatedServer operated = new OperatedServer(full(folder), ACCOUNT)) {
-            assertThat(refusal(operated.delete(OPERATOR, OPERATOR, ACCOUNT.publicKey())))
+            assertThat(rejection(operated.delete(OPERATOR, OPERATOR, ACCOUNT.publicKey())))
                     .contains("resolver_preload");
         }
     }

@@ -121,7 +121,7 @@ class ConnectTest {
 
     @ParameterizedTest
     @CsvSource({"2", "-1", "100", "4294967296"})
-    void shouldRefuseAnUnknownProtocol(long protocol) {
+    void shouldRejectAnUnknownProtocol(long protocol) {
         try (RawClient client = RawClient.dial(server.port())) {
             long id = client.readInfo().path("client_id").asLong();
 
@@ -133,7 +133,7 @@ class ConnectTest {
     }
 
     @Test
-    void shouldRefuseNoRespondersWithoutHeaders() {
+    void shouldRejectNoRespondersWithoutHeaders() {
         try (RawClient client = RawClient.dial(server.port())) {
             long id = client.readInfo().path("client_id").asLong();
 
@@ -146,7 +146,7 @@ class ConnectTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\"account\":\"A\"", "\"new_account\":true", "\"account\":\"$G\",\"new_account\":false"})
-    void shouldRefuseToChooseAnAccount(String fields) {
+    void shouldRejectToChooseAnAccount(String fields) {
         try (RawClient client = RawClient.dial(server.port())) {
             long id = client.readInfo().path("client_id").asLong();
 

@@ -32,7 +32,7 @@ class ConsumerAnswersTest extends JetStreamConformance {
     }
 
     @Test
-    void shouldRefuseToUnpinAGroupWithAnInvalidName() {
+    void shouldRejectToUnpinAGroupWithAnInvalidName() {
         js.stream("PINNED", "");
         js.consumer("PINNED", "c", "'priority_policy':'pinned_client','priority_groups':['A']");
 

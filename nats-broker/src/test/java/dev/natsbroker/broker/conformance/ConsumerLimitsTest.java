@@ -64,7 +64,7 @@ class ConsumerLimitsTest {
     }
 
     @Test
-    void shouldRefuseAStreamThatAllowsMoreThanItsAccount() {
+    void shouldRejectAStreamThatAllowsMoreThanItsAccount() {
         start("max_consumers: 3");
         js.stream("A", "'max_consumers':3");
 

@@ -49,14 +49,14 @@ class DefaultSentinelTest {
 
     @ParameterizedTest
     @CsvSource({"nonsense, default sentinel JWT not valid", "signed, default sentinel must be a bearer token"})
-    void shouldRefuseAUserThatNobodyCouldBe(String sentinel, String message) {
+    void shouldRejectAUserThatNobodyCouldBe(String sentinel, String message) {
         String token = sentinel.equals("signed") ? Tokens.user(ACCOUNT, USER, "", "") : sentinel;
 
         assertThatThrownBy(() -> start(token)).hasMessageContaining(message);
     }
 
     @Test
-    void shouldRefuseItWithoutOperators() {
+    void shouldRejectItWithoutOperators() {
         assertThatThrownBy(() -> TestServer.start("default_sentinel: " + BEARER))
                 .hasMessageContaining("default sentinel requires operators and accounts");
     }

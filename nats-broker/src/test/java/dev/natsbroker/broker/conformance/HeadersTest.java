@@ -102,7 +102,7 @@ class HeadersTest {
     }
 
     @Test
-    void shouldRefuseHeadersWhereTheyAreTurnedOff() {
+    void shouldRejectHeadersWhereTheyAreTurnedOff() {
         try (TestServer without = TestServer.start("no_header_support: true");
                 RawClient client = RawClient.dial(without.port())) {
             assertThat(client.readInfo().path("headers")).hasToString("false");
@@ -112,7 +112,7 @@ class HeadersTest {
     }
 
     @Test
-    void shouldRefuseNoRespondersWhereHeadersAreTurnedOff() {
+    void shouldRejectNoRespondersWhereHeadersAreTurnedOff() {
         try (TestServer without = TestServer.start("no_header_support: true");
                 RawClient client = without.connect("\"headers\":true", "\"no_responders\":true")) {
             client.expect("-ERR 'no responders requires headers support'\r\n").expectClosed();

@@ -67,7 +67,7 @@ class InvalidClaimsTest {
     }
 
     @Test
-    void shouldRefuseInvalidClaimsAndKeepTheAccount() {
+    void shouldRejectInvalidClaimsAndKeepTheAccount() {
         try (OperatedServer operated = new OperatedServer(full(folder), ACCOUNT)) {
             assertThat(INVALID).allSatisfy(claims -> {
                 JsonNode error = answerTo(operated, claims + ",'revocations':{'*':" + Tokens.SIGNED + "}")

@@ -27,7 +27,7 @@ class JetStreamApiTest extends JetStreamConformance {
     }
 
     @Test
-    void shouldRefuseUnknownFieldsAlsoLimitInPagedRequests() {
+    void shouldRejectUnknownFieldsAlsoLimitInPagedRequests() {
         // given
         String unknown = "\"code\":400,\"err_code\":10025,\"description\":\"invalid JSON: json: unknown field ";
 
@@ -153,7 +153,7 @@ class JetStreamApiTest extends JetStreamConformance {
     }
 
     @Test
-    void shouldRefuseAnEmptyCompression() {
+    void shouldRejectAnEmptyCompression() {
         // when
         String answer = js.api("STREAM.CREATE.A33", "{'name':'A33','compression':''}");
 
@@ -193,7 +193,7 @@ class JetStreamApiTest extends JetStreamConformance {
     }
 
     @Test
-    void shouldRefuseToDeleteMissingMessagesByStorageAndPosition() {
+    void shouldRejectToDeleteMissingMessagesByStorageAndPosition() {
         // given
         js.stream("A70M", "");
         js.stream("A70F", "'storage':'file'");
@@ -268,7 +268,7 @@ class JetStreamApiTest extends JetStreamConformance {
             CONSUMER.CREATE.RS.C         | RS | 'durable_name':'D','num_replicas':3                    | 10017
             CONSUMER.CREATE.RS.C         | RS | 'name':'C','num_replicas':-1                           | 10133
             """)
-    void shouldRefuseReplicasOfConsumersWithoutACluster(String api, String stream, String config, int code) {
+    void shouldRejectReplicasOfConsumersWithoutACluster(String api, String stream, String config, int code) {
         js.api("STREAM.CREATE.RS", "{'name':'RS','subjects':['RS.>'],'storage':'memory'}");
 
         String answer =

@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 class JetStreamConsumerTest extends JetStreamConformance {
     private static final String WINDOW_HALF = "x".repeat(600_000);
 
-    private String refusal(String stream, String fields) {
+    private String rejection(String stream, String fields) {
         JsonNode error = js.apiJson(
                         "CONSUMER.CREATE." + stream + ".C",
                         "{'stream_name':'" + stream + "','config':{'durable_name':'C','ack_policy':'explicit'," + fields
@@ -78,7 +78,7 @@ class JetStreamConsumerTest extends JetStreamConformance {
         js.stream("C66", "");
 
         // when
-        String without = refusal("C66", "'deliver_policy':'last_per_subject'");
+        String without = rejection("C66", "'deliver_policy':'last_per_subject'");
         JsonNode with = js.consumer("C66", "C", "'deliver_policy':'last_per_subject','filter_subject':'>'");
 
         // then
@@ -94,8 +94,8 @@ class JetStreamConsumerTest extends JetStreamConformance {
         js.stream("C67", "");
 
         // when
-        String same = refusal("C67", "'filter_subjects':['C67.a','C67.a']");
-        String other = refusal("C67", "'filter_subjects':['C67.a','C67.b']");
+        String same = rejection("C67", "'filter_subjects':['C67.a','C67.a']");
+        String other = rejection("C67", "'filter_subjects':['C67.a','C67.b']");
 
         // then
         assertThat(same).isEqualTo("10138 consumer subject filters cannot overlap");

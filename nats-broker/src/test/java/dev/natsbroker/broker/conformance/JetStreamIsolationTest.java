@@ -154,19 +154,19 @@ class JetStreamIsolationTest {
                 "'subjects':['$NRG.x']",
                 "'subjects':['*.REQ.x']"
             })
-    void shouldRefuseAStreamThatNamesAPathOrOverlapsWithTheServersSubjects(String fields) {
+    void shouldRejectAStreamThatNamesAPathOrOverlapsWithTheServersSubjects(String fields) {
         assertThat(tenant.api("STREAM.CREATE.T", "{'name':'T'," + fields + "}")).contains("\"error\"");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"'name':'a/b'", "'durable_name':'a/b'", "'name':'a\\\\b'"})
-    void shouldRefuseAConsumerThatNamesAPath(String fields) {
+    void shouldRejectAConsumerThatNamesAPath(String fields) {
         assertThat(owner.api("CONSUMER.CREATE.S", "{'stream_name':'S','config':{" + fields + "}}"))
                 .contains("\"error\"");
     }
 
     @Test
-    void shouldRefuseARestoreUnderAnotherNameThanTheSubjectHas() {
+    void shouldRejectARestoreUnderAnotherNameThanTheSubjectHas() {
         assertThat(tenant.api("STREAM.RESTORE.T", "{'config':{'name':'U'}}")).contains("\"err_code\":10056");
     }
 

@@ -103,7 +103,7 @@ class JetStreamPublishTest extends JetStreamConformance {
     }
 
     @Test
-    void shouldRefuseTheExpectedSequenceZeroAfterAPurge() {
+    void shouldRejectTheExpectedSequenceZeroAfterAPurge() {
         // given
         js.stream("P17", "");
         js.publish("P17.a", "x");
@@ -133,7 +133,7 @@ class JetStreamPublishTest extends JetStreamConformance {
     }
 
     @Test
-    void shouldRefuseTheSubjectOfAnExpectedSequenceAlone() {
+    void shouldRejectTheSubjectOfAnExpectedSequenceAlone() {
         // given
         js.stream("P19", "");
 
@@ -182,7 +182,7 @@ class JetStreamPublishTest extends JetStreamConformance {
     }
 
     @Test
-    void shouldRefuseWithApiErrorAndNotWithNoRespondersWhenDiscardingNew() {
+    void shouldRejectWithApiErrorAndNotWithNoRespondersWhenDiscardingNew() {
         // given
         js.stream("P21", "'discard':'new','max_msgs':1");
         js.stream("Q21", "'discard':'new','max_bytes':100");

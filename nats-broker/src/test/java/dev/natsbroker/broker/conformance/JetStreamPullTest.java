@@ -151,7 +151,7 @@ class JetStreamPullTest extends JetStreamConformance {
     }
 
     @Test
-    void shouldRefuseOneTooManyButNotTellItToThoseWithHeartbeat() {
+    void shouldRejectOneTooManyButNotTellItToThoseWithHeartbeat() {
         // given
         js.stream("L57", "");
         js.consumer("L57", "C", "'max_waiting':1");

@@ -24,12 +24,12 @@ class KeptAccountsTest {
     @TempDir
     private Path folder;
 
-    private boolean isRefused;
+    private boolean isRejected;
 
     private StoredAccounts registry() {
         return new StoredAccounts(
                 Disk.system(), new ResolverOptions(folder.resolve("jwt"), true, false), 0, Map::of, () -> {
-                    if (isRefused) {
+                    if (isRejected) {
                         throw new IllegalArgumentException("cannot work with that");
                     }
                 });
@@ -41,7 +41,7 @@ class KeptAccountsTest {
         StoredAccounts registry = registry();
         String first = Tokens.account(OPERATOR, ACCOUNT, "", "");
         registry.update(null, first);
-        isRefused = true;
+        isRejected = true;
 
         // when
         assertThatThrownBy(() -> registry.update(null, Tokens.account(OPERATOR, ACCOUNT, "'exp':1", "")))

@@ -45,7 +45,7 @@ class LeafCalloutTest {
     }
 
     @Test
-    void shouldRefuseAJwtThatBelongsToNoAccount(@TempDir Path folder) {
+    void shouldRejectAJwtThatBelongsToNoAccount(@TempDir Path folder) {
         try (OperatedServer operated = new OperatedServer(full(folder) + "\nleafnodes { listen: \"127.0.0.1:-1\" }")) {
             NKey account = Tokens.key(NKey.Type.ACCOUNT);
             operated.push(

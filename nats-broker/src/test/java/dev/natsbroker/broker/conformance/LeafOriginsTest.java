@@ -35,7 +35,7 @@ class LeafOriginsTest {
             "version":"2.15.1"                     | leafnode has neither a cluster name nor a server name
             "name":"C1"                            | remote leafnode has same cluster name
             """)
-    void shouldRefuseALeafNode(String fields, String error) {
+    void shouldRejectALeafNode(String fields, String error) {
         try (LeafPeer leaf = LeafPeer.open(server)) {
             leaf.send("CONNECT {" + fields + "}\r\nPING\r\n");
 
@@ -44,7 +44,7 @@ class LeafOriginsTest {
     }
 
     @Test
-    void shouldRefuseANameThatWouldFillTheLinesOfRoutes() {
+    void shouldRejectANameThatWouldFillTheLinesOfRoutes() {
         try (LeafPeer leaf = LeafPeer.open(server).sendConnect("L", ",\"cluster\":\"" + "x".repeat(257) + "\"")) {
             assertThat(leaf.readUntilClosed())
                     .isEqualTo("-ERR 'cluster name cannot be longer than 256 characters'\r\n");
@@ -59,7 +59,7 @@ class LeafOriginsTest {
                 "\"server_name\":\"a b\"",
                 "\"server_name\":\"\""
             })
-    void shouldRefuseAServerThatItHasConnectedTo(String field) {
+    void shouldRejectAServerThatItHasConnectedTo(String field) {
         try (LeafPeer other = hub.greet("")) {
             other.send(hub.admission("," + field));
 

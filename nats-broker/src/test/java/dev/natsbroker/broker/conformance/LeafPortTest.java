@@ -39,7 +39,7 @@ class LeafPortTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"2.9.25", ""})
-    void shouldRefuseAnOlderVersion(String version) {
+    void shouldRejectAnOlderVersion(String version) {
         try (LeafPeer leaf = LeafPeer.open(server).sendConnect("L", ",\"version\":\"" + version + "\"")) {
             assertThat(leaf.readUntilClosed())
                     .endsWith("-ERR 'connection rejected since minimum version required is \"2.10.0\"'\r\n");

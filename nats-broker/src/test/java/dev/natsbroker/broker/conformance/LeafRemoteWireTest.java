@@ -119,7 +119,7 @@ class LeafRemoteWireTest {
             remote leafnode has same cluster name                            | 30
             Loop detected for leafnode account="AH"                          | 30
             """)
-    void shouldPauseAfterARefusal(String error, int seconds) {
+    void shouldPauseAfterARejection(String error, int seconds) {
         try (TestServer server = start("", "")) {
             try (LeafPeer hub = port.greet("")) {
                 hub.send("-ERR '" + error + "'\r\n").hangUp();

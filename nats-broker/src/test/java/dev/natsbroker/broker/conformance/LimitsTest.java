@@ -20,7 +20,7 @@ class LimitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PUB foo 11\r\n", "PUB foo re 999999999\r\n", "HPUB foo 1 11\r\n", "HPUB foo 11 11\r\n"})
-    void shouldRefuseALargerPayloadBeforeItArrives(String line) {
+    void shouldRejectALargerPayloadBeforeItArrives(String line) {
         try (TestServer server = TestServer.start("max_payload: 10");
                 RawClient client = RawClient.dial(server.port())) {
             long id = client.readInfo().path("client_id").asLong();
@@ -117,7 +117,7 @@ class LimitsTest {
     }
 
     @Test
-    void shouldRefuseASubscriptionTooManyAndStay() {
+    void shouldRejectASubscriptionTooManyAndStay() {
         try (TestServer server = TestServer.start("max_subscriptions: 2");
                 RawClient client = server.connect("\"verbose\":true")) {
             client.expect("+OK\r\n").send("SUB a 1\r\nSUB b 2\r\nSUB c 3\r\n");

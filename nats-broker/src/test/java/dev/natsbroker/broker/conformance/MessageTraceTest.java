@@ -138,7 +138,7 @@ class MessageTraceTest {
     }
 
     @Test
-    void shouldRefuseADestinationThatThePublisherMayNotPublishTo() {
+    void shouldRejectADestinationThatThePublisherMayNotPublishTo() {
         assertThat(limited.publish("own", "Nats-Trace-Dest: secret"))
                 .containsExactly("-ERR 'Permissions Violation for Publish to \"secret\"'");
         assertThat(publisher.received()).isEmpty();
@@ -254,7 +254,7 @@ class MessageTraceTest {
                 "{ dest: a, sampling: x } | Invalid trace destination sampling value \"x\"",
                 "{ to: a } | Unknown field \"to\""
             })
-    void shouldRefuseWrongOptions(String value, String error) {
+    void shouldRejectWrongOptions(String value, String error) {
         assertThatThrownBy(() -> TestServer.start("accounts { A { msg_trace: " + value + " } }"))
                 .hasMessageContaining(error);
     }

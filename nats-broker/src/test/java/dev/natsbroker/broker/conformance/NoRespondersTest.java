@@ -146,7 +146,7 @@ class NoRespondersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"_R_.x", "$JS.ACK.x"})
-    void shouldStaySilentWhenThePublishWasRefused(String reply) {
+    void shouldStaySilentWhenThePublishWasRejected(String reply) {
         try (RawClient client = server.connect(REQUESTER)) {
             client.send("SUB > 1\r\nPUB nobody " + reply + " 0\r\n\r\n");
 

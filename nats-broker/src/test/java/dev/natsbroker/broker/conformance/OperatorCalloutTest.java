@@ -114,8 +114,8 @@ class OperatorCalloutTest {
     }
 
     @Test
-    void shouldNameTheUserOfTheJwtInTheRequestAndInTheEventOfARefusal() {
-        int refusals = service.listen("$SYS.ACCOUNT.CLIENT.AUTH.ERR");
+    void shouldNameTheUserOfTheJwtInTheRequestAndInTheEventOfARejection() {
+        int rejections = service.listen("$SYS.ACCOUNT.CLIENT.AUTH.ERR");
         String entry = Tokens.user(ASKING, SENTINEL, "", BEARER + ",'tags':['team:a']");
         try (RawClient client = server.connect(jwt(entry))) {
             JetStreamWire.Message request = service.next(requests);
@@ -130,7 +130,7 @@ class OperatorCalloutTest {
                             "'error':'no'"));
             client.expect("-ERR 'Authorization Violation'\r\n");
 
-            JsonNode event = service.next(refusals).json();
+            JsonNode event = service.next(rejections).json();
             assertThat(event.path("reason").stringValue()).isEqualTo("Auth callout service returned an error: no");
             for (JsonNode shown : List.of(claims.at("/nats/client_info"), event.path("client"))) {
                 assertThat(shown.path("user").stringValue()).isEqualTo(SENTINEL.publicKey());

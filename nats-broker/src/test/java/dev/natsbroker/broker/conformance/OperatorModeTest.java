@@ -153,20 +153,20 @@ class OperatorModeTest {
             strings = {"'pub':[{'deny':['x']}]", "'pub':{'deny':[['x']]}", "'sub':{'deny':{'x':1}}", "'subs':{'max':1}"
             })
     void shouldTurnAwayWronglyNestedClaims(String claims) {
-        expectRefusalOfThisUserAlone(claims, "Authorization Violation");
+        expectRejectionOfThisUserAlone(claims, "Authorization Violation");
     }
 
     @Test
     void shouldTurnAwayClaimsThatAreNestedTooDeeply() {
-        expectRefusalOfThisUserAlone("'more':" + "[".repeat(10_001) + "]".repeat(10_001), "Authorization Violation");
+        expectRejectionOfThisUserAlone("'more':" + "[".repeat(10_001) + "]".repeat(10_001), "Authorization Violation");
     }
 
     @Test
     void shouldTurnAwayATokenThatIsLongerThanAControlLine() {
-        expectRefusalOfThisUserAlone("'tags':['" + "x".repeat(24 * 1024) + "']", "maximum control line exceeded");
+        expectRejectionOfThisUserAlone("'tags':['" + "x".repeat(24 * 1024) + "']", "maximum control line exceeded");
     }
 
-    private void expectRefusalOfThisUserAlone(String claims, String error) {
+    private void expectRejectionOfThisUserAlone(String claims, String error) {
         try (RawClient client = RawClient.open(server.port())) {
             client.sendConnect("\"jwt\":\"" + Tokens.user(A, USER, "", "'bearer_token':true," + claims) + "\"");
             assertThat(client.readLine()).isEqualTo("-ERR '" + error + "'");

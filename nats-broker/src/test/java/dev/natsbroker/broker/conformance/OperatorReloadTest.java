@@ -122,7 +122,7 @@ class OperatorReloadTest {
     }
 
     @Test
-    void shouldRefuseConfiguredAccountsBesideSignedOnes() {
+    void shouldRejectConfiguredAccountsBesideSignedOnes() {
         BrokerOptions both =
                 options("").toBuilder().account(AccountOptions.of("APP")).build();
 

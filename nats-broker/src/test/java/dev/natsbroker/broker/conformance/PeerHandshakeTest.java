@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What other servers may do before they have logged in, and what they cannot change afterwards. */
 class PeerHandshakeTest {
-    private static final String REFUSED = "-ERR 'Authorization Violation'\r\n";
+    private static final String REJECTED = "-ERR 'Authorization Violation'\r\n";
     private static final String LEAF_PORT = "leafnodes { listen: \"127.0.0.1:-1\" }";
     private static final NKey KEY = Tokens.key(NKey.Type.USER);
 
@@ -49,7 +49,7 @@ class PeerHandshakeTest {
         try (RawClient peer = RawClient.dial(port)) {
             peer.send(verb + " secret 0\r\n\r\n");
 
-            assertThat(peer.readUntilClosed()).endsWith(REFUSED);
+            assertThat(peer.readUntilClosed()).endsWith(REJECTED);
             assertThat(client.received()).isEmpty();
         }
     }
@@ -67,7 +67,7 @@ class PeerHandshakeTest {
         try (LeafPeer leaf = LeafPeer.open(server)) {
             leaf.send("INFO {\"compression\":\"off\"}\r\n" + operations + "\r\n");
 
-            assertThat(leaf.readUntilClosed()).endsWith(REFUSED);
+            assertThat(leaf.readUntilClosed()).endsWith(REJECTED);
             assertThat(client.received()).isEmpty();
         }
     }
@@ -79,7 +79,7 @@ class PeerHandshakeTest {
             leaf.send("INFO {\"compression\":\"off\",\"nonce\":\"chosen\"}\r\n")
                     .sendConnect("L", ",\"nkey\":\"" + KEY.publicKey() + "\",\"sig\":\"" + signature + '"');
 
-            assertThat(leaf.readUntilClosed()).endsWith(REFUSED);
+            assertThat(leaf.readUntilClosed()).endsWith(REJECTED);
         }
     }
 

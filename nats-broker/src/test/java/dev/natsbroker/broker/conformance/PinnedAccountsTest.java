@@ -53,7 +53,7 @@ class PinnedAccountsTest {
     }
 
     @Test
-    void shouldRefuseARouteForAnAccountThatIsNotPinned() {
+    void shouldRejectARouteForAnAccountThatIsNotPinned() {
         try (RoutePeer other = RoutePeer.open(server)) {
             other.sendConnect("B", "").sendInfo("B", only("AD"));
 

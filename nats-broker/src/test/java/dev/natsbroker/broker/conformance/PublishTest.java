@@ -116,7 +116,7 @@ class PublishTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"_GR_.x", "_GR_.abc.def", "$NRG.x", "$NRG.A.B"})
-    void shouldRefuseSubjectsThatAreNotForClients(String subject) {
+    void shouldRejectSubjectsThatAreNotForClients(String subject) {
         try (RawClient client = server.connect("\"verbose\":true");
                 RawClient other = server.connect()) {
             other.send("SUB > 1\r\n").expectSilenceUntilPong();
@@ -130,7 +130,7 @@ class PublishTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"_R_.x", "_R_.", "$JS.ACK.x", "$JS.ACK.a.b.c", "_GR_.x"})
-    void shouldRefuseRepliesThatAreNotForClients(String reply) {
+    void shouldRejectRepliesThatAreNotForClients(String reply) {
         try (RawClient client = server.connect("\"verbose\":true");
                 RawClient other = server.connect()) {
             other.send("SUB foo 1\r\n").expectSilenceUntilPong();

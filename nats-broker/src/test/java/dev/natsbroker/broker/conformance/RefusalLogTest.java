@@ -31,7 +31,7 @@ class RefusalLogTest {
     private final List<String> lines = new CopyOnWriteArrayList<>();
 
     @Test
-    void shouldSayWhyATokenWasRefused() {
+    void shouldSayWhyATokenWasRejected() {
         String token = Tokens.user(ACCOUNT, USER, "'exp':" + (Tokens.SIGNED + 1), "'bearer_token':true");
         try (NatsBroker broker = start(
                         "operator: " + Tokens.operator(OPERATOR, ""),
@@ -48,7 +48,7 @@ class RefusalLogTest {
     }
 
     @Test
-    void shouldSayWhyAServiceHasRefused() {
+    void shouldSayWhyAServiceHasRejected() {
         try (NatsBroker broker = start(
                         "authorization { users: [ { user: auth, password: auth } ]",
                         "auth_callout { issuer: " + ACCOUNT.publicKey() + ", auth_users: [ auth ] } }");
@@ -57,7 +57,7 @@ class RefusalLogTest {
             service.send("SUB $SYS.REQ.USER.AUTH 1\r\n").expectSilenceUntilPong();
             client.sendConnect("\"user\":\"alice\"", "\"pass\":\"" + SECRET + "\"");
 
-            refuseNextRequest(service, "alice is on leave");
+            rejectNextRequest(service, "alice is on leave");
 
             client.expect(VIOLATION).expectClosed();
         }
@@ -138,7 +138,7 @@ class RefusalLogTest {
                 .start();
     }
 
-    private static void refuseNextRequest(RawClient service, String why) {
+    private static void rejectNextRequest(RawClient service, String why) {
         String reply = service.readLine().split(" ", -1)[3];
         JsonNode claims = new JsonMapper()
                 .readTree(Base64.getUrlDecoder().decode(service.readLine().split("\\.", -1)[1]));

@@ -110,7 +110,7 @@ class RestoreLimitsTest {
         "memory, max_memory_store: 64KB, '', insufficient memory resources",
         "file, max_file_store: 64KB, '', insufficient storage resources"
     })
-    void shouldRefuseMoreBytesThanTheLimit(String storage, String ofServer, String ofAccount, String error) {
+    void shouldRejectMoreBytesThanTheLimit(String storage, String ofServer, String ofAccount, String error) {
         start(ofServer, ofAccount);
 
         assertThat(restore(storage, kibibytes(100))).contains(error);
@@ -118,7 +118,7 @@ class RestoreLimitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"memory", "file"})
-    void shouldGiveBackWhatARefusedRestoreHasTaken(String storage) {
+    void shouldGiveBackWhatARejectedRestoreHasTaken(String storage) {
         start("", "max_mem: 256KB, max_file: 256KB");
         assumeFalse(TestServer.isReference(), "nats-server keeps the beginning of the stream");
         assertThat(restore(storage, kibibytes(300))).contains("\"error\"");
@@ -154,7 +154,7 @@ class RestoreLimitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"100000", "9223372036854775807", "18446744073709551615"})
-    void shouldRefuseAnArchiveThatAnnouncesTooManyBytes(String bytes) {
+    void shouldRejectAnArchiveThatAnnouncesTooManyBytes(String bytes) {
         start("", "max_file: 64KB");
         ArchiveWriter archive = new ArchiveWriter();
         archive.add(ArchiveEntry.file(ArchiveEntry.STATE, 1, bytes("{'bytes':" + bytes + "}")));
@@ -179,7 +179,7 @@ class RestoreLimitsTest {
     }
 
     @Test
-    void shouldRefuseAMessageAboveMaxPayload() {
+    void shouldRejectAMessageAboveMaxPayload() {
         start("", "");
 
         assertThat(restore("memory", List.of(message(1, "S.a", (16 << 10) + 1))))
@@ -189,7 +189,7 @@ class RestoreLimitsTest {
     /** Deliveries carry the subject in a control line, also those to other servers. */
     @ParameterizedTest
     @ValueSource(strings = {"S.a b", "S.a\r\nPING", "S.a\tb", ""})
-    void shouldRefuseASubjectThatNobodyCouldPublishTo(String subject) {
+    void shouldRejectASubjectThatNobodyCouldPublishTo(String subject) {
         start("", "");
         assumeFalse(TestServer.isReference(), "nats-server does not check the subject");
 
@@ -216,7 +216,7 @@ class RestoreLimitsTest {
     }
 
     @Test
-    void shouldRefuseMoreConsumersThanTheLimit() {
+    void shouldRejectMoreConsumersThanTheLimit() {
         start("", "max_consumers: 1");
 
         assertThat(restore("file", List.of(consumer("a", ""), consumer("b", ""))))
@@ -225,7 +225,7 @@ class RestoreLimitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"../../../../../outside", "a/b", "a.b", "a b", "*"})
-    void shouldRefuseAConsumerWithAnInvalidName(String name) {
+    void shouldRejectAConsumerWithAnInvalidName(String name) {
         start("", "");
 
         assertThat(restore("file", List.of(consumer(name, "")))).contains("failed to add consumer");
@@ -233,7 +233,7 @@ class RestoreLimitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a b", "a\\r\\nPING", "a.*", "S.loop"})
-    void shouldRefuseAConsumerWithAnInvalidDeliverSubject(String subject) {
+    void shouldRejectAConsumerWithAnInvalidDeliverSubject(String subject) {
         start("", "");
 
         assertThat(restore("memory", List.of(consumer("a", ",'deliver_subject':'" + subject + "'"))))

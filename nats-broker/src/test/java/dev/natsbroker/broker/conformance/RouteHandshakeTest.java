@@ -86,7 +86,7 @@ class RouteHandshakeTest {
     }
 
     @Test
-    void shouldRefuseAConnectionBeyondThePool() {
+    void shouldRejectAConnectionBeyondThePool() {
         try (RoutePeer first = RoutePeer.join(server, "B", ",\"route_pool_size\":3");
                 RoutePeer other = RoutePeer.open(server)) {
             other.sendConnect("B", "").sendInfo("B", ",\"route_pool_size\":3,\"route_pool_idx\":7");

@@ -37,7 +37,7 @@ class RoutePermissionsTest {
     }
 
     @Test
-    void shouldRefuseAWrongPassword() {
+    void shouldRejectAWrongPassword() {
         try (RoutePeer peer = RoutePeer.open(server)) {
             peer.sendConnect("B", LOGIN.formatted("wrong"));
 

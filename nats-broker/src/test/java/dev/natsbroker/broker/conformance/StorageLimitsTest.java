@@ -64,7 +64,7 @@ class StorageLimitsTest {
 
     @ParameterizedTest
     @CsvSource({"10000, 1000000, -1, 10002, 0", "-1, 10000, -1, 10023, 0", "10000, 1000000, 10000, 0, 3"})
-    void shouldRefuseABatchWhoseMessagesFitOnlyOneByOne(
+    void shouldRejectABatchWhoseMessagesFitOnlyOneByOne(
             int ofAccount, int ofServer, int ofStream, int error, int last) {
         assumeFalse(TestServer.isReference(), "nats-server does not answer");
         try (TestServer server = TestServer.start(conf(ofAccount, ofServer));

@@ -33,7 +33,7 @@ class SubjectsFromDataTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"S.a b", "S.a\tb", "S.a\nPING", "S.a\rb"})
-    void shouldRefuseSuchATargetOfASchedule(String target) {
+    void shouldRejectSuchATargetOfASchedule(String target) {
         client.stream("S", "'allow_msg_schedules':true");
 
         assertThat(client.publish(
@@ -57,7 +57,7 @@ class SubjectsFromDataTest {
                 "'mirror':{'name':'BAD','external':{'api':'a'}}",
                 "'mirror':{'name':'O','external':{'api':'a','deliver':'BAD'}}"
             })
-    void shouldRefuseOneInAStream(String fields) {
+    void shouldRejectOneInAStream(String fields) {
         for (String bad : List.of("a b", "a\\r\\nPING")) {
             assertThat(client.api("STREAM.CREATE.T", "{'name':'T'," + fields.replace("BAD", bad) + "}"))
                     .as(bad)

@@ -54,7 +54,7 @@ class SubscribeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {".foo", "foo.", "foo..bar", ".", "..", "foo.>.bar", ">.foo", ">.>", "foo.>.", "*..*"})
-    void shouldRefuseInvalidSubjectsAndStay(String subject) {
+    void shouldRejectInvalidSubjectsAndStay(String subject) {
         try (RawClient client = server.connect("\"verbose\":true")) {
             client.expect("+OK\r\n").send("SUB " + subject + " 1\r\n");
 
@@ -64,7 +64,7 @@ class SubscribeTest {
     }
 
     @Test
-    void shouldRefuseInvalidSubjectsAlsoWhenNotPedantic() {
+    void shouldRejectInvalidSubjectsAlsoWhenNotPedantic() {
         try (RawClient client = server.connect()) {
             client.send("SUB foo..bar 1\r\n")
                     .expect("-ERR 'Invalid Subject'\r\n")
@@ -159,7 +159,7 @@ class SubscribeTest {
     }
 
     @Test
-    void shouldRefuseTheQueueGroupOfTheServer() {
+    void shouldRejectTheQueueGroupOfTheServer() {
         try (RawClient client = server.connect("\"verbose\":true")) {
             client.expect("+OK\r\n").send("SUB foo _sys_ 1\r\n");
 

@@ -127,7 +127,7 @@ class TieredLimitsTest {
     }
 
     @Test
-    void shouldRefuseStreamsWithoutATier() {
+    void shouldRejectStreamsWithoutATier() {
         JetStreamWire js = connect(REPLICATED);
 
         assertThat(errorOf(js, "first", "")).isEqualTo(10120);

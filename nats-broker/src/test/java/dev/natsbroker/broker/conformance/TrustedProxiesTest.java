@@ -45,16 +45,16 @@ class TrustedProxiesTest {
     }
 
     /** Null for a client that is in, else why monitoring says that it is not. */
-    private static void checkLogin(TestServer server, String login, String signer, String refusal) {
+    private static void checkLogin(TestServer server, String login, String signer, String rejection) {
         try (RawClient client = RawClient.dial(server.port())) {
             JsonNode info = client.readInfo();
             client.sendConnect(fields(login, signer, info.path("nonce").asString("")))
                     .send("PING\r\n");
-            if (refusal == null) {
+            if (rejection == null) {
                 client.expect("PONG\r\n");
             } else {
                 client.expect("-ERR 'Authorization Violation'\r\n").expectClosed();
-                assertThat(server.closeReason(info.path("client_id").asLong())).isEqualTo(refusal);
+                assertThat(server.closeReason(info.path("client_id").asLong())).isEqualTo(rejection);
             }
         }
     }
@@ -72,42 +72,42 @@ class TrustedProxiesTest {
         "bound, stranger, Proxy Not Trusted",
         "nobody, proxy, Authentication Failure"
     })
-    void shouldAskForASignatureWhereAUserNeedsOne(String user, String signer, String refusal) {
+    void shouldAskForASignatureWhereAUserNeedsOne(String user, String signer, String rejection) {
         try (TestServer server = TestServer.start(TRUSTED, USERS)) {
-            checkLogin(server, login(user), signer, refusal);
+            checkLogin(server, login(user), signer, rejection);
         }
     }
 
     @ParameterizedTest
     @CsvSource({"'', none,", "'', proxy,", "'', stranger, Proxy Not Trusted"})
-    void shouldRefuseAStrangerEvenWhereNobodyHasToLogIn(String user, String signer, String refusal) {
+    void shouldRejectAStrangerEvenWhereNobodyHasToLogIn(String user, String signer, String rejection) {
         try (TestServer server = TestServer.start(TRUSTED)) {
-            checkLogin(server, login(user), signer, refusal);
+            checkLogin(server, login(user), signer, rejection);
         }
     }
 
     @ParameterizedTest
     @CsvSource({"bound, none, Proxy Required", "bound, proxy, Proxy Required", "free, stranger,"})
-    void shouldTrustNobodyWithoutAList(String user, String signer, String refusal) {
+    void shouldTrustNobodyWithoutAList(String user, String signer, String rejection) {
         try (TestServer server = TestServer.start(USERS)) {
-            checkLogin(server, login(user), signer, refusal);
+            checkLogin(server, login(user), signer, rejection);
         }
     }
 
     @ParameterizedTest
     @CsvSource({"'', none, Proxy Required", "'', proxy,", "'', stranger, Proxy Not Trusted"})
-    void shouldAskWhoComesWithoutCredentials(String user, String signer, String refusal) {
+    void shouldAskWhoComesWithoutCredentials(String user, String signer, String rejection) {
         try (TestServer server = TestServer.start(TRUSTED, USERS, "no_auth_user: bound")) {
-            checkLogin(server, login(user), signer, refusal);
+            checkLogin(server, login(user), signer, rejection);
         }
     }
 
     @ParameterizedTest
     @CsvSource({"joe, none, Proxy Required", "joe, proxy,"})
-    void shouldAskForASignatureOfTheSingleUser(String user, String signer, String refusal) {
+    void shouldAskForASignatureOfTheSingleUser(String user, String signer, String rejection) {
         try (TestServer server =
                 TestServer.start(TRUSTED, "authorization { user: joe, password: x, proxy_required: true }")) {
-            checkLogin(server, login(user), signer, refusal);
+            checkLogin(server, login(user), signer, rejection);
         }
     }
 
@@ -124,7 +124,7 @@ class TrustedProxiesTest {
                 "~~, 'proxy_required':true, proxy,",
                 "~~, 'proxy_required':false, none,",
             })
-    void shouldAskForASignatureWhereATokenSaysSo(String claims, String template, String signer, String refusal) {
+    void shouldAskForASignatureWhereATokenSaysSo(String claims, String template, String signer, String rejection) {
         NKey operator = Tokens.key(NKey.Type.OPERATOR);
         NKey system = Tokens.key(NKey.Type.ACCOUNT);
         NKey account = Tokens.key(NKey.Type.ACCOUNT);
@@ -145,7 +145,7 @@ class TrustedProxiesTest {
                 system.publicKey() + ": " + Tokens.account(operator, system, "", ""),
                 account.publicKey() + ": " + Tokens.account(operator, account, "", signingKeys),
                 "}")) {
-            checkLogin(server, "\"jwt\":\"" + token + '"', signer, refusal);
+            checkLogin(server, "\"jwt\":\"" + token + '"', signer, rejection);
         }
     }
 

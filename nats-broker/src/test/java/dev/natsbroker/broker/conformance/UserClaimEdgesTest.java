@@ -22,7 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 class UserClaimEdgesTest {
     private static final NKey ACCOUNT = Tokens.key(NKey.Type.ACCOUNT);
     private static final NKey SCOPED = Tokens.key(NKey.Type.ACCOUNT);
-    private static final String REFUSED = "-ERR 'Authorization Violation'";
+    private static final String REJECTED = "-ERR 'Authorization Violation'";
 
     private OperatedServer operated;
 
@@ -79,23 +79,23 @@ class UserClaimEdgesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"x", "tag(", "unknown()"})
-    void shouldRefuseAnUnknownFunctionInADeny(String function) {
+    void shouldRejectAnUnknownFunctionInADeny(String function) {
         assertThat(knockWithTemplate("'pub':{'deny':['a.{{" + function + "}}']}", "")
                         .readLine())
-                .isEqualTo(REFUSED);
+                .isEqualTo(REJECTED);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"x", "unknown()"})
-    void shouldRefuseAnUnknownFunctionInAnAllow(String function) {
+    void shouldRejectAnUnknownFunctionInAnAllow(String function) {
         assertThat(knockWithTemplate("'pub':{'allow':['b','a.{{" + function + "}}']}", "")
                         .readLine())
-                .isEqualTo(REFUSED);
+                .isEqualTo(REJECTED);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"allow", "deny"})
-    void shouldRefuseAListThatExpandsToMoreThan4096Subjects(String list) {
+    void shouldRejectAListThatExpandsToMoreThan4096Subjects(String list) {
         String tags = IntStream.range(0, 50)
                 .mapToObj(i -> "'a:" + i + "','b:" + i + "'")
                 .collect(Collectors.joining(","));
@@ -103,7 +103,7 @@ class UserClaimEdgesTest {
 
         assertThat(knockWithTemplate("'pub':{'" + list + "':" + subjects + "}", tags)
                         .readLine())
-                .isEqualTo(REFUSED);
+                .isEqualTo(REJECTED);
     }
 
     /** Refusing the user is as good as refusing the operation. */

@@ -83,7 +83,7 @@ class WhoMayDoWhatTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource({"ofConfiguredUsers", "ofSignedUsers", "ofTemplates", "ofSignedAccounts", "ofTypesOfClaims"})
-    <T> void shouldAllowOneAndRefuseTheOther(String rule, T allowed, T refused, Predicate<T> attempt) {
+    <T> void shouldAllowOneAndRejectTheOther(String rule, T allowed, T refused, Predicate<T> attempt) {
         assertThat(attempt.test(allowed)).as("%s: %s", rule, allowed).isTrue();
         assertThat(attempt.test(refused)).as("%s: %s", rule, refused).isFalse();
     }

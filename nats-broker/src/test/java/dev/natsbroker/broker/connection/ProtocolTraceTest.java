@@ -160,7 +160,7 @@ class ProtocolTraceTest {
     }
 
     @Test
-    void shouldTraceWhatIsRefused() {
+    void shouldTraceWhatIsRejected() {
         start(
                 "debug: true",
                 "trace: true",

@@ -67,6 +67,6 @@ class LimitedFileSystemsTest {
         file.close();
         restricted.delete(path);
 
-        assertThat(restricted.refusals()).hasSize(3);
+        assertThat(restricted.rejections()).hasSize(3);
     }
 }

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 public final class RestrictedDisk implements Disk {
     private final Disk disk;
     private final Set<OpenFile> openFiles = ConcurrentHashMap.newKeySet();
-    private final Queue<IOException> refusals = new ConcurrentLinkedQueue<>();
+    private final Queue<IOException> rejections = new ConcurrentLinkedQueue<>();
 
     /** Puts the restrictions on {@code disk}. */
     public RestrictedDisk(Disk disk) {
@@ -26,8 +26,8 @@ public final class RestrictedDisk implements Disk {
     }
 
     /** All that was refused, also where the caller has carried on. */
-    public List<IOException> refusals() {
-        return List.copyOf(refusals);
+    public List<IOException> rejections() {
+        return List.copyOf(rejections);
     }
 
     /** The files that are open now. */
@@ -53,26 +53,26 @@ public final class RestrictedDisk implements Disk {
 
     @Override
     public void move(Path from, Path to) throws IOException {
-        refuseIfOpen("replace", to, to::equals);
-        refuseIfOpen("rename", from, open -> open.startsWith(from) && !open.equals(from));
+        rejectIfOpen("replace", to, to::equals);
+        rejectIfOpen("rename", from, open -> open.startsWith(from) && !open.equals(from));
         disk.move(from, to);
         openFiles.stream().filter(file -> file.path.equals(from)).forEach(file -> file.path = to);
     }
 
     @Override
     public void delete(Path path) throws IOException {
-        refuseIfOpen("delete", path, path::equals);
+        rejectIfOpen("delete", path, path::equals);
         disk.delete(path);
     }
 
-    private void refuseIfOpen(String action, Path path, Predicate<Path> isInTheWay) throws IOException {
+    private void rejectIfOpen(String action, Path path, Predicate<Path> isInTheWay) throws IOException {
         for (OpenFile file : openFiles) {
             if (isInTheWay.test(file.path)) {
-                IOException refusal = new AccessDeniedException(
+                IOException rejection = new AccessDeniedException(
                         path.toString(), null, "cannot " + action + " it while " + file.path + " is open");
-                refusal.initCause(file.opening);
-                refusals.add(refusal);
-                throw refusal;
+                rejection.initCause(file.opening);
+                rejections.add(rejection);
+                throw rejection;
             }
         }
     }

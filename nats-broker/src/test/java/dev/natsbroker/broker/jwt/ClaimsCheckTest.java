@@ -19,7 +19,7 @@ class ClaimsCheckTest {
                 "'mappings':{'a':[{'subject':'b','weight':60},{'subject':'c','weight':60}]}",
                 "'mappings':{'a':[{'subject':'b.$1'}]}"
             })
-    void shouldRefuseAnUpdateWithAMappingThatCannotBeUsed(String claims) {
+    void shouldRejectAnUpdateWithAMappingThatCannotBeUsed(String claims) {
         ClaimsCheck check = new ClaimsCheck(List.of(OPERATOR.publicKey()), BrokerOptions.defaults());
         String update = Tokens.account(OPERATOR, Tokens.key(NKey.Type.ACCOUNT), "", claims);
 

@@ -103,7 +103,7 @@ class LaneIntakeTest {
     }
 
     @Test
-    void shouldRefuseWhatIsTooMuch() throws InterruptedException {
+    void shouldRejectWhatIsTooMuch() throws InterruptedException {
         // given
         LaneIntake intake = intake(3, 1 << 20);
         MessageSink sink = intake.sinkOf(receiver);
@@ -128,7 +128,7 @@ class LaneIntakeTest {
     }
 
     @Test
-    void shouldRefuseBytesThatAreTooMany() {
+    void shouldRejectBytesThatAreTooMany() {
         // given
         LaneIntake intake = intake(1000, 20);
 

@@ -22,7 +22,7 @@ class DigitsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "-1", "1a", " 1", "9223372036854775808", "99999999999999999999"})
-    void shouldRefuseWhatIsNoNumber(String text) {
+    void shouldRejectWhatIsNoNumber(String text) {
         assertThat(Digits.parse(text.getBytes(StandardCharsets.US_ASCII), 0, text.length()))
                 .isEqualTo(-1);
     }

@@ -83,7 +83,7 @@ class AccountPagesTest {
     }
 
     @Test
-    void shouldRefuseAnAccountThatDoesNotExist() {
+    void shouldRejectAnAccountThatDoesNotExist() {
         HttpResponse<String> response = broker.get("/accountz?acc=x%22y");
 
         assertThat(response.statusCode()).isEqualTo(400);

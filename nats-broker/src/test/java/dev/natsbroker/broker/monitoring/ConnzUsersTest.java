@@ -89,7 +89,7 @@ class ConnzUsersTest {
                 "\"user\":\"a2\",\"pass\":\"wrong\"",
                 "\"user\":\"nobody\",\"pass\":\"x\"",
                 "\"auth_token\":\"secret\"")) {
-            broker.connectRefused("," + login);
+            broker.connectRejected("," + login);
         }
 
         assertThat(users("?auth=1&state=closed")).containsExactly("a2", "nobody", "[REDACTED]");

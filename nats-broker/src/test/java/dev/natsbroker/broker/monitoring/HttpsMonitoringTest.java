@@ -78,7 +78,7 @@ class HttpsMonitoringTest {
     }
 
     @Test
-    void shouldRefuseHttpsWithoutACertificate() {
+    void shouldRejectHttpsWithoutACertificate() {
         assertThatThrownBy(() -> MonitoredBroker.start(options ->
                         options.monitor(monitor -> monitor.httpPort(0).httpsPort(-1))))
                 .isInstanceOf(BrokerStartException.class)
@@ -86,7 +86,7 @@ class HttpsMonitoringTest {
     }
 
     @Test
-    void shouldRefuseACertificateThatCannotBeRead() {
+    void shouldRejectACertificateThatCannotBeRead() {
         assertThatThrownBy(() -> start(tls().certFile(resource("server-key.pem"))))
                 .isInstanceOf(BrokerStartException.class)
                 .hasMessageStartingWith("error parsing X509 certificate/key pair: ");

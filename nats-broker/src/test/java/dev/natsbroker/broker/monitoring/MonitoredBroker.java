@@ -98,8 +98,8 @@ public final class MonitoredBroker implements AutoCloseable {
         return connect("");
     }
 
-    void connectRefused(String fields) {
-        WireClient.connectRefused(broker.port(), fields);
+    void connectRejected(String fields) {
+        WireClient.connectRejected(broker.port(), fields);
     }
 
     public WireClient connect(String fields) {

@@ -270,7 +270,7 @@ class MonitoringServerTest {
     }
 
     @Test
-    void shouldRefuseBothPorts() {
+    void shouldRejectBothPorts() {
         BrokerOptionsBuilder options = BrokerOptions.builder()
                 .host("127.0.0.1")
                 .port(0)

@@ -49,7 +49,7 @@ class QueryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"2", "yes", "tRUE", "on", "-1"})
-    void shouldRefuseOtherTruth(String text) {
+    void shouldRejectOtherTruth(String text) {
         assertThatThrownBy(() -> Query.parse("x=" + text).flag("x"))
                 .hasMessage(
                         "Error decoding boolean for 'x': strconv.ParseBool: parsing \"" + text + "\": invalid syntax");
@@ -84,7 +84,7 @@ class QueryTest {
         "9223372036854775808, 9223372036854775808, value out of range",
         "-9223372036854775809, -9223372036854775809, value out of range"
     })
-    void shouldRefuseOtherIntegers(String raw, String quoted, String problem) {
+    void shouldRejectOtherIntegers(String raw, String quoted, String problem) {
         assertThatThrownBy(() -> Query.parse("x=" + raw).integer("x"))
                 .hasMessage("Error decoding int for 'x': strconv.Atoi: parsing \"" + quoted + "\": " + problem);
     }
@@ -98,7 +98,7 @@ class QueryTest {
 
     @ParameterizedTest
     @CsvSource({"-1, invalid syntax", "%2B1, invalid syntax", "18446744073709551616, value out of range"})
-    void shouldRefuseOtherNumbersWithoutSign(String text, String problem) {
+    void shouldRejectOtherNumbersWithoutSign(String text, String problem) {
         assertThatThrownBy(() -> Query.parse("x=" + text).unsigned("x"))
                 .hasMessage("Error decoding uint64 for 'x': strconv.ParseUint: parsing \"" + text.replace("%2B", "+")
                         + "\": " + problem);

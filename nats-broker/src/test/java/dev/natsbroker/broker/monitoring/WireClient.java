@@ -30,7 +30,7 @@ public final class WireClient implements AutoCloseable {
     }
 
     /** Logs in in vain, and waits until the broker has closed the connection. */
-    static void connectRefused(int port, String fields) {
+    static void connectRejected(int port, String fields) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(Await.LIMIT_MILLIS);
             socket.getOutputStream()

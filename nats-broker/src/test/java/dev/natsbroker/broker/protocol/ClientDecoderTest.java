@@ -307,7 +307,7 @@ class ClientDecoderTest {
     }
 
     @Test
-    void shouldRefuseALargePayloadOnTheControlLine() {
+    void shouldRejectALargePayloadOnTheControlLine() {
         RecordedClient client = new RecordedClient().maxPayload(10);
 
         decode(client, "PUB foo 10\r\n0123456789\r\nPUB foo 11\r\n");

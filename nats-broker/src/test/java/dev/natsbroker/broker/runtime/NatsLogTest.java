@@ -119,7 +119,7 @@ class NatsLogTest {
     }
 
     @Test
-    void shouldRefuseAFileThatCannotBeOpened() {
+    void shouldRejectAFileThatCannotBeOpened() {
         Path file = folder.resolve("missing").resolve("server.log");
 
         assertThatThrownBy(() -> new NatsLog(settings(false, file, 0, 0), clock, standardError))

@@ -191,7 +191,7 @@ class SyslogTest {
                 "unix:///nonexistent/log | error connecting to syslog: \"dial unix /nonexistent/log: ",
                 "udp://no-such-host.invalid:514 | error connecting to syslog: \"dial udp no-such-host.invalid:514: lookup"
             })
-    void shouldRefuseAnAddressThatIsNone(String url, String message) {
+    void shouldRejectAnAddressThatIsNone(String url, String message) {
         assertThatThrownBy(() -> log(url, false))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith(message);

@@ -90,16 +90,16 @@ class MappingTableTest {
     }
 
     @Test
-    void shouldRefuseBadEntries() {
-        refuse("duplicate entry for \"b\"", "a", new Destination("b", 10, null), new Destination("b", 20, "E"));
-        refuse("total weight needs to be <= 100", "a", new Destination("b", 60, null), new Destination("c", 60, null));
-        refuse("individual weights need to be <= 100", "a", new Destination("b", 101, null));
-        refuse("invalid subject", "a..b", new Destination("b", 10, null));
-        refuse("invalid subject", "a b", new Destination("b", 10, null));
-        refuse("invalid mapping destination: invalid transform", "a", new Destination("b..c", 10, null));
+    void shouldRejectBadEntries() {
+        reject("duplicate entry for \"b\"", "a", new Destination("b", 10, null), new Destination("b", 20, "E"));
+        reject("total weight needs to be <= 100", "a", new Destination("b", 60, null), new Destination("c", 60, null));
+        reject("individual weights need to be <= 100", "a", new Destination("b", 101, null));
+        reject("invalid subject", "a..b", new Destination("b", 10, null));
+        reject("invalid subject", "a b", new Destination("b", 10, null));
+        reject("invalid mapping destination: invalid transform", "a", new Destination("b..c", 10, null));
     }
 
-    private void refuse(String reason, String source, Destination... destinations) {
+    private void reject(String reason, String source, Destination... destinations) {
         assertThatThrownBy(() -> table(source, destinations))
                 .isInstanceOfSatisfying(
                         InvalidMappingException.class,

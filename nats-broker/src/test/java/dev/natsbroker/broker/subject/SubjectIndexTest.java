@@ -94,7 +94,7 @@ class SubjectIndexTest {
     }
 
     @Test
-    void shouldRefuseInvalidSubject() {
+    void shouldRejectInvalidSubject() {
         assertThatThrownBy(() -> insert("a..b", null, "x"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("\"a..b\"");

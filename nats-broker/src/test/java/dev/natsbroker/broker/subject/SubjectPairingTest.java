@@ -49,7 +49,7 @@ class SubjectPairingTest {
 
     @ParameterizedTest
     @CsvSource({"a.*, b", "a, b.*", "a.*.*, b.$1.$1", "a.>, b.*", "a.*, b.$3"})
-    void shouldRefuseWildcardsThatHaveNoPartner(String from, String to) {
+    void shouldRejectWildcardsThatHaveNoPartner(String from, String to) {
         assertThatThrownBy(() -> SubjectPairing.of(from, to))
                 .isInstanceOf(InvalidMappingException.class)
                 .hasMessageStartingWith("invalid mapping destination: not using all of the token wildcard(s) in ");

@@ -87,7 +87,7 @@ class SubjectTransformTest {
                 "a | b c | invalid mapping destination: invalid transform",
                 "a | b.>.c | invalid mapping destination: invalid transform in c",
             })
-    void shouldRefuseDestination(String source, String destination, String message) {
+    void shouldRejectDestination(String source, String destination, String message) {
         assertThatThrownBy(() -> SubjectTransform.parse(source, destination))
                 .isInstanceOf(InvalidMappingException.class)
                 .hasMessage(message);
@@ -100,7 +100,7 @@ class SubjectTransformTest {
                 "a.* | b.{{partition(1,1)}} | invalid mapping destination: the only mapping function allowed for import transforms is {{Wildcard()}} in {{partition(1,1)}}",
                 "a.*.* | b.$1 | invalid mapping destination: not using all of the token wildcard(s) in b.$1",
             })
-    void shouldRefuseIrreversibleTransformOfImport(String source, String destination, String message) {
+    void shouldRejectIrreversibleTransformOfImport(String source, String destination, String message) {
         assertThatThrownBy(() -> SubjectTransform.parseStrict(source, destination))
                 .isInstanceOf(InvalidMappingException.class)
                 .hasMessage(message);

@@ -25,14 +25,14 @@ class SubjectsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", ".", "a.", ".a", "a..b", "a.>.b", ">.a", ">.>", "..", "a.>."})
-    void shouldRefuseSubjectToSubscribe(String subject) {
+    void shouldRejectSubjectToSubscribe(String subject) {
         assertThat(valid(subject)).isFalse();
         assertThat(Subjects.isValid(subject)).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a b", "a\tb", "a.b\r", "a\n", "\f"})
-    void shouldRefuseBlanksInConfiguredSubjectOnly(String subject) {
+    void shouldRejectBlanksInConfiguredSubjectOnly(String subject) {
         assertThat(valid(subject)).isTrue();
         assertThat(Subjects.isValid(subject)).isFalse();
     }
@@ -62,7 +62,7 @@ class SubjectsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a..b", "", ".a", "a."})
-    void shouldRefuseEmptyTokensWhenPublishing(String subject) {
+    void shouldRejectEmptyTokensWhenPublishing(String subject) {
         byte[] b = latin(subject);
         assertThat(Subjects.isValidPublish(b, 0, b.length)).isFalse();
     }

@@ -52,7 +52,7 @@ class EventLoopsTest {
     }
 
     @Test
-    void shouldRefuseATransportThatDoesNotLoad() {
+    void shouldRejectATransportThatDoesNotLoad() {
         UnsatisfiedLinkError problem = new UnsatisfiedLinkError("no such library");
 
         assertThatThrownBy(() -> EventLoops.requireEpoll(problem))

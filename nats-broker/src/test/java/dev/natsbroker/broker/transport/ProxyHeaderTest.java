@@ -85,7 +85,7 @@ class ProxyHeaderTest {
         "PROXY TCP4 1.2.3.4 5.6.7.8 65536 4222, invalid source port: \"65536\"",
         "PROXY TCP4 1.2.3.4 5.6.7.8 1111 -1, invalid dest port: \"-1\""
     })
-    void shouldRefuseAWrongVersionOne(String line, String problem) {
+    void shouldRejectAWrongVersionOne(String line, String problem) {
         assertThatThrownBy(() -> read(text(line.equals("PROXY") ? "PROXY \r\n" : line + "\r\n")))
                 .isInstanceOf(CorruptedFrameException.class)
                 .hasMessageContaining("invalid PROXY protocol header: ")
@@ -102,14 +102,14 @@ class ProxyHeaderTest {
         "21 11 0004 01020304, address data too short: 4 bytes instead of 12",
         "21 21 000c V4, address data too short: 12 bytes instead of 36"
     })
-    void shouldRefuseAWrongVersionTwo(String hex, String problem) {
+    void shouldRejectAWrongVersionTwo(String hex, String problem) {
         assertThatThrownBy(() -> read(binary(hex)))
                 .isInstanceOf(CorruptedFrameException.class)
                 .hasMessageContaining(problem);
     }
 
     @Test
-    void shouldRefuseALineThatDoesNotEndInTime() {
+    void shouldRejectALineThatDoesNotEndInTime() {
         assertThat(read(text("PROXY UNKNOWN " + "x".repeat(91) + "\r\n"))).isEqualTo(State.COMPLETE);
 
         ProxyHeader other = new ProxyHeader();
@@ -118,7 +118,7 @@ class ProxyHeaderTest {
     }
 
     @Test
-    void shouldRefuseALineWithoutACarriageReturn() {
+    void shouldRejectALineWithoutACarriageReturn() {
         assertThatThrownBy(() -> read(text("PROXY TCP4 1.2.3.4 5.6.7.8 1111 4222\n")))
                 .hasMessageContaining("invalid v1 format");
     }

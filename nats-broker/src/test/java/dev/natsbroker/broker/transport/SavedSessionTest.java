@@ -29,7 +29,7 @@ class SavedSessionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-    void shouldRefuseACertificateThatHasExpiredSince(String version) throws IOException {
+    void shouldRejectACertificateThatHasExpiredSince(String version) throws IOException {
         // given
         ManualClock clock = new ManualClock(Instant.now());
         SSLContext client = TlsFiles.client("client");

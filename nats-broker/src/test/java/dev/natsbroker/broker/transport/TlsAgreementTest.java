@@ -169,7 +169,7 @@ class TlsAgreementTest {
 
     @ParameterizedTest
     @CsvSource({"TLSv1.2, ", "TLSv1.3, ", "TLSv1.2, stranger", "TLSv1.3, stranger"})
-    void shouldRefuseAClientWithoutACertificateOfTheAuthority(String version, String certificate) throws IOException {
+    void shouldRejectAClientWithoutACertificateOfTheAuthority(String version, String certificate) throws IOException {
         try (TlsServer server = TlsServer.start(TlsFiles.verifyingServer());
                 TlsClient client = server.dial()) {
             // given
@@ -232,7 +232,7 @@ class TlsAgreementTest {
 
     @ParameterizedTest
     @CsvSource({"true, client", "false, "})
-    void shouldRefuseAClientWithoutAPinnedKey(boolean verify, String certificate) throws IOException {
+    void shouldRejectAClientWithoutAPinnedKey(boolean verify, String certificate) throws IOException {
         // given
         TlsOptions.Builder tls = TlsFiles.verifyingServer().verify(verify).pinnedCerts(Set.of("0".repeat(64)));
 

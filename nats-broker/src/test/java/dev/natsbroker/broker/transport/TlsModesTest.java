@@ -296,7 +296,7 @@ class TlsModesTest {
     // ---- connections turned away ----
 
     @Test
-    void shouldRefuseInPlainTextWhatIsBeyondTheRateOfHandshakes() throws IOException {
+    void shouldRejectInPlainTextWhatIsBeyondTheRateOfHandshakes() throws IOException {
         // given
         ManualClock clock = new ManualClock(Instant.parse("2026-01-01T00:00:00Z"));
         try (TlsServer server = TlsServer.start(
@@ -327,7 +327,7 @@ class TlsModesTest {
     }
 
     @Test
-    void shouldRefuseWithoutInfoWhatIsBeyondTheRateWhereTheHandshakeComesFirst() throws IOException {
+    void shouldRejectWithoutInfoWhatIsBeyondTheRateWhereTheHandshakeComesFirst() throws IOException {
         // given
         ManualClock clock = new ManualClock(Instant.parse("2026-01-01T00:00:00Z"));
         try (TlsServer server = TlsServer.start(
@@ -345,7 +345,7 @@ class TlsModesTest {
     }
 
     @Test
-    void shouldRefuseInPlainTextWhenTheServerIsFull() throws IOException {
+    void shouldRejectInPlainTextWhenTheServerIsFull() throws IOException {
         try (TlsServer server = TlsServer.start(
                         TlsFiles.server("server-rsa"), options -> options.limits(limits -> limits.maxConnections(0)));
                 TlsClient client = server.dial()) {

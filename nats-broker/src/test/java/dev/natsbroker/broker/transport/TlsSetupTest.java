@@ -84,7 +84,7 @@ class TlsSetupTest {
 
     @ParameterizedTest
     @MethodSource("badOptions")
-    void shouldRefuseBadOptionsInOneLine(TlsOptions.Builder options, String message) {
+    void shouldRejectBadOptionsInOneLine(TlsOptions.Builder options, String message) {
         assertThatThrownBy(() -> TlsServer.start(options).close())
                 .isInstanceOf(BrokerStartException.class)
                 .hasMessageStartingWith(message);

@@ -59,7 +59,7 @@ class UnixDatagramTest {
     }
 
     @Test
-    void shouldRefuseASocketThatIsNotThere() {
+    void shouldRejectASocketThatIsNotThere() {
         assertThatThrownBy(() -> UnixDatagram.open(folder.resolve("none")))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("none");

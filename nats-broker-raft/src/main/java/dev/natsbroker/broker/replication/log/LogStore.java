@@ -37,7 +37,7 @@ public final class LogStore implements AutoCloseable {
     private volatile MemberFile note;
     private volatile long durable;
     private volatile long released = -1;
-    private volatile @Nullable IOException refusal;
+    private volatile @Nullable IOException rejection;
 
     LogStore(
             LogDirectory directory,
@@ -218,13 +218,13 @@ public final class LogStore implements AutoCloseable {
     private void change(ReentrantLock lock, Change change) throws IOException {
         lock.lock();
         try {
-            IOException earlier = refusal;
+            IOException earlier = rejection;
             if (earlier != null) {
                 throw earlier;
             }
             change.make();
         } catch (IOException e) {
-            refusal = e;
+            rejection = e;
             throw e;
         } finally {
             lock.unlock();
@@ -240,8 +240,8 @@ public final class LogStore implements AutoCloseable {
         try (segments;
                 synced;
                 Closeable unused = generations::close) {
-            if (refusal == null) {
-                refusal = new IOException("The log in " + directory.path() + " is closed");
+            if (rejection == null) {
+                rejection = new IOException("The log in " + directory.path() + " is closed");
                 synced.force();
             }
         } finally {

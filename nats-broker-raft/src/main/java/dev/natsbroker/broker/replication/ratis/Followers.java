@@ -125,7 +125,7 @@ final class Followers {
                 appender.sendEntries(); // the log is idle, or a fast follower has stopped
             }
             if (appender.sendIfDue()) {
-                appender.tellCommitted(committed);
+                appender.notifyCommitted(committed);
             }
             everywhere = Math.min(everywhere, appender.matched());
         }

@@ -61,7 +61,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     private long next;
     private boolean isProbing;
     private long staleCalls;
-    private long toldCommitted = -1;
+    private long notifiedCommitted = -1;
     private long awaitedCommit = -1;
     private long checkpoint = -1;
     private LogPosition acknowledged = LogPosition.START;
@@ -252,17 +252,17 @@ final class PipelinedAppender extends ThreadlessAppender {
     }
 
     /** Sends the commit up to {@code index}, unless entries have already carried it. */
-    void tellCommitted(long index) {
-        if (!isProbing && toldCommitted < Math.min(index, matched())) {
+    void notifyCommitted(long index) {
+        if (!isProbing && notifiedCommitted < Math.min(index, matched())) {
             sendHeartbeat();
         }
     }
 
     /** Sends the current commit index as soon as the follower has the entries. */
-    void hurry() {
+    void expedite() {
         awaitedCommit = group.events.committed();
         sendEntries();
-        tellCommitted(awaitedCommit);
+        notifyCommitted(awaitedCommit);
     }
 
     private void sendHeartbeat() {
@@ -281,7 +281,7 @@ final class PipelinedAppender extends ThreadlessAppender {
                 term, nextCall(), committed, progress.oldestCheckpoint(), previous, acknowledged, isVoter(), entries);
         wire.send(Packet.Kind.APPEND, id(), request.toParts());
         // A follower advances its commit index only up to its durable entries.
-        toldCommitted = Math.min(committed, entries.isEmpty() ? matched() : previous.index() + entries.size());
+        notifiedCommitted = Math.min(committed, entries.isEmpty() ? matched() : previous.index() + entries.size());
         idleTicks = 0;
         return request.length();
     }
@@ -306,7 +306,7 @@ final class PipelinedAppender extends ThreadlessAppender {
             }
         }
         sendIfDue();
-        tellCommitted(awaitedCommit);
+        notifyCommitted(awaitedCommit);
     }
 
     /** Ratis ignores the term of a server that is being admitted, which would then reject this leader forever. */

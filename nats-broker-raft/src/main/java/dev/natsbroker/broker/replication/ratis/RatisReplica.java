@@ -87,10 +87,10 @@ final class RatisReplica implements ReplicatedLog {
     }
 
     @Override
-    public void tellCommitted(String server) {
+    public void notifyCommitted(String server) {
         RaftNode node = supervisor.node();
         if (node != null) {
-            node.tasks.execute(() -> true, () -> node.followers.voterOn(server).ifPresent(PipelinedAppender::hurry));
+            node.tasks.execute(() -> true, () -> node.followers.voterOn(server).ifPresent(PipelinedAppender::expedite));
         }
     }
 

@@ -20,5 +20,5 @@ public interface GatewayEvents {
      * @param reply a reply from another cluster, whose subject still has the gateway prefix
      */
     @Nullable
-    LinkSink missingWayOf(Message reply, MatchCache receivers);
+    LinkSink linkForReply(Message reply, MatchCache receivers);
 }

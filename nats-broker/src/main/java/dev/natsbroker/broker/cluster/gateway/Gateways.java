@@ -188,13 +188,13 @@ public final class Gateways {
     /** Checks a remote server's CONNECT. Calls {@code answer} with the reason for rejection or null, possibly on another thread. */
     void check(PeerHandshake connect, @Nullable TlsInfo tls, Consumer<@Nullable String> answer) {
         if (settings.login().isSlow()) {
-            host.slowLogins().execute(() -> answer.accept(refusalOf(connect, tls)));
+            host.slowLogins().execute(() -> answer.accept(rejectionOf(connect, tls)));
         } else {
-            answer.accept(refusalOf(connect, tls));
+            answer.accept(rejectionOf(connect, tls));
         }
     }
 
-    private @Nullable String refusalOf(PeerHandshake connect, @Nullable TlsInfo tls) {
+    private @Nullable String rejectionOf(PeerHandshake connect, @Nullable TlsInfo tls) {
         if (connect.text("gateway").isEmpty()) {
             return "attempted to connect to gateway port";
         }

@@ -43,7 +43,7 @@ final class InboundGateway extends Gateway {
     private final InterestAnnouncer announcer;
     private final Map<String, Followed> followed = new HashMap<>();
     private final UnwantedAccounts unwanted;
-    private List<String> toldUrls = List.of();
+    private List<String> advertisedUrls = List.of();
     private boolean hasConnected;
     private volatile @Nullable PeerHandshake peer;
     /** The account of the last message, and its receivers; null if this server does not have it. */
@@ -68,13 +68,13 @@ final class InboundGateway extends Gateway {
 
     private void introduce() {
         PeerHandshake introduction = gateways().introduction();
-        toldUrls = introduction.texts("gateway_urls");
+        advertisedUrls = introduction.texts("gateway_urls");
         connection().send(introduction.line("INFO"));
     }
 
     /** Resends INFO if the servers of this cluster have changed since it was last sent. */
     void introduceAgain() {
-        if (!isClosing() && !toldUrls.equals(gateways().events().gatewayUrls())) {
+        if (!isClosing() && !advertisedUrls.equals(gateways().events().gatewayUrls())) {
             introduce();
             connection().flush();
         }
@@ -93,19 +93,22 @@ final class InboundGateway extends Gateway {
         }
         decide();
         gateways()
-                .check(said, connection().tls(), refusal -> connection().loop().run(() -> checked(refusal)));
+                .check(
+                        said,
+                        connection().tls(),
+                        rejection -> connection().loop().run(() -> checked(rejection)));
     }
 
-    private void checked(@Nullable String refusal) {
+    private void checked(@Nullable String rejection) {
         decided();
         hasConnected = true;
-        if (refusal == null) {
+        if (rejection == null) {
             connection().resumeDecoding();
         } else {
             connection()
                     .fail(
-                            refusal,
-                            refusal.equals(ProtocolError.AUTHORIZATION_VIOLATION.text())
+                            rejection,
+                            rejection.equals(ProtocolError.AUTHORIZATION_VIOLATION.text())
                                     ? CloseReason.AUTHENTICATION_FAILURE
                                     : CloseReason.WRONG_PORT);
             connection().flush();
@@ -196,7 +199,7 @@ final class InboundGateway extends Gateway {
 
     /** A reply via the other cluster may overtake the requester's subscription, which is propagated over a route. */
     private void publishReply(Message reply, MatchCache receivers) {
-        LinkSink trace = gateways().events().missingWayOf(reply, receivers);
+        LinkSink trace = gateways().events().linkForReply(reply, receivers);
         GatewayReplies.arrive(reply);
         if (trace == null) {
             publish(reply, receivers);
@@ -233,7 +236,7 @@ final class InboundGateway extends Gateway {
         String text = name == null ? "" : new String(name, StandardCharsets.UTF_8);
         Account account = gateways().account(text);
         if (account == null) {
-            unwanted.refuse(text);
+            unwanted.reject(text);
         }
         latest = account == null ? null : connection().loop().router().cacheOf(account);
         return latest;

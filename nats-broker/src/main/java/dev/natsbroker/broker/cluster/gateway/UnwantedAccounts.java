@@ -19,7 +19,7 @@ final class UnwantedAccounts {
     }
 
     /** Handles a message for this unknown account. */
-    void refuse(String account) {
+    void reject(String account) {
         if (characters + account.length() <= CHARACTERS_MAX && told.add(account)) {
             characters += account.length();
             send("A- ", account);

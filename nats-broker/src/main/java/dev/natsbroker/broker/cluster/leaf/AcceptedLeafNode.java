@@ -4,7 +4,7 @@ import static dev.natsbroker.broker.auth.UserLimits.smaller;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.auth.AuthResult;
-import dev.natsbroker.broker.auth.AuthResult.Refusal;
+import dev.natsbroker.broker.auth.AuthResult.Rejection;
 import dev.natsbroker.broker.auth.Authentication;
 import dev.natsbroker.broker.auth.ClientDetails;
 import dev.natsbroker.broker.auth.Credentials;
@@ -114,12 +114,12 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         }
     }
 
-    private @Nullable String refusal() {
+    private @Nullable String rejection() {
         if (!said.text("lang").isEmpty()) {
             return "attempted to connect to leaf node port";
         }
         String origin = RemoteClusterName.of(said);
-        String ofOrigin = RemoteClusterName.refusalOf(origin);
+        String ofOrigin = RemoteClusterName.rejectionOf(origin);
         if (ofOrigin != null) {
             return ofOrigin;
         }
@@ -158,10 +158,10 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
 
     @Override
     public void admitted(UserIdentity user) {
-        String refusal = refusal();
+        String rejection = rejection();
         Account account = nodes().account(user.accountName());
-        if (refusal != null) {
-            connection().fail(refusal, CloseReason.WRONG_PORT);
+        if (rejection != null) {
+            connection().fail(rejection, CloseReason.WRONG_PORT);
         } else if (account == null) {
             connection().fail(ProtocolError.FAILED_ACCOUNT_REGISTRATION);
         } else if (!nodes().tryCount(account, account.limits().maxLeafNodes())) {
@@ -181,7 +181,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         SubjectRules wanted = LeafRules.with(allowed.subscribe(), said.texts("deny_pub"));
         boolean isExtended = nodes().extension().agrees(said, account);
         connection()
-                .send(JetStreamExtension.tell(introduction(), isExtended)
+                .send(JetStreamExtension.addTo(introduction(), isExtended)
                         .with("connect_info", true)
                         .with("remote_account", account.name())
                         .with("acc_is_sys", account.isSystem())
@@ -237,13 +237,13 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     }
 
     @Override
-    public void rejected(AuthResult.Rejected rejection) {
-        Refusal refusal = rejection.refusal();
-        if (refusal.error() == ProtocolError.AUTHORIZATION_VIOLATION) {
-            nodes().log().error(connection().label() + rejection.reason());
+    public void rejected(AuthResult.Rejected result) {
+        Rejection rejection = result.rejection();
+        if (rejection.error() == ProtocolError.AUTHORIZATION_VIOLATION) {
+            nodes().log().error(connection().label() + result.reason());
         }
-        events.rejected(said, credentials().displayName(), rejection);
-        connection().fail(refusal.error().text(), refusal.closeReason());
+        events.rejected(said, credentials().displayName(), result);
+        connection().fail(rejection.error().text(), rejection.closeReason());
     }
 
     @Override

@@ -28,44 +28,44 @@ public final class JetStreamExtension {
             List.of("$JSC.>", "$NRG.>", "$JS.API.>", "$BROKER.API.>", "$KV.>", "$OBJ.>");
 
     /** Whether the store of a leaf node and the other servers of its cluster allow the extension. */
-    public enum Standing {
+    public enum Eligibility {
         MAY_JOIN,
         /** Too few routes are up to decide. */
         UNKNOWN,
         /** This server or one of its peers belongs to a JetStream cluster other than the hub's. */
-        APART
+        OTHER_CLUSTER
     }
 
     private enum Answer {
         NONE,
         AGREED,
         OTHER_DOMAIN,
-        REFUSED
+        REJECTED
     }
 
     private final Supplier<BrokerOptions> options;
-    private final Supplier<Standing> standing;
+    private final Supplier<Eligibility> eligibility;
     private final ServerLog log;
     /** The hub's latest response for the system account. */
     private volatile Answer answer = Answer.NONE;
 
     /** Both suppliers are queried on each use. */
-    public JetStreamExtension(Supplier<BrokerOptions> options, Supplier<Standing> standing, ServerLog log) {
+    public JetStreamExtension(Supplier<BrokerOptions> options, Supplier<Eligibility> eligibility, ServerLog log) {
         this.options = options;
-        this.standing = standing;
+        this.eligibility = eligibility;
         this.log = log;
     }
 
     /** Whether this server must not bootstrap a JetStream cluster, because it may still join that of its hub. */
     public boolean awaitsHub() {
-        if (!isWanted() || standing.get() == Standing.APART) {
+        if (!isWanted() || eligibility.get() == Eligibility.OTHER_CLUSTER) {
             return false;
         }
         BrokerOptions now = options.get();
         return switch (answer) {
             case NONE, AGREED -> true;
             case OTHER_DOMAIN -> !now.cluster().enabled() && !now.gateway().enabled();
-            case REFUSED -> now.jetStream().extensionHint() == ExtensionHint.WILL_EXTEND;
+            case REJECTED -> now.jetStream().extensionHint() == ExtensionHint.WILL_EXTEND;
         };
     }
 
@@ -80,7 +80,7 @@ public final class JetStreamExtension {
     boolean asks(LeafRemote remote) {
         BrokerOptions now = options.get();
         boolean hasJetStream = now.jetStream().enabled();
-        if (!isWanted() || hasJetStream && !now.hasJetStreamCluster() || standing.get() != Standing.MAY_JOIN) {
+        if (!isWanted() || hasJetStream && !now.hasJetStreamCluster() || eligibility.get() != Eligibility.MAY_JOIN) {
             return false;
         }
         if (remote.account().isSystem()) {
@@ -119,12 +119,12 @@ public final class JetStreamExtension {
             log.info("JetStream not extended, domains differ: " + Subjects.quote(domain()) + " here, "
                     + Subjects.quote(hub.text("domain")) + " at hub " + name);
         } else if (hasAsked) {
-            answer = Answer.REFUSED;
+            answer = Answer.REJECTED;
             log.warn(
                     "JetStream not extended: hub " + name
                             + " has no JetStream cluster that this server may join, or does not"
                             + " bind this connection to its system account. Set extension_hint: no_extend to run a separate JetStream");
-        } else if (standing.get() == Standing.APART) {
+        } else if (eligibility.get() == Eligibility.OTHER_CLUSTER) {
             log.warn(
                     "JetStream not extended: this server belongs to a cluster of its own. Set extension_hint: no_extend to"
                             + " keep it separate, or start all servers of this cluster with empty stores to extend hub "
@@ -156,7 +156,7 @@ public final class JetStreamExtension {
     }
 
     /** Adds the decision to the INFO that binds a leaf node. */
-    static PeerHandshake tell(PeerHandshake info, boolean isExtended) {
+    static PeerHandshake addTo(PeerHandshake info, boolean isExtended) {
         return info.with(AGREED, isExtended);
     }
 

@@ -46,7 +46,7 @@ final class LeafEvents {
         }
         Account asked = callout == null ? null : nodes.account(callout.account());
         if (callout != null && asked != null) {
-            nodes.watcher().refusedByService(origin, asked, callout.reason());
+            nodes.watcher().rejectedByService(origin, asked, callout.reason());
         }
     }
 

@@ -114,8 +114,8 @@ abstract class LeafNode implements PeerSession {
                 loopDetected(peer);
                 return;
             }
-        } else if (!peer.isHub() && isRefused(peer, interest.subject())) {
-            refuse(
+        } else if (!peer.isHub() && isRejected(peer, interest.subject())) {
+            reject(
                     "Permissions Violation for Subscription to " + Subjects.quote(subject),
                     CloseReason.PROTOCOL_VIOLATION);
             return;
@@ -145,19 +145,19 @@ abstract class LeafNode implements PeerSession {
     }
 
     /** A leaf node must not subscribe to a denied subject; wildcard subscriptions are filtered per message. */
-    private static boolean isRefused(LeafPeer peer, byte[] bytes) {
+    private static boolean isRejected(LeafPeer peer, byte[] bytes) {
         return Subjects.isLiteral(bytes, 0, bytes.length) && !peer.rules().maySend(bytes, 0, bytes.length);
     }
 
     private void loopDetected(LeafPeer peer) {
-        refuse(
+        reject(
                 "Loop detected for leafnode account="
                         + Subjects.quote(peer.account().name()) + ". Delaying attempt to reconnect for 30s",
                 CloseReason.DUPLICATE_ROUTE);
     }
 
     /** Closes the connection for a reason that would also close the next one. */
-    private void refuse(String error, CloseReason reason) {
+    private void reject(String error, CloseReason reason) {
         postpone(LeafNodes.LONG_PAUSE_NANOS); // must come first: closing schedules the next attempt
         connection.fail(error, reason);
     }
@@ -197,7 +197,7 @@ abstract class LeafNode implements PeerSession {
         if (mayReceive(peer, buffer, offset, length) || peer.rules().takesAsResponse(buffer, offset, length)) {
             established.receive(received, connection.loop().router());
         } else if (!peer.isHub() && buffer[offset] != '$') {
-            refuse(
+            reject(
                     "Permissions Violation for Publish to "
                             + Subjects.quote(new String(buffer, offset, length, StandardCharsets.UTF_8)),
                     CloseReason.PROTOCOL_VIOLATION);

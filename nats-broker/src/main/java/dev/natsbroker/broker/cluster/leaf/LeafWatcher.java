@@ -17,7 +17,7 @@ public interface LeafWatcher {
     default void loggedIn(SenderInfo leafNode) {}
 
     /** A leaf node was rejected after the auth callout of an account was consulted. */
-    default void refusedByService(SenderInfo leafNode, Account account, String reason) {}
+    default void rejectedByService(SenderInfo leafNode, Account account, String reason) {}
 
     /** The connection of an authenticated or rejected leaf node has closed. */
     default void closed(SenderInfo leafNode, PeerTraffic traffic, CloseReason reason) {}

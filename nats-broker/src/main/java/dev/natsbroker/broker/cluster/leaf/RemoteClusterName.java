@@ -18,7 +18,7 @@ final class RemoteClusterName {
     }
 
     /** Returns why {@code origin} is invalid, or null if it is valid. */
-    static @Nullable String refusalOf(String origin) {
+    static @Nullable String rejectionOf(String origin) {
         if (origin.isEmpty()) {
             return "leafnode has neither a cluster name nor a server name";
         }

@@ -135,9 +135,9 @@ final class SolicitedLeafNode extends LeafNode {
 
     private void bound(PeerHandshake said) {
         String origin = RemoteClusterName.of(said);
-        String refusal = RemoteClusterName.refusalOf(origin);
-        if (refusal != null) {
-            connection().fail(refusal, CloseReason.PROTOCOL_VIOLATION);
+        String rejection = RemoteClusterName.rejectionOf(origin);
+        if (rejection != null) {
+            connection().fail(rejection, CloseReason.PROTOCOL_VIOLATION);
             return;
         }
         LeafRemoteOptions options = remote.options();

@@ -73,7 +73,7 @@ final class ClusterPeers {
 
     /** Sends INFO to each server, over one of its routes. */
     void broadcast(PeerHandshake info) {
-        all().forEach(peer -> peer.routes().stream().findFirst().ifPresent(route -> route.tell(info)));
+        all().forEach(peer -> peer.routes().stream().findFirst().ifPresent(route -> route.sendInfo(info)));
     }
 
     void closeAll(CloseReason reason) {

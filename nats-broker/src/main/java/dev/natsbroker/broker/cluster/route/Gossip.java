@@ -37,7 +37,7 @@ final class Gossip {
             if (!other.id().equals(said.serverId())) {
                 other.routes().stream()
                         .findFirst()
-                        .ifPresent(via -> tell(other, via, told.with("gossip_mode", modeFor(route, via))));
+                        .ifPresent(via -> sendInfo(other, via, told.with("gossip_mode", modeFor(route, via))));
             }
         }
     }
@@ -50,16 +50,16 @@ final class Gossip {
         for (ClusterPeer other : all) {
             if (other != peer && other.isConnected() && !other.isLeaving()) {
                 PeerHandshake told = about(other.routes().get(0), other.info()).with("gossip_mode", DISABLED);
-                peer.routes().stream().findFirst().ifPresent(via -> tell(peer, via, told));
+                peer.routes().stream().findFirst().ifPresent(via -> sendInfo(peer, via, told));
             }
         }
     }
 
     /** A nats-server opens only the routes that are gossiped: the pool, or the route of one pinned account. This server opens them all. */
-    private static void tell(ClusterPeer peer, Route via, PeerHandshake told) {
-        via.tell(told);
+    private static void sendInfo(ClusterPeer peer, Route via, PeerHandshake told) {
+        via.sendInfo(told);
         if (RouteChecks.isOfOtherKind(peer.info()) && told.number("route_pool_size") > 0) {
-            peer.pinnedSlots().forEach(slot -> via.tell(slot.addTo(told)));
+            peer.pinnedSlots().forEach(slot -> via.sendInfo(slot.addTo(told)));
         }
     }
 

@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 final class ReplyRoutes {
     private ReplyRoutes() {}
 
-    /** See {@link Routes#missingWayOf}. */
-    static @Nullable LinkSink missingWayOf(Message reply, MatchCache receivers, List<Route> open) {
+    /** See {@link Routes#linkForReply}. */
+    static @Nullable LinkSink linkForReply(Message reply, MatchCache receivers, List<Route> open) {
         byte[] buffer = reply.subjectBuffer();
         int offset = reply.subjectOffset() + MessageSource.HIDDEN_REPLY_LENGTH;
         int length = reply.subjectLength() - MessageSource.HIDDEN_REPLY_LENGTH;
         RouteLink found = null;
         for (int i = 0; i < open.size(); i++) {
             Route route = open.get(i);
-            RouteLink link = GatewayReplies.isFor(reply, route.shortName()) ? route.wayOf(receivers.account()) : null;
+            RouteLink link = GatewayReplies.isFor(reply, route.shortName()) ? route.linkOf(receivers.account()) : null;
             if (link == null) {
                 continue;
             }

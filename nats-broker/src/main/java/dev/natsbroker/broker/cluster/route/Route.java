@@ -95,16 +95,16 @@ final class Route implements PeerSession {
             return;
         }
         isDeciding = true;
-        routes.check(said, connection.tls(), refusal -> connection.loop().run(() -> checked(refusal)));
+        routes.check(said, connection.tls(), rejection -> connection.loop().run(() -> checked(rejection)));
     }
 
-    private void checked(@Nullable RouteRejection refusal) {
+    private void checked(@Nullable RouteRejection rejection) {
         isDeciding = false;
         isIntroduced = true;
-        if (refusal == null) {
+        if (rejection == null) {
             connection.resumeDecoding();
         } else {
-            connection.fail(refusal.text(), refusal.reason());
+            connection.fail(rejection.text(), rejection.reason());
             connection.flush();
         }
     }
@@ -136,9 +136,9 @@ final class Route implements PeerSession {
         grammar = slot.account() == null ? PeerGrammar.ROUTE : PeerGrammar.ACCOUNT_ROUTE;
         isDeciding = true;
         routes.owner().run(() -> {
-            RouteRejection refusal = routes.register(this, said);
-            List<Account> carried = refusal == null ? routes.carriedBy(this) : List.of();
-            connection.loop().run(() -> decided(refusal, carried));
+            RouteRejection rejection = routes.register(this, said);
+            List<Account> carried = rejection == null ? routes.carriedBy(this) : List.of();
+            connection.loop().run(() -> decided(rejection, carried));
         });
     }
 
@@ -159,13 +159,13 @@ final class Route implements PeerSession {
         }
     }
 
-    private void decided(@Nullable RouteRejection refusal, List<Account> carried) {
+    private void decided(@Nullable RouteRejection rejection, List<Account> carried) {
         isDeciding = false;
         if (connection.isClosing()) {
             return;
         }
-        if (refusal != null) {
-            refusal.end(connection, routes.log());
+        if (rejection != null) {
+            rejection.end(connection, routes.log());
             return;
         }
         isRegistered = true;
@@ -342,7 +342,7 @@ final class Route implements PeerSession {
     // ---- queries; any thread ----
 
     /** Sends {@code info}, of this server or of a third one. */
-    void tell(PeerHandshake info) {
+    void sendInfo(PeerHandshake info) {
         connection.loop().run(() -> {
             if (!connection.isClosing()) {
                 connection.send(info.line("INFO"));
@@ -423,7 +423,7 @@ final class Route implements PeerSession {
 
     /** The link of an account; null unless one of the two servers uses this route for the account. */
     @Nullable
-    RouteLink wayOf(Account account) {
+    RouteLink linkOf(Account account) {
         RouteLink known = accounts.get(account.name());
         return known != null && known.account() == account ? known : null;
     }

@@ -29,7 +29,7 @@ final class RouteChecks {
      *
      * @param own this server's INFO
      */
-    static @Nullable RouteRejection refusal(PeerHandshake own, PeerHandshake said, RouteSettings settings) {
+    static @Nullable RouteRejection rejection(PeerHandshake own, PeerHandshake said, RouteSettings settings) {
         if (said.serverId().isEmpty()) {
             return RouteRejection.logged("INFO without a server id", CloseReason.PROTOCOL_VIOLATION);
         }
@@ -63,7 +63,7 @@ final class RouteChecks {
     }
 
     /** Returns why the server that sent {@code connect} is rejected; null if it is accepted. */
-    static @Nullable RouteRejection refusalOfConnect(
+    static @Nullable RouteRejection rejectionOfConnect(
             PeerHandshake connect, @Nullable TlsInfo tls, RouteSettings settings, ClusterName name) {
         if (!connect.text("lang").isEmpty()) {
             return RouteRejection.told("attempted to connect to route port", CloseReason.WRONG_PORT);

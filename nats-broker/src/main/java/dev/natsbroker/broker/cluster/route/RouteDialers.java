@@ -154,7 +154,7 @@ final class RouteDialers {
     void heardOf(RouteRequest request, String serverId, int attemptsMax) {
         List<RouteDialer> known =
                 matching(dialer -> dialer.isFor(serverId) || dialer.request().isTo(request));
-        known.forEach(dialer -> dialer.dialer().hurry());
+        known.forEach(dialer -> dialer.dialer().expedite());
         if (known.isEmpty()) {
             add(request, serverId, attemptsMax).start(0);
         }

@@ -43,7 +43,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
     private final RemoteInterest remote;
     private final MessageSource source;
     private final QueueNames arrivedQueues;
-    private final boolean knowsSecondChoice;
+    private final boolean supportsQueueRetry;
     private final MatchCache receivers;
     private volatile @Nullable OfLeaf lastLeaf;
     private @Nullable InterestListener listener;
@@ -60,7 +60,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         this.source = MessageSource.ofServer(ConnectionKind.ROUTE, this, queues);
         this.arrivedQueues = queues;
         PeerHandshake said = route.peer();
-        this.knowsSecondChoice = said != null && QueueRetry.isKnownTo(said);
+        this.supportsQueueRetry = said != null && QueueRetry.isKnownTo(said);
         this.receivers = link.loop().router().cacheOf(account);
     }
 
@@ -134,7 +134,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         if (from.hidesReply()) {
             GatewayReplies.restore(message);
         }
-        if (from.kind() == ConnectionKind.ROUTE && knowsSecondChoice) {
+        if (from.kind() == ConnectionKind.ROUTE && supportsQueueRetry) {
             QueueRetry.mark(queues);
         }
         byte[] origin = from.origin();
@@ -173,7 +173,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         } else {
             source.origin(null);
         }
-        source.forGroupsOnly(knowsSecondChoice && QueueRetry.isMarked(arrivedQueues));
+        source.forGroupsOnly(supportsQueueRetry && QueueRetry.isMarked(arrivedQueues));
         Message shown = message.message();
         source.hidesReply(shown.hasReply() && GatewayReplies.hide(shown, account, route.gatewayReplies()));
         if (GatewayReplies.isReply(shown)) {

@@ -48,7 +48,7 @@ public final class Routes {
 
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The delay after the other server has rejected a route: it may have been busy, or differ in its configuration. */
-    private static final long REFUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long REJECTED_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** How long a server that had dialed this one has to reconnect, before this one dials. */
     private static final long OTHERS_TURN_NANOS = TimeUnit.SECONDS.toNanos(3);
     /** After this delay, the servers that learned of a new server have connected to it, so it does not dial them simultaneously. */
@@ -127,7 +127,7 @@ public final class Routes {
     /** Checks another server's CONNECT. Calls {@code answer} with the rejection or null, possibly on another thread. */
     void check(PeerHandshake connect, @Nullable TlsInfo tls, Consumer<@Nullable RouteRejection> answer) {
         Executor checker = settings.login().isSlow() ? host.slowLogins() : Runnable::run;
-        checker.execute(() -> answer.accept(RouteChecks.refusalOfConnect(connect, tls, settings, name)));
+        checker.execute(() -> answer.accept(RouteChecks.rejectionOfConnect(connect, tls, settings, name)));
     }
 
     /** Whether this server announces its own subscriptions with this subject and queue group. */
@@ -155,8 +155,8 @@ public final class Routes {
      *
      * @param reply a reply from another cluster, whose subject still has the gateway prefix
      */
-    public @Nullable LinkSink missingWayOf(Message reply, MatchCache receivers) {
-        return ReplyRoutes.missingWayOf(reply, receivers, peers.routes());
+    public @Nullable LinkSink linkForReply(Message reply, MatchCache receivers) {
+        return ReplyRoutes.linkForReply(reply, receivers, peers.routes());
     }
 
     int maxControlLine() {
@@ -193,11 +193,11 @@ public final class Routes {
             return RouteRejection.silent("Route was removed from the configuration", CloseReason.ROUTE_REMOVED);
         }
         dialers.found(route.request(), said.serverId());
-        RouteRejection refusal = isStopped
+        RouteRejection rejection = isStopped
                 ? RouteRejection.silent("This server stops", CloseReason.SERVER_SHUTDOWN)
-                : RouteChecks.refusal(introduction(), said, settings);
-        if (refusal != null) {
-            return refusal;
+                : RouteChecks.rejection(introduction(), said, settings);
+        if (rejection != null) {
+            return rejection;
         }
         takeOver(ClusterName.of(said));
         ClusterPeer peer = peers.find(said.serverId());
@@ -277,7 +277,7 @@ public final class Routes {
     void ended(Route route, CloseReason reason) {
         ClusterPeer peer = peers.of(route);
         boolean wasInUse = peer != null && peer.remove(route);
-        openingFailed(route.request(), reason == CloseReason.PARSE_ERROR ? REFUSED_NANOS : PAUSE_NANOS);
+        openingFailed(route.request(), reason == CloseReason.PARSE_ERROR ? REJECTED_NANOS : PAUSE_NANOS);
         peers.publishRoutes();
         boolean isWanted = reason != CloseReason.ROUTE_REMOVED;
         if (peer != null && wasInUse && !peer.isConnected()) {
@@ -347,7 +347,7 @@ public final class Routes {
                     + " has a dedicated route only until these servers disconnect:"
                     + " add it to cluster.accounts here, and restart");
         }
-        route.tell(said.with("route_account", ""));
+        route.sendInfo(said.with("route_account", ""));
         openNext(route.requestToSameServer(), sender, dialer -> dialer.start(0));
     }
 
@@ -361,7 +361,7 @@ public final class Routes {
     /** Skips the current reconnect delays of the configured servers. Any thread. */
     public void connectNow() {
         owner.run(() -> dialers.matching(dialer -> dialer.request().isConfigured())
-                .forEach(dialer -> dialer.dialer().hurry()));
+                .forEach(dialer -> dialer.dialer().expedite()));
     }
 
     Dialer dialer(RouteDialer target) {
@@ -413,7 +413,7 @@ public final class Routes {
     }
 
     /** Sends an INFO that is not about this server to all other servers. Any thread. */
-    public void tell(PeerHandshake news) {
+    public void sendInfo(PeerHandshake news) {
         owner.run(() -> peers.broadcast(news));
     }
 

@@ -80,7 +80,7 @@ final class ApiAccount {
 
     /** How unknown fields in requests are handled. */
     GoJsonReader.Unknown unknownFields() {
-        return context.options().strict() ? GoJsonReader.Unknown.REFUSE : GoJsonReader.Unknown.IGNORE;
+        return context.options().strict() ? GoJsonReader.Unknown.REJECT : GoJsonReader.Unknown.IGNORE;
     }
 
     AdvisoryPublisher advisories() {

@@ -18,8 +18,8 @@ final class ApiErrors {
         while (cause instanceof CompletionException && cause.getCause() != null) {
             cause = cause.getCause();
         }
-        if (cause instanceof JetStreamException refusal) {
-            return refusal.error();
+        if (cause instanceof JetStreamException rejection) {
+            return rejection.error();
         }
         if (cause instanceof GoJsonException syntax) {
             return JetStreamError.INVALID_JSON.with(String.valueOf(syntax.getMessage()));

@@ -75,12 +75,12 @@ final class ClusterDispatch {
     void take(ApiEndpoint endpoint, ApiRequest request) {
         String conflict = node.conflict();
         if (conflict != null) {
-            refuseInConflict(endpoint, request, conflict);
+            rejectInConflict(endpoint, request, conflict);
             return;
         }
         ClusterMember member = node.member();
         if (member != null && request.origin() != null && placesStream(endpoint)) {
-            member.queries().tellOrigin(endpoint.streamOf(request));
+            member.queries().sendOrigin(endpoint.streamOf(request));
         }
         switch (leaderFor(endpoint, request)) {
             case SELF -> answer(endpoint, request);
@@ -90,7 +90,7 @@ final class ClusterDispatch {
     }
 
     /** Two clusters share no leader, so only the client's server responds. */
-    private void refuseInConflict(ApiEndpoint endpoint, ApiRequest request, String conflict) {
+    private void rejectInConflict(ApiEndpoint endpoint, ApiRequest request, String conflict) {
         if (request.origin() != null && !node.isAnsweredByOthers()) {
             ApiError usual = JetStreamError.CLUSTER_NOT_AVAILABLE.toError();
             ApiError error = new ApiError(usual.code(), usual.errCode(), conflict);
@@ -144,11 +144,11 @@ final class ClusterDispatch {
 
     private void awaitLeader(ApiEndpoint endpoint, ApiRequest request) {
         if (waiting >= WAITING_MAX || waitingBytes >= WAITING_BYTES_MAX) {
-            refuse(endpoint, request);
+            reject(endpoint, request);
             return;
         }
         StreamRecord stream = streamOf(endpoint, request);
-        boolean wasOwn = stream != null && joined().queries().restsHere(stream);
+        boolean wasOwn = stream != null && joined().queries().isSuspendedHere(stream);
         waiting++;
         waitingBytes += request.size();
         node.attempts()
@@ -161,9 +161,9 @@ final class ClusterDispatch {
                             && endpoint.isRepeatable()) { // the previous leader may already have executed it
                         answer(endpoint, request);
                     } else if (leader != Leader.OTHER) {
-                        refuse(endpoint, request);
+                        reject(endpoint, request);
                     } else if (wasOwn) {
-                        refuseLate(endpoint, request);
+                        rejectLate(endpoint, request);
                     }
                 });
     }
@@ -172,7 +172,7 @@ final class ClusterDispatch {
      * The new leader ignored the request if it arrived before the news of the leadership transfer. Otherwise the new leader's response arrives
      * first.
      */
-    private void refuseLate(ApiEndpoint endpoint, ApiRequest request) {
+    private void rejectLate(ApiEndpoint endpoint, ApiRequest request) {
         node.attempts()
                 .clusterClock()
                 .after(
@@ -195,7 +195,7 @@ final class ClusterDispatch {
         return stream.assignment().isOfflineIn(livePeers);
     }
 
-    private void refuse(ApiEndpoint endpoint, ApiRequest request) {
+    private void reject(ApiEndpoint endpoint, ApiRequest request) {
         queue.accept(endpoint.answeredBy(same -> withoutLeader(endpoint, streamOf(endpoint, same))), request);
     }
 

@@ -156,7 +156,7 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
     @Override
     public CompletableFuture<?> confirmLeadership(StreamKey stream) {
         return Retries.guarded(
-                () -> queries().confirmLead(catalog().require(stream).key()));
+                () -> queries().confirmLeadership(catalog().require(stream).key()));
     }
 
     @Override

@@ -65,8 +65,8 @@ final class MessageApi {
             return DurableReplies.after(stream, message);
         } catch (JetStreamException e) {
             request.answerBytes().complete(0);
-            return DurableReplies.after(stream, e).thenApply(refusal -> {
-                throw refusal;
+            return DurableReplies.after(stream, e).thenApply(rejection -> {
+                throw rejection;
             });
         }
     }

@@ -124,8 +124,8 @@ final class PeerApi {
         String server = wanted.serverAmong(stream.assignment().servers(), JetStreamError.CLUSTER_PEER_NOT_MEMBER);
         return moves().withinCluster(stream.key(), Set.of(server))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Retries.causeOf(failure) instanceof JetStreamException refusal
-                                        && refusal.error().is(JetStreamError.CLUSTER_NO_PEERS)
+                        Retries.causeOf(failure) instanceof JetStreamException rejection
+                                        && rejection.error().is(JetStreamError.CLUSTER_NO_PEERS)
                                 ? JetStreamError.PEER_REMAP.toException()
                                 : failure));
     }

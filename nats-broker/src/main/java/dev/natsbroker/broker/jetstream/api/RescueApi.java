@@ -74,7 +74,7 @@ record RescueApi(StreamAdmin admin) {
     private CompletionStage<ApiResponse> rescueStream(ApiRequest request) {
         Wanted wanted = request.isEmpty()
                 ? new Wanted()
-                : GoJsonReader.read(request.body(), GoJsonReader.Unknown.REFUSE, Wanted.OF_STREAM, new Wanted());
+                : GoJsonReader.read(request.body(), GoJsonReader.Unknown.REJECT, Wanted.OF_STREAM, new Wanted());
         return admin.member()
                 .streamRescue()
                 .rescue(new StreamKey(request.token(4), request.token(5)), wanted.server, wanted.isDryRun)

@@ -229,8 +229,8 @@ final class RestoreReceiver {
 
     private static ApiError errorOf(@Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof JetStreamException refusal
-                ? refusal.error()
+        return cause instanceof JetStreamException rejection
+                ? rejection.error()
                 : JetStreamError.STREAM_RESTORE.with(textOf(failure));
     }
 

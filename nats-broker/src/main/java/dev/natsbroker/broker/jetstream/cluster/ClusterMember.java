@@ -51,7 +51,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final StreamQueries queries;
     private final StreamStepDowns stepDowns;
     private final RequestClients clients;
-    private final ClusterMonitor survey;
+    private final ClusterMonitor monitor;
     private boolean isRemoved;
     private boolean isClosed;
 
@@ -83,7 +83,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.streamRescue = new StreamRescue(cluster, meta, groups);
         this.stepDowns = new StreamStepDowns(cluster, streamOwners, leadership, queries, this::reviewStream);
         this.clients = new RequestClients(cluster);
-        this.survey = new ClusterMonitor(cluster, metaRescue, groups, streamOwners, reconciler);
+        this.monitor = new ClusterMonitor(cluster, metaRescue, groups, streamOwners, reconciler);
     }
 
     void start() {
@@ -190,8 +190,8 @@ public final class ClusterMember implements MetaGroup.Listener {
         return shares;
     }
 
-    ClusterMonitor survey() {
-        return survey;
+    ClusterMonitor monitor() {
+        return monitor;
     }
 
     /** The groups whose streams this server serves, with their terms. */

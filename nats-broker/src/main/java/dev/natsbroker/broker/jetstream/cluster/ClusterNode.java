@@ -116,7 +116,7 @@ public final class ClusterNode {
         return setup.control()
                 .ask(() -> member == null
                         ? ClusterFigures.UNFOUNDED
-                        : member.survey().figures(conflict()));
+                        : member.monitor().figures(conflict()));
     }
 
     /** Why this server rejects requests that another cluster also receives; null if there is no conflict. */
@@ -134,7 +134,7 @@ public final class ClusterNode {
         return setup.control()
                 .ask(() -> member == null
                         ? CompletableFuture.completedFuture(List.<FollowedStream>of())
-                        : member.survey().followed(wanted))
+                        : member.monitor().followed(wanted))
                 .thenCompose(infos -> infos);
     }
 
@@ -305,7 +305,7 @@ public final class ClusterNode {
     }
 
     private String reasonToWait(Topology around) {
-        if (Bootstrap.chartersOf(livePeers.online()).size() > 1) {
+        if (Bootstrap.bootstrapRecordsOf(livePeers.online()).size() > 1) {
             return "does not know which cluster to join, because the servers "
                     + livePeers.online().keySet()
                     + " have the data of different ones: stop those that do not belong here";

@@ -147,10 +147,10 @@ final class GroupMembership {
     }
 
     /** Sends the current commit index to the followers without the usual delay. */
-    void tellCommitted() {
+    void notifyCommitted() {
         group.servers().stream()
                 .filter(server -> !server.equals(cluster.self()))
-                .forEach(replica.log()::tellCommitted);
+                .forEach(replica.log()::notifyCommitted);
     }
 
     CompletableFuture<Void> transferLeadership(String server) {

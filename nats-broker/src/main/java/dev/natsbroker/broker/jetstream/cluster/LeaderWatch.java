@@ -68,7 +68,7 @@ final class LeaderWatch {
                     .warn("JetStream: group " + membership.status().group()
                             + " has no leader, its streams wait: a majority of "
                             + new TreeSet<>(membership.group().servers()) + " has to run and be connected");
-            streams.copies().forEach(this::tellQuorumLost);
+            streams.copies().forEach(this::reportQuorumLost);
         }
     }
 
@@ -101,7 +101,7 @@ final class LeaderWatch {
         return cluster.onControl(read(FollowerReads.Mode.OFF));
     }
 
-    private void tellQuorumLost(StreamReplica copy) {
+    private void reportQuorumLost(StreamReplica copy) {
         StreamKey key = StreamOwner.keyOf(copy);
         ClusterInfo servers = new ClusterInfos(cluster).ofGroup(key, membership, null);
         ClusterParts.Advisories advisories = cluster.parts().advisories();

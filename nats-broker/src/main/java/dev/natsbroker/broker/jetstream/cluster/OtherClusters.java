@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class OtherClusters {
 
-    private final LivePeers strangers;
+    private final LivePeers foreignPeers;
 
     OtherClusters(ClusterClock clusterClock) {
-        this.strangers = new LivePeers(clusterClock);
+        this.foreignPeers = new LivePeers(clusterClock);
     }
 
     /** Whether the sender of a heartbeat has a catalog that cannot be joined with that of this store. */
@@ -48,18 +48,18 @@ final class OtherClusters {
     }
 
     void heard(String server, Heartbeat heartbeat) {
-        strangers.heard(server, heartbeat);
+        foreignPeers.heard(server, heartbeat);
     }
 
     /** Whether a foreign server has the name of one of these members, which has then bootstrapped or joined another cluster with an empty store. */
     boolean includesAnyOf(Supplier<Set<String>> members) {
-        Set<String> online = strangers.online().keySet();
+        Set<String> online = foreignPeers.online().keySet();
         return !online.isEmpty() && !Collections.disjoint(online, members.get());
     }
 
     /** Whether another cluster answers the requests that this server rejects. */
     boolean answerRequests() {
-        return strangers.online().values().stream()
+        return foreignPeers.online().values().stream()
                 .anyMatch(other -> leadsMeta(other) && !other.recovery().refusesRequests());
     }
 
@@ -70,7 +70,7 @@ final class OtherClusters {
     /** Why this server must not answer requests, with the remedy; null if it may. */
     @Nullable
     String conflict(LivePeers own) {
-        SortedMap<String, Heartbeat> online = strangers.online();
+        SortedMap<String, Heartbeat> online = foreignPeers.online();
         if (online.isEmpty()) {
             return null;
         }

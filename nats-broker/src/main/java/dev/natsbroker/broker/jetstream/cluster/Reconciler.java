@@ -49,7 +49,7 @@ final class Reconciler {
         due.addAll(keys);
         for (StreamOwner streamOwner : streamOwners.acting()) {
             if (!streamOwner.isSurveyed()) {
-                due.addAll(streamOwner.survey(cluster.catalog()));
+                due.addAll(streamOwner.findChanged(cluster.catalog()));
                 onServing.run();
             }
         }
@@ -59,7 +59,7 @@ final class Reconciler {
     /** Reconciles all streams. */
     void reviewAll() {
         review(List.of());
-        streamOwners.acting().forEach(streamOwner -> review(streamOwner.survey(cluster.catalog())));
+        streamOwners.acting().forEach(streamOwner -> review(streamOwner.findChanged(cluster.catalog())));
     }
 
     /** Whether nothing is left to do for a stream. */
@@ -114,9 +114,9 @@ final class Reconciler {
     }
 
     private void failed(StreamKey key, Throwable cause) {
-        boolean isPassing =
-                cause instanceof JetStreamException refusal && refusal.error().is(JetStreamError.CLUSTER_NOT_AVAILABLE)
-                        || cause instanceof JournalFailedException;
+        boolean isPassing = cause instanceof JetStreamException rejection
+                        && rejection.error().is(JetStreamError.CLUSTER_NOT_AVAILABLE)
+                || cause instanceof JournalFailedException;
         if (!isPassing) {
             broken.add(key);
         }

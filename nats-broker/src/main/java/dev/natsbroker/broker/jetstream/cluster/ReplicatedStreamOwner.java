@@ -95,7 +95,7 @@ final class ReplicatedStreamOwner extends StreamOwner {
     /** See {@link GroupLeader#freeze}. */
     CompletableFuture<Long> freeze(long revision, long number) {
         return cluster.onControl(lead.freeze(revision, number))
-                .whenComplete((position, failure) -> membership.tellCommitted());
+                .whenComplete((position, failure) -> membership.notifyCommitted());
     }
 
     @Override

@@ -53,7 +53,7 @@ abstract sealed class StreamOwner permits LocalStreamOwner, ReplicatedStreamOwne
     }
 
     /** The streams that are here or should be. */
-    final Set<StreamKey> survey(Catalog catalog) {
+    final Set<StreamKey> findChanged(Catalog catalog) {
         Set<StreamKey> keys = new LinkedHashSet<>(copies.keySet());
         catalog.streams().stream()
                 .filter(stream -> stream.assignments().stream().anyMatch(this::holds))

@@ -89,7 +89,7 @@ public final class StreamQueries {
     }
 
     /** Whether this server has stopped the stream for a leadership transfer, so that others may still consider it the leader. */
-    public boolean restsHere(StreamRecord stream) {
+    public boolean isSuspendedHere(StreamRecord stream) {
         ReplicatedStreamOwner streamOwner =
                 streamOwners.led().get(stream.assignment().group());
         return streamOwner == null
@@ -98,7 +98,7 @@ public final class StreamQueries {
     }
 
     /** Completes once it is sure that this server still leads the stream, so that it knows every acknowledged message. */
-    public CompletableFuture<Boolean> confirmLead(StreamKey key) {
+    public CompletableFuture<Boolean> confirmLeadership(StreamKey key) {
         return cluster.onControl(streamOwners.require(key).streamOwner().confirm());
     }
 
@@ -245,7 +245,7 @@ public final class StreamQueries {
     }
 
     /** Reports that a local client has requested a stream: in a super-cluster the meta leader needs to know the client's cluster. */
-    public void tellOrigin(StreamKey key) {
+    public void sendOrigin(StreamKey key) {
         if (isSuperCluster()) {
             cluster.askMetaLeader(ORIGIN, new Origin(key, new ClusterInfos(cluster).clusterName()));
         }

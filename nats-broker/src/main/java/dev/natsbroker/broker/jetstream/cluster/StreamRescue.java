@@ -48,12 +48,12 @@ public final class StreamRescue {
                 .groups()
                 .get(cluster.catalog().require(key).assignment().group());
         if (group == null) {
-            throw refusal("the stream has one replica: start its server, or restore it from a backup");
+            throw rejection("the stream has one replica: start its server, or restore it from a backup");
         }
         new RescueDecisions(meta).requireSupport(Set.of(), false);
         return ReplicaRank.gather(cluster, group.id(), group.servers())
                 .exceptionally(failure -> {
-                    throw refusal("not all of " + new TreeSet<>(group.servers())
+                    throw rejection("not all of " + new TreeSet<>(group.servers())
                             + " that are online have reported their state: try again when they have started");
                 })
                 .thenCompose(standings -> {
@@ -69,37 +69,38 @@ public final class StreamRescue {
 
     private static ReplicaRank survivorOf(GroupRecord group, List<ReplicaRank> standings, String wanted) {
         if (standings.stream().anyMatch(each -> each.isLed() && !each.isOnHold())) {
-            throw refusal("the stream has a leader");
+            throw rejection("the stream has a leader");
         }
         List<ReplicaRank> candidates =
                 standings.stream().filter(each -> !each.isEmpty()).toList();
         ReplicaRank best = candidates.stream()
                 .max(ReplicaRank.BY_WORTH)
                 .orElseThrow(
-                        () -> refusal(
+                        () -> rejection(
                                 "none of " + new TreeSet<>(group.servers())
                                         + " is online with data of the stream: start one that has its disk, or restore the stream from a backup"));
         if (best.isOnHold() ? standings.size() > group.servers().size() / 2 : best.hasMajorityAmong(standings)) {
-            throw refusal("a majority of the stream's servers is online, and it continues by itself");
+            throw rejection("a majority of the stream's servers is online, and it continues by itself");
         }
         List<String> names = candidates.stream().map(ReplicaRank::server).toList();
         if (wanted.isEmpty() && candidates.stream().anyMatch(best::isRivalledBy)) {
-            throw refusal("server '" + best.server()
+            throw rejection("server '" + best.server()
                     + "' has the latest log, but another one may have messages that it lacks: compare " + names
                     + " by dry runs, and name one as 'server'");
         }
         ReplicaRank survivor = candidates.stream()
                 .filter(each -> each.server().equals(wanted.isEmpty() ? best.server() : wanted))
                 .findFirst()
-                .orElseThrow(() ->
-                        refusal("server '" + wanted + "' is not online with data of the stream: name one of " + names));
+                .orElseThrow(() -> rejection(
+                        "server '" + wanted + "' is not online with data of the stream: name one of " + names));
         if (!survivor.isLoaded()) {
-            throw refusal("server '" + survivor.server() + "' has not loaded its replica: see its log, and try again");
+            throw rejection(
+                    "server '" + survivor.server() + "' has not loaded its replica: see its log, and try again");
         }
         return survivor;
     }
 
-    private static JetStreamException refusal(String reason) {
+    private static JetStreamException rejection(String reason) {
         return JetStreamError.CLUSTER_RESCUE.toException(reason);
     }
 

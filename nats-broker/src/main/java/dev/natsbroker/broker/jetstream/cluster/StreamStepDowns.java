@@ -160,7 +160,7 @@ public final class StreamStepDowns {
                         cluster.attempts().repeat(CATALOG_TIMEOUT, () -> cluster.askMetaLeader(BEGIN, request)))
                 .thenCompose(this::awaitCatalog)
                 .whenComplete((begun, failure) -> cluster.onControl(copy.change(copy::stop))
-                        .whenComplete((stopped, refusal) -> review.accept(request.key())));
+                        .whenComplete((stopped, rejection) -> review.accept(request.key())));
     }
 
     private CompletableFuture<Boolean> awaitArrival(StepDownDecisions.Request request) {

@@ -63,7 +63,7 @@ final class PriorityGroup {
 
     /** The status line to reject a request with, or null. Requests that are not JSON are not checked. */
     @Nullable
-    String refusalOf(NextRequest asked) {
+    String rejectionOf(NextRequest asked) {
         if (!asked.hasGroup) {
             return null;
         }
@@ -77,10 +77,10 @@ final class PriorityGroup {
         if (asked.priority < 0 || asked.priority > 9) {
             return "400 Bad Request - Priority must be between 0 and 9";
         }
-        return policy == PriorityPolicy.NONE ? null : groupRefusal(asked);
+        return policy == PriorityPolicy.NONE ? null : groupRejection(asked);
     }
 
-    private @Nullable String groupRefusal(NextRequest asked) {
+    private @Nullable String groupRejection(NextRequest asked) {
         List<String> groups = context.config().priorityGroups();
         if (asked.group.isEmpty()) {
             return "400 Bad Request - Priority Group missing";

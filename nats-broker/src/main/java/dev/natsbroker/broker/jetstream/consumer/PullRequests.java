@@ -56,23 +56,23 @@ final class PullRequests {
     /** Accepts a request; returns whether it is now waiting, so that a delivery may be possible. */
     boolean take(byte[] bytes, int offset, int length, byte[] buffer, int replyOffset, int replyLength) {
         ConsumerConfig config = context.config();
-        String refusal;
+        String rejection;
         if (config.isPush()) {
-            refusal = "409 Consumer is push based";
+            rejection = "409 Consumer is push based";
         } else {
             try {
                 NextRequest asked = NextRequest.read(bytes, offset, length);
                 long now = context.clock.nanoTime();
-                refusal = refusalOf(asked, config, now);
-                if (refusal == null) {
+                rejection = rejectionOf(asked, config, now);
+                if (rejection == null) {
                     return add(new PullRequest(buffer, replyOffset, replyLength, asked, now), now);
                 }
             } catch (GoJsonException e) {
-                refusal = "400 Bad Request - " + e.getMessage();
+                rejection = "400 Bad Request - " + e.getMessage();
             }
         }
-        if (!refusal.isEmpty()) {
-            statuses.send(buffer, replyOffset, replyLength, refusal);
+        if (!rejection.isEmpty()) {
+            statuses.send(buffer, replyOffset, replyLength, rejection);
         }
         return false;
     }
@@ -99,23 +99,23 @@ final class PullRequests {
     }
 
     /** The status line to reject with, empty to reject silently, or null to accept. */
-    private @Nullable String refusalOf(NextRequest asked, ConsumerConfig config, long nowNanos) {
-        String refusal = limitRefusal(asked, config);
-        if (refusal == null) {
-            refusal = group.refusalOf(asked);
+    private @Nullable String rejectionOf(NextRequest asked, ConsumerConfig config, long nowNanos) {
+        String rejection = limitRejection(asked, config);
+        if (rejection == null) {
+            rejection = group.rejectionOf(asked);
         }
-        if (refusal != null) {
-            return refusal;
+        if (rejection != null) {
+            return rejection;
         }
         boolean isFull = ring.size() >= config.maxWaiting();
         if (isFull && nowNanos - lastCheckNanos > FULL_CHECK_NANOS) {
             check(false, nowNanos);
         }
         if (asked.noWait) {
-            refusal = oneShotRefusal(asked, nowNanos);
-            if (refusal != null) {
+            rejection = oneShotRejection(asked, nowNanos);
+            if (rejection != null) {
                 lastActiveNanos = nowNanos;
-                return refusal;
+                return rejection;
             }
         }
         if (ring.size() >= config.maxWaiting()) {
@@ -124,7 +124,7 @@ final class PullRequests {
         return null;
     }
 
-    private static @Nullable String limitRefusal(NextRequest asked, ConsumerConfig config) {
+    private static @Nullable String limitRejection(NextRequest asked, ConsumerConfig config) {
         if (config.maxRequestBatch() > 0 && asked.batch > config.maxRequestBatch()) {
             return "409 Exceeded MaxRequestBatch of " + config.maxRequestBatch();
         }
@@ -137,7 +137,7 @@ final class PullRequests {
         return null;
     }
 
-    private @Nullable String oneShotRefusal(NextRequest asked, long nowNanos) {
+    private @Nullable String oneShotRejection(NextRequest asked, long nowNanos) {
         long available = pendingCount.value() + context.state.pending().queuedCount();
         if (available == 0) {
             return asked.expiresNanos == 0 ? "404 No Messages" : null;

@@ -158,9 +158,9 @@ final class AccountOnLane implements StreamHost {
     }
 
     @Override
-    public @Nullable Refusal spaceFor(boolean memory, long bytes) {
-        Refusal refusal = resources.spaceFor(memory, bytes, replicas.count);
-        return refusal == null && memory && !heap.hasSpaceFor(bytes) ? Refusal.SERVER : refusal;
+    public @Nullable Rejection spaceFor(boolean memory, long bytes) {
+        Rejection rejection = resources.spaceFor(memory, bytes, replicas.count);
+        return rejection == null && memory && !heap.hasSpaceFor(bytes) ? Rejection.SERVER : rejection;
     }
 
     @Override

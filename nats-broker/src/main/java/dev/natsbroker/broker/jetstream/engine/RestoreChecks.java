@@ -32,16 +32,16 @@ final class RestoreChecks {
     /** Fails unless {@code stream} may store the message. */
     static void requireStorable(Stream stream, NewMessage message) {
         if (message.sequence <= stream.store().lastSequence()) {
-            throw refusal("sequences do not rise");
+            throw rejection("sequences do not rise");
         }
         if (message.subjectLength == 0
                 || Subjects.hasWhitespace(message.subject, message.subjectOffset, message.subjectLength)) {
-            throw refusal("message sequence " + message.sequence + " has an invalid subject");
+            throw rejection("message sequence " + message.sequence + " has an invalid subject");
         }
         long size = (long) message.headersLength + message.payloadLength;
         long max = stream.host().maxPayload();
         if (message.payloadLength > max || size > max + SERVER_HEADERS_MAX) {
-            throw refusal("message sequence " + message.sequence + " exceeds maximum payload size");
+            throw rejection("message sequence " + message.sequence + " exceeds maximum payload size");
         }
         requireSpaceFor(stream, size + message.subjectLength);
     }
@@ -70,7 +70,7 @@ final class RestoreChecks {
                 ConsumerChecks.requirePlaceInTier(config, accepted, stream, account);
                 accepted.add(config);
             } catch (JetStreamException e) {
-                throw refusal("failed to add consumer " + Subjects.quote(consumer.getKey()) + ": " + e.error());
+                throw rejection("failed to add consumer " + Subjects.quote(consumer.getKey()) + ": " + e.error());
             }
         }
     }
@@ -91,7 +91,7 @@ final class RestoreChecks {
         ConsumerChecks.requireValidLength(config);
     }
 
-    private static JetStreamException refusal(String reason) {
+    private static JetStreamException rejection(String reason) {
         return JetStreamError.STREAM_RESTORE.toException(reason);
     }
 }

@@ -136,15 +136,15 @@ public final class StreamEntry {
                     if (failure == null) {
                         answer.complete(value);
                     } else {
-                        answer.completeExceptionally(refusalOf(failure, now.stream()));
+                        answer.completeExceptionally(rejectionOf(failure, now.stream()));
                     }
                 });
     }
 
     /** An operation that a failed store could not perform counts as a rejection, not as a server fault. */
-    private static Throwable refusalOf(Throwable failure, Stream asked) {
-        boolean isRefused =
+    private static Throwable rejectionOf(Throwable failure, Stream asked) {
+        boolean isRejected =
                 failure instanceof JetStreamException || !asked.store().hasFailed();
-        return isRefused ? failure : new JetStreamException(asked.storeFailure());
+        return isRejected ? failure : new JetStreamException(asked.storeFailure());
     }
 }

@@ -77,7 +77,7 @@ public final class StreamRestores {
                                         account.forget(entry);
                                         entry.failed();
                                         discard(restore);
-                                        throw refusalOf(failure);
+                                        throw rejectionOf(failure);
                                     }
                                     entry.opened(consumers.stream(), consumers);
                                     return entry;
@@ -85,10 +85,10 @@ public final class StreamRestores {
                                 account.runner()));
     }
 
-    private static JetStreamException refusalOf(@Nullable Throwable failure) {
+    private static JetStreamException rejectionOf(@Nullable Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof JetStreamException refusal
-                ? refusal
+        return cause instanceof JetStreamException rejection
+                ? rejection
                 : JetStreamError.STREAM_RESTORE.toException(String.valueOf(cause));
     }
 

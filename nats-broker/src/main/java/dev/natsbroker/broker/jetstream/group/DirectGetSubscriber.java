@@ -51,7 +51,7 @@ final class DirectGetSubscriber implements ReadBarrier.Waiting {
         if (phase == Phase.GONE) {
             request.passOn();
         } else if (!reads.reserve(request)) {
-            request.refuse();
+            request.reject();
         } else {
             held.add(request);
             if (phase == Phase.JOINED) {

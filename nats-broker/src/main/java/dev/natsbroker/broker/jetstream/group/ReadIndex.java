@@ -55,7 +55,7 @@ record ReadIndex(long position, List<Verdict> verdicts) {
         return stores.committed(awaited).thenApply(committed -> {
             long position = stores.log().durablePosition();
             if (question.position < position) {
-                log.tellCommitted(question.server);
+                log.notifyCommitted(question.server);
             }
             return new ReadIndex(position, verdicts);
         });

@@ -78,12 +78,12 @@ final class FullDisk {
         space.journalHasSpace();
         if (space.isFull()) {
             retryLater();
-            hurryIfSpaceIsShort();
+            expediteIfSpaceIsShort();
         }
     }
 
     /** Small entries still fit into the preallocated space; a checkpoint lets them reuse it. */
-    private void hurryIfSpaceIsShort() {
+    private void expediteIfSpaceIsShort() {
         JournalFile current = files.current();
         long ahead = Preallocation.ahead(setup.options());
         if (!hurried && current != null && current.writtenTo() - current.offset() < ahead / 2) {

@@ -42,7 +42,7 @@ public final class Journal implements SharedLog {
         status = new JournalStatus(setup, directory, this::onFailed);
         files = new JournalFiles(disk, directory, options, setup.salts(), start);
         group = new GroupCommit(setup, status, this::onForced, start);
-        Preallocation preallocation = new Preallocation(setup, status, files, this::onPreallocationRefused);
+        Preallocation preallocation = new Preallocation(setup, status, files, this::onPreallocationRejected);
         pendingBlock = new PendingBlock(files, group, preallocation, start);
         space = new SpaceStatus(setup.reserve(), preallocation, setup.listener());
         recycler = new FileRecycler(setup, status, files, space, this::onRecycled);
@@ -242,7 +242,7 @@ public final class Journal implements SharedLog {
         closing.proceed();
     }
 
-    private void onPreallocationRefused() {
+    private void onPreallocationRejected() {
         fullDisk.retryLater();
     }
 

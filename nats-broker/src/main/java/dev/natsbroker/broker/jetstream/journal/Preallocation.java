@@ -15,17 +15,17 @@ final class Preallocation {
     private final JournalSetup setup;
     private final JournalStatus status;
     private final JournalFiles files;
-    private final Runnable onRefused;
+    private final Runnable onRejected;
     private final int chunkBytes;
     private final ByteBuffer zeros;
     private boolean refused;
 
-    /** @param onRefused runs when a chunk has found no space */
-    Preallocation(JournalSetup setup, JournalStatus status, JournalFiles files, Runnable onRefused) {
+    /** @param onRejected runs when a chunk has found no space */
+    Preallocation(JournalSetup setup, JournalStatus status, JournalFiles files, Runnable onRejected) {
         this.setup = setup;
         this.status = status;
         this.files = files;
-        this.onRefused = onRefused;
+        this.onRejected = onRejected;
         chunkBytes = setup.options().zeroChunkBytes();
         int page = BlockFormat.PAGE_BYTES;
         int bytes = (int) BlockFormat.pageUp(Math.min(chunkBytes, ONE_WRITE));
@@ -38,7 +38,7 @@ final class Preallocation {
     }
 
     /** Whether the last chunk found no space, or there is none for it. */
-    boolean isRefused() {
+    boolean isRejected() {
         return refused;
     }
 
@@ -71,7 +71,7 @@ final class Preallocation {
             setup.lane().execute(() -> {
                 file.zerosDone(false);
                 refused = true;
-                onRefused.run();
+                onRejected.run();
             });
         } catch (Throwable e) {
             status.failFromSync("write", e);

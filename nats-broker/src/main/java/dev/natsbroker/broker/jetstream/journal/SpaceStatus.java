@@ -16,7 +16,7 @@ final class SpaceStatus {
     }
 
     boolean isFull() {
-        return isJournalFull || areStoresFull || preallocation.isRefused() || reserve.isMissing();
+        return isJournalFull || areStoresFull || preallocation.isRejected() || reserve.isMissing();
     }
 
     /** Whether the journal has no space for the pending entries. */

@@ -12,8 +12,8 @@ public interface WireName {
     String wireName();
 
     /** The JSON mapping of constants; the first one counts as empty. Decoding compares the raw text, as Go does. */
-    static <E extends WireName> JsonType<E> json(E[] values, Function<String, GoJsonException> refusal) {
-        return json(values, refusal, Map.of());
+    static <E extends WireName> JsonType<E> json(E[] values, Function<String, GoJsonException> rejection) {
+        return json(values, rejection, Map.of());
     }
 
     /**
@@ -22,7 +22,7 @@ public interface WireName {
      * @param spellings the wire name for each alternative spelling
      */
     static <E extends WireName> JsonType<E> json(
-            E[] values, Function<String, GoJsonException> refusal, Map<String, String> spellings) {
+            E[] values, Function<String, GoJsonException> rejection, Map<String, String> spellings) {
         return JsonType.custom(
                 WireName::wireName,
                 raw -> {
@@ -36,7 +36,7 @@ public interface WireName {
                             return byName(values, spelling.getValue());
                         }
                     }
-                    throw refusal.apply(raw);
+                    throw rejection.apply(raw);
                 },
                 values[0]);
     }

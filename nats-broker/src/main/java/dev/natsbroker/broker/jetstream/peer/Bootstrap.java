@@ -48,7 +48,7 @@ public final class Bootstrap {
      * @param online the online servers, this one included
      */
     public @Nullable BootstrapRecord consider(SortedMap<String, Heartbeat> online, Topology around) {
-        List<BootstrapRecord> heard = chartersOf(online);
+        List<BootstrapRecord> heard = bootstrapRecordsOf(online);
         if (!heard.isEmpty()) {
             return heard.size() == 1 ? heard.get(0) : null;
         }
@@ -72,7 +72,7 @@ public final class Bootstrap {
     }
 
     /** The clusters that these servers belong to. If there are several, only an operator knows the right one. */
-    public static List<BootstrapRecord> chartersOf(Map<String, Heartbeat> online) {
+    public static List<BootstrapRecord> bootstrapRecordsOf(Map<String, Heartbeat> online) {
         return online.values().stream()
                 .map(Heartbeat::bootstrapRecord)
                 .filter(Objects::nonNull)

@@ -27,10 +27,10 @@ public final class Calls implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final byte QUESTION = 1;
     private static final byte ANSWER = 2;
-    private static final byte REFUSAL = 3;
+    private static final byte REJECTION = 3;
     private static final int HEADER_BYTES = 10;
 
-    private record Refusal(int code, int errCode, String description) {}
+    private record Rejection(int code, int errCode, String description) {}
 
     private final String self;
     private final String topic;
@@ -79,7 +79,7 @@ public final class Calls implements AutoCloseable {
             String server, Call<Q, A> call, Q question, Executor owner, Duration timeout) {
         long number = numbers.incrementAndGet();
         CompletableFuture<A> answer = ask(number, server, call, question, owner);
-        clusterClock.after(timeout, owner, () -> refuse(number, JetStreamError.CLUSTER_NOT_AVAILABLE.toError()));
+        clusterClock.after(timeout, owner, () -> reject(number, JetStreamError.CLUSTER_NOT_AVAILABLE.toError()));
         return answer;
     }
 
@@ -127,7 +127,7 @@ public final class Calls implements AutoCloseable {
         switch (kind) {
             case QUESTION -> handle(from, number, new String(name, StandardCharsets.US_ASCII), bytes);
             case ANSWER -> take(number).complete(bytes);
-            case REFUSAL -> refuse(number, errorIn(bytes));
+            case REJECTION -> reject(number, errorIn(bytes));
             default -> {} // a message kind of a later version
         }
     }
@@ -139,28 +139,28 @@ public final class Calls implements AutoCloseable {
                     if (failure == null) {
                         send(from, ANSWER, number, "", answer);
                     } else {
-                        send(from, REFUSAL, number, "", Codec.encode(refusalOf(Retries.causeOf(failure))));
+                        send(from, REJECTION, number, "", Codec.encode(rejectionOf(Retries.causeOf(failure))));
                     }
                 });
     }
 
-    private static Refusal refusalOf(Throwable cause) {
-        ApiError error = cause instanceof JetStreamException refusal
-                ? refusal.error()
+    private static Rejection rejectionOf(Throwable cause) {
+        ApiError error = cause instanceof JetStreamException rejection
+                ? rejection.error()
                 : JetStreamError.RAFT_GENERAL.with(cause.toString());
-        return new Refusal(error.code(), error.errCode(), error.description());
+        return new Rejection(error.code(), error.errCode(), error.description());
     }
 
     private static ApiError errorIn(ByteBuffer body) {
         try {
-            Refusal refusal = Codec.decode(body, Refusal.class);
-            return new ApiError(refusal.code, refusal.errCode, refusal.description);
+            Rejection rejection = Codec.decode(body, Rejection.class);
+            return new ApiError(rejection.code, rejection.errCode, rejection.description);
         } catch (RuntimeException e) {
             return JetStreamError.RAFT_GENERAL.with("the response of another server cannot be read");
         }
     }
 
-    private void refuse(long number, ApiError error) {
+    private void reject(long number, ApiError error) {
         take(number).completeExceptionally(error.toException());
     }
 

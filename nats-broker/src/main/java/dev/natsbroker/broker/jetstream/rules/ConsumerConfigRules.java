@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.rejectIf;
 
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
@@ -63,8 +63,8 @@ public final class ConsumerConfigRules {
             checkPull(config, stream, limits);
         }
         checkLimits(config, stream, limits);
-        refuseIf(config.direct() && !config.isPush(), JetStreamError.CONSUMER_DIRECT_REQUIRES_PUSH);
-        refuseIf(config.direct() && config.isDurable(), JetStreamError.CONSUMER_DIRECT_REQUIRES_EPHEMERAL);
+        rejectIf(config.direct() && !config.isPush(), JetStreamError.CONSUMER_DIRECT_REQUIRES_PUSH);
+        rejectIf(config.direct() && config.isDurable(), JetStreamError.CONSUMER_DIRECT_REQUIRES_EPHEMERAL);
         ConsumerStartRules.check(config, coveredFilter);
         checkRest(config);
         return ApiLevel.stored(config);
@@ -82,73 +82,73 @@ public final class ConsumerConfigRules {
     }
 
     private static void checkName(String name, String what) {
-        refuseIf(!name.isEmpty() && !Names.isValid(name), what + " can not contain '.', '*', '>', '\\', '/'");
+        rejectIf(!name.isEmpty() && !Names.isValid(name), what + " can not contain '.', '*', '>', '\\', '/'");
     }
 
     private static void checkReplicas(ConsumerConfig config, StreamConfig stream) {
         int replicas = config.numReplicas();
-        refuseIf(replicas > stream.numReplicas(), JetStreamError.CONSUMER_REPLICAS_EXCEEDS_STREAM);
-        refuseIf(replicas < 0, JetStreamError.REPLICAS_COUNT_CANNOT_BE_NEGATIVE);
-        refuseIf(
+        rejectIf(replicas > stream.numReplicas(), JetStreamError.CONSUMER_REPLICAS_EXCEEDS_STREAM);
+        rejectIf(replicas < 0, JetStreamError.REPLICAS_COUNT_CANNOT_BE_NEGATIVE);
+        rejectIf(
                 stream.retention() != RetentionPolicy.LIMITS && replicas != 0 && replicas != stream.numReplicas(),
                 JetStreamError.CONSUMER_REPLICAS_SHOULD_MATCH_STREAM);
     }
 
     private static void checkWaits(ConsumerConfig config) {
-        refuseIf(config.backoffNanos().stream().anyMatch(wait -> wait < 0), JetStreamError.CONSUMER_BACK_OFF_NEGATIVE);
-        refuseIf(config.ackWaitNanos() < 0, JetStreamError.CONSUMER_ACK_WAIT_NEGATIVE);
+        rejectIf(config.backoffNanos().stream().anyMatch(wait -> wait < 0), JetStreamError.CONSUMER_BACK_OFF_NEGATIVE);
+        rejectIf(config.ackWaitNanos() < 0, JetStreamError.CONSUMER_ACK_WAIT_NEGATIVE);
     }
 
     private static void checkAckByFlowControl(ConsumerConfig config) {
         if (config.ackPolicy() != AckPolicy.FLOW_CONTROL) {
             return;
         }
-        refuseIf(!config.isPush(), JetStreamError.CONSUMER_ACK_FLOW_CONTROL_REQUIRES_PUSH);
-        refuseIf(!config.flowControl(), JetStreamError.CONSUMER_ACK_FLOW_CONTROL_REQUIRES_FLOW_CONTROL);
-        refuseIf(
+        rejectIf(!config.isPush(), JetStreamError.CONSUMER_ACK_FLOW_CONTROL_REQUIRES_PUSH);
+        rejectIf(!config.flowControl(), JetStreamError.CONSUMER_ACK_FLOW_CONTROL_REQUIRES_FLOW_CONTROL);
+        rejectIf(
                 config.idleHeartbeatNanos() != FLOW_CONTROL_HEARTBEAT_NANOS,
                 "flow control ack policy heartbeat needs to be 1s");
-        refuseIf(config.maxAckPending() <= 0, JetStreamError.CONSUMER_ACK_FLOW_CONTROL_REQUIRES_MAX_ACK_PENDING);
-        refuseIf(
+        rejectIf(config.maxAckPending() <= 0, JetStreamError.CONSUMER_ACK_FLOW_CONTROL_REQUIRES_MAX_ACK_PENDING);
+        rejectIf(
                 config.ackWaitNanos() != 0 || !config.backoffNanos().isEmpty(),
                 JetStreamError.CONSUMER_ACK_FLOW_CONTROL_REQUIRES_NO_ACK_WAIT);
-        refuseIf(config.maxDeliver() > 0, JetStreamError.CONSUMER_ACK_FLOW_CONTROL_REQUIRES_NO_MAX_DELIVER);
+        rejectIf(config.maxDeliver() > 0, JetStreamError.CONSUMER_ACK_FLOW_CONTROL_REQUIRES_NO_MAX_DELIVER);
     }
 
     static void checkBackoffLength(ConsumerConfig config) {
         int length = config.backoffNanos().size();
-        refuseIf(
+        rejectIf(
                 length > 0 && config.maxDeliver() != -1 && length > config.maxDeliver(),
                 JetStreamError.CONSUMER_MAX_DELIVER_BACKOFF);
     }
 
     private static void checkPush(ConsumerConfig config, StreamConfig stream) {
         String subject = config.deliverSubject();
-        refuseIf(
+        rejectIf(
                 !Subjects.isLiteral(subject) && Subjects.isValid(subject),
                 JetStreamError.CONSUMER_DELIVER_TO_WILDCARDS);
-        refuseIf(!Subjects.isValid(subject), JetStreamError.CONSUMER_INVALID_DELIVER_SUBJECT);
-        refuseIf(
+        rejectIf(!Subjects.isValid(subject), JetStreamError.CONSUMER_INVALID_DELIVER_SUBJECT);
+        rejectIf(
                 stream.subjects().stream().anyMatch(captured -> Subjects.covers(captured, subject)),
                 JetStreamError.CONSUMER_DELIVER_CYCLE);
-        refuseIf(config.maxWaiting() != 0, JetStreamError.CONSUMER_PUSH_MAX_WAITING);
-        refuseIf(
+        rejectIf(config.maxWaiting() != 0, JetStreamError.CONSUMER_PUSH_MAX_WAITING);
+        rejectIf(
                 config.maxAckPending() > 0 && config.ackPolicy() == AckPolicy.NONE,
                 JetStreamError.CONSUMER_MAX_PENDING_ACK_POLICY_REQUIRED);
-        refuseIf(
+        rejectIf(
                 config.idleHeartbeatNanos() > 0 && config.idleHeartbeatNanos() < LEAST_HEARTBEAT_NANOS,
                 JetStreamError.CONSUMER_SMALL_HEARTBEAT);
     }
 
     private static void checkPull(ConsumerConfig config, StreamConfig stream, ServerLimits limits) {
-        refuseIf(
+        rejectIf(
                 config.ackPolicy() == AckPolicy.NONE && stream.retention() == RetentionPolicy.WORK_QUEUE,
                 JetStreamError.CONSUMER_PULL_REQUIRES_ACK);
-        refuseIf(config.rateLimitBps() != 0, JetStreamError.CONSUMER_PULL_WITH_RATE_LIMIT);
-        refuseIf(config.idleHeartbeatNanos() > 0, JetStreamError.CONSUMER_HEARTBEAT_REQUIRES_PUSH);
-        refuseIf(config.flowControl(), JetStreamError.CONSUMER_FLOW_CONTROL_REQUIRES_PUSH);
+        rejectIf(config.rateLimitBps() != 0, JetStreamError.CONSUMER_PULL_WITH_RATE_LIMIT);
+        rejectIf(config.idleHeartbeatNanos() > 0, JetStreamError.CONSUMER_HEARTBEAT_REQUIRES_PUSH);
+        rejectIf(config.flowControl(), JetStreamError.CONSUMER_FLOW_CONTROL_REQUIRES_PUSH);
         long expires = config.maxRequestExpiresNanos();
-        refuseIf(expires != 0 && expires < LEAST_EXPIRES_NANOS, JetStreamError.CONSUMER_MAX_REQUEST_EXPIRES_TOO_SMALL);
+        rejectIf(expires != 0 && expires < LEAST_EXPIRES_NANOS, JetStreamError.CONSUMER_MAX_REQUEST_EXPIRES_TOO_SMALL);
         long batchMax = limits.maxRequestBatch();
         if (batchMax > 0 && config.maxRequestBatch() > batchMax) {
             throw JetStreamError.CONSUMER_MAX_REQUEST_BATCH_EXCEEDED.toException(batchMax);
@@ -171,11 +171,11 @@ public final class ConsumerConfigRules {
 
     private static void checkRest(ConsumerConfig config) {
         ConsumerSampling.check(config.sampleFrequency());
-        refuseIf(
+        rejectIf(
                 config.flowControl() && config.idleHeartbeatNanos() == 0,
                 JetStreamError.CONSUMER_FLOW_CONTROL_NEEDS_HEARTBEATS);
         boolean hasBothNames = config.isDurable() && !config.name().isEmpty();
-        refuseIf(
+        rejectIf(
                 hasBothNames && !config.name().equals(config.durableName()),
                 JetStreamError.CONSUMER_CREATE_DURABLE_AND_NAME_MISMATCH);
         if (Rejections.lengthOf(config.metadata()) > Rejections.METADATA_LENGTH_MAX) {

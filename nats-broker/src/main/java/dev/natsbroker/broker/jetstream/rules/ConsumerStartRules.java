@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.rejectIf;
 
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.DeliverPolicy;
@@ -20,15 +20,15 @@ final class ConsumerStartRules {
 
     private static void checkFilters(ConsumerConfig config, int covered) {
         String only = config.filterSubject();
-        refuseIf(
+        rejectIf(
                 !only.isEmpty() && !config.filterSubjects().isEmpty(),
                 JetStreamError.CONSUMER_DUPLICATE_FILTER_SUBJECTS);
-        refuseIf(!only.isEmpty() && !Subjects.isValid(only), "invalid subject");
-        refuseIf(config.filterSubjects().contains(""), JetStreamError.CONSUMER_EMPTY_FILTER);
+        rejectIf(!only.isEmpty() && !Subjects.isValid(only), "invalid subject");
+        rejectIf(config.filterSubjects().contains(""), JetStreamError.CONSUMER_EMPTY_FILTER);
         List<String> filters = config.filters();
         for (int i = 0; i < filters.size(); i++) {
-            refuseIf(!Subjects.isValid(filters.get(i)), "invalid subject");
-            refuseIf(i == covered, JetStreamError.CONSUMER_OVERLAPPING_SUBJECT_FILTERS);
+            rejectIf(!Subjects.isValid(filters.get(i)), "invalid subject");
+            rejectIf(i == covered, JetStreamError.CONSUMER_OVERLAPPING_SUBJECT_FILTERS);
         }
     }
 
@@ -38,17 +38,17 @@ final class ConsumerStartRules {
         boolean hasTime = config.optStartTime() != null;
         switch (config.deliverPolicy()) {
             case BY_START_SEQUENCE -> {
-                refuseMissing(!hasSequence, policy, "start sequence");
-                refuseSet(hasTime, policy, "time");
+                rejectMissing(!hasSequence, policy, "start sequence");
+                rejectSet(hasTime, policy, "time");
             }
             case BY_START_TIME -> {
-                refuseMissing(!hasTime, policy, "start time");
-                refuseSet(hasSequence, policy, "start sequence");
+                rejectMissing(!hasTime, policy, "start time");
+                rejectSet(hasSequence, policy, "start sequence");
             }
             default -> {
-                refuseSet(hasSequence, policy, "sequence");
-                refuseSet(hasTime, policy, "time");
-                refuseMissing(
+                rejectSet(hasSequence, policy, "sequence");
+                rejectSet(hasTime, policy, "time");
+                rejectMissing(
                         config.deliverPolicy() == DeliverPolicy.LAST_PER_SUBJECT
                                 && config.filters().isEmpty(),
                         policy,
@@ -57,14 +57,14 @@ final class ConsumerStartRules {
         }
     }
 
-    private static void refuseSet(boolean isSet, String policy, String start) {
+    private static void rejectSet(boolean isSet, String policy, String start) {
         if (isSet) {
             throw JetStreamError.CONSUMER_INVALID_POLICY.toException(
                     "consumer delivery policy is deliver " + policy + ", but optional start " + start + " is also set");
         }
     }
 
-    private static void refuseMissing(boolean isMissing, String policy, String what) {
+    private static void rejectMissing(boolean isMissing, String policy, String what) {
         if (isMissing) {
             throw JetStreamError.CONSUMER_INVALID_POLICY.toException(
                     "consumer delivery policy is deliver " + policy + ", but optional " + what + " is not set");

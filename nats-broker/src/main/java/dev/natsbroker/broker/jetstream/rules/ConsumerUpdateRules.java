@@ -22,40 +22,40 @@ public final class ConsumerUpdateRules {
         }
         checkFixed(old, config);
         checkDelivery(old, config, hasInterest);
-        refuseChange(old.maxWaiting() != config.maxWaiting(), "max waiting");
+        rejectChange(old.maxWaiting() != config.maxWaiting(), "max waiting");
         ConsumerConfigRules.checkBackoffLength(config);
         return config;
     }
 
     private static void checkFixed(ConsumerConfig old, ConsumerConfig config) {
-        refuseChange(old.deliverPolicy() != config.deliverPolicy(), "deliver policy");
-        refuseChange(old.memoryStorage() != config.memoryStorage(), "storage type");
-        refuseChange(old.direct() != config.direct(), "direct");
-        refuseChange(old.sourcing() != config.sourcing(), "sourcing");
-        refuseChange(old.optStartSeq() != config.optStartSeq(), "start sequence");
-        refuseChange(!java.util.Objects.equals(old.optStartTime(), config.optStartTime()), "start time");
-        refuseChange(old.ackPolicy() != config.ackPolicy(), "ack policy");
-        refuseChange(old.replayPolicy() != config.replayPolicy(), "replay policy");
-        refuseChange(old.idleHeartbeatNanos() != config.idleHeartbeatNanos(), "heart beats");
-        refuseChange(old.flowControl() != config.flowControl(), "flow control");
+        rejectChange(old.deliverPolicy() != config.deliverPolicy(), "deliver policy");
+        rejectChange(old.memoryStorage() != config.memoryStorage(), "storage type");
+        rejectChange(old.direct() != config.direct(), "direct");
+        rejectChange(old.sourcing() != config.sourcing(), "sourcing");
+        rejectChange(old.optStartSeq() != config.optStartSeq(), "start sequence");
+        rejectChange(!java.util.Objects.equals(old.optStartTime(), config.optStartTime()), "start time");
+        rejectChange(old.ackPolicy() != config.ackPolicy(), "ack policy");
+        rejectChange(old.replayPolicy() != config.replayPolicy(), "replay policy");
+        rejectChange(old.idleHeartbeatNanos() != config.idleHeartbeatNanos(), "heart beats");
+        rejectChange(old.flowControl() != config.flowControl(), "flow control");
     }
 
     private static void checkDelivery(ConsumerConfig old, ConsumerConfig config, Predicate<String> hasInterest) {
         if (old.deliverSubject().equals(config.deliverSubject())) {
             return;
         }
-        refuse(!old.isPush(), "can not update pull consumer to push based");
-        refuse(!config.isPush(), "can not update push consumer to pull based");
+        reject(!old.isPush(), "can not update pull consumer to push based");
+        reject(!config.isPush(), "can not update push consumer to pull based");
         if (hasInterest.test(old.deliverSubject())) {
             throw JetStreamError.CONSUMER_NAME_EXIST.toException();
         }
     }
 
-    private static void refuseChange(boolean isChanged, String what) {
-        refuse(isChanged, what + " can not be updated");
+    private static void rejectChange(boolean isChanged, String what) {
+        reject(isChanged, what + " can not be updated");
     }
 
-    private static void refuse(boolean isWrong, String text) {
+    private static void reject(boolean isWrong, String text) {
         if (isWrong) {
             throw JetStreamError.CONSUMER_CREATE.toException(text);
         }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.rejectIf;
 
 import dev.natsbroker.broker.jetstream.model.ExternalStream;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
@@ -56,7 +56,7 @@ final class ExternalRules {
         if (prefix.isEmpty()) {
             return;
         }
-        refuseIf(
+        rejectIf(
                 !Subjects.isValid(prefix) || !Subjects.isLiteral(prefix),
                 "stream external api prefix " + GoQuote.quote(prefix) + " must be a valid subject without wildcards");
         if (Subjects.collides(prefix, API_PREFIX)) {

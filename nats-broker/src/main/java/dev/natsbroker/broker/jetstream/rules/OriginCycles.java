@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.rejectIf;
 
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
@@ -21,7 +21,7 @@ final class OriginCycles {
         this.streams = streams;
     }
 
-    static void refuse(StreamConfig config, StreamLookup streams) {
+    static void reject(StreamConfig config, StreamLookup streams) {
         OriginCycles cycles = new OriginCycles(streams);
         cycles.toVisit.add(config);
         while (!cycles.toVisit.isEmpty()) {
@@ -46,7 +46,7 @@ final class OriginCycles {
             return;
         }
         if (visited.contains(origin.name())) {
-            refuseIf(closesCycle, "detected cycle");
+            rejectIf(closesCycle, "detected cycle");
             return;
         }
         StreamConfig stream = streams.find(origin.name());

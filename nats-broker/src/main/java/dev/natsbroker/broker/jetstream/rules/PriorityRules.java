@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.rejectIf;
 
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
@@ -15,20 +15,20 @@ public final class PriorityRules {
 
     static void check(ConsumerConfig config) {
         if (config.priorityPolicy() == PriorityPolicy.NONE) {
-            refuseIf(!config.priorityGroups().isEmpty(), JetStreamError.CONSUMER_PRIORITY_GROUP_WITH_POLICY_NONE);
-            refuseIf(config.priorityTimeoutNanos() > 0, JetStreamError.CONSUMER_PINNED_TTL_WITHOUT_PRIORITY_POLICY);
+            rejectIf(!config.priorityGroups().isEmpty(), JetStreamError.CONSUMER_PRIORITY_GROUP_WITH_POLICY_NONE);
+            rejectIf(config.priorityTimeoutNanos() > 0, JetStreamError.CONSUMER_PINNED_TTL_WITHOUT_PRIORITY_POLICY);
             return;
         }
-        refuseIf(config.isPush(), JetStreamError.CONSUMER_PUSH_WITH_PRIORITY_GROUP);
-        refuseIf(config.priorityGroups().isEmpty(), JetStreamError.CONSUMER_PRIORITY_POLICY_WITHOUT_GROUP);
+        rejectIf(config.isPush(), JetStreamError.CONSUMER_PUSH_WITH_PRIORITY_GROUP);
+        rejectIf(config.priorityGroups().isEmpty(), JetStreamError.CONSUMER_PRIORITY_POLICY_WITHOUT_GROUP);
         for (String group : config.priorityGroups()) {
-            refuseIf(group.isEmpty(), JetStreamError.CONSUMER_EMPTY_GROUP_NAME);
+            rejectIf(group.isEmpty(), JetStreamError.CONSUMER_EMPTY_GROUP_NAME);
             requireGroupName(group);
         }
     }
 
     /** Fails unless a priority group may have this name. */
     public static void requireGroupName(String group) {
-        refuseIf(!GROUP_NAME.matcher(group).matches(), JetStreamError.CONSUMER_INVALID_GROUP_NAME);
+        rejectIf(!GROUP_NAME.matcher(group).matches(), JetStreamError.CONSUMER_INVALID_GROUP_NAME);
     }
 }

@@ -17,14 +17,14 @@ final class Rejections {
     }
 
     /** Rejects with error 10052 when the condition holds. */
-    static void refuseIf(boolean isWrong, String text) {
+    static void rejectIf(boolean isWrong, String text) {
         if (isWrong) {
             throw invalidConfig(text);
         }
     }
 
     /** Rejects with an error that has no arguments. */
-    static void refuseIf(boolean isWrong, JetStreamError error) {
+    static void rejectIf(boolean isWrong, JetStreamError error) {
         if (isWrong) {
             throw error.toException();
         }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.rejectIf;
 import static dev.natsbroker.broker.jetstream.rules.Rejections.repairs;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
@@ -33,10 +33,10 @@ public final class StreamConfigRules {
      * @param nameInSubject the stream's token in the subject of the request
      */
     public static void checkCreateRequest(StreamConfig request, String nameInSubject) {
-        refuseIf(!request.name().equals(nameInSubject), JetStreamError.STREAM_MISMATCH);
-        refuseIf(Names.hasPathSeparator(request.name()), JetStreamError.STREAM_NAME_CONTAINS_PATH_SEPARATORS);
-        refuseIf(request.sealed(), "stream configuration for create can not be sealed");
-        refuseIf(
+        rejectIf(!request.name().equals(nameInSubject), JetStreamError.STREAM_MISMATCH);
+        rejectIf(Names.hasPathSeparator(request.name()), JetStreamError.STREAM_NAME_CONTAINS_PATH_SEPARATORS);
+        rejectIf(request.sealed(), "stream configuration for create can not be sealed");
+        rejectIf(
                 request.mirror() == null && request.mirrorDirect(), "stream has no mirror but does have mirror direct");
     }
 
@@ -48,7 +48,7 @@ public final class StreamConfigRules {
     public static StreamConfig forCreate(
             StreamConfig request, boolean isPedantic, StreamLookup streams, ServerLimits limits) {
         StreamConfig config = checked(request, isPedantic, streams, limits);
-        refuseIf(config.numReplicas() > 1 && !limits.isClustered(), JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED);
+        rejectIf(config.numReplicas() > 1 && !limits.isClustered(), JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED);
         return ApiLevel.stored(config);
     }
 
@@ -58,7 +58,7 @@ public final class StreamConfigRules {
      * @param others all other streams of the account
      */
     public static void checkAgainstOthers(StreamConfig config, Collection<StreamConfig> others) {
-        refuseIf(
+        rejectIf(
                 others.stream().anyMatch(other -> StreamSubjectRules.collide(config.subjects(), other.subjects())),
                 JetStreamError.STREAM_SUBJECT_OVERLAP);
     }
@@ -83,7 +83,7 @@ public final class StreamConfigRules {
         config = StreamOriginRules.checked(config, isPedantic, streams);
         config = StreamSubjectRules.checked(config);
         checkBytes(config, limits);
-        refuseIf(
+        rejectIf(
                 limits.accountMaxConsumers() > 0 && config.maxConsumers() > limits.accountMaxConsumers(),
                 JetStreamError.MAXIMUM_CONSUMERS_LIMIT);
         config = StreamTransformRules.checked(config, isPedantic);
@@ -91,19 +91,19 @@ public final class StreamConfigRules {
     }
 
     private static void checkTexts(StreamConfig config) {
-        refuseIf(!Names.isValid(config.name()), "stream name is required and can not contain '.', '*', '>', '\\', '/'");
-        refuseIf(Names.isTooLong(config.name()), "stream name is too long, maximum allowed is " + Names.LENGTH_MAX);
-        refuseIf(
+        rejectIf(!Names.isValid(config.name()), "stream name is required and can not contain '.', '*', '>', '\\', '/'");
+        rejectIf(Names.isTooLong(config.name()), "stream name is too long, maximum allowed is " + Names.LENGTH_MAX);
+        rejectIf(
                 Names.lengthOf(config.description()) > Rejections.DESCRIPTION_LENGTH_MAX,
                 "stream description is too long, maximum allowed is " + Rejections.DESCRIPTION_LENGTH_MAX);
-        refuseIf(
+        rejectIf(
                 Rejections.lengthOf(config.metadata()) > Rejections.METADATA_LENGTH_MAX,
                 "stream metadata exceeds maximum size of " + Rejections.METADATA_LENGTH_MAX + " bytes");
     }
 
     private static StreamConfig withNumbers(StreamConfig config, boolean isPedantic) {
-        refuseIf(config.numReplicas() > REPLICAS_MAX, "maximum replicas is " + REPLICAS_MAX);
-        refuseIf(config.numReplicas() < 0, JetStreamError.REPLICAS_COUNT_CANNOT_BE_NEGATIVE);
+        rejectIf(config.numReplicas() > REPLICAS_MAX, "maximum replicas is " + REPLICAS_MAX);
+        rejectIf(config.numReplicas() < 0, JetStreamError.REPLICAS_COUNT_CANNOT_BE_NEGATIVE);
         StreamConfig result = config.toBuilder()
                 .numReplicas(Math.max(1, config.numReplicas()))
                 .maxMsgs(limit(config.maxMsgs(), "max_msgs", isPedantic))
@@ -112,8 +112,8 @@ public final class StreamConfigRules {
                 .maxMsgSize((int) limit(config.maxMsgSize(), "max_msg_size", isPedantic))
                 .maxConsumers(limit(config.maxConsumers(), "max_consumers", isPedantic))
                 .build();
-        refuseIf(config.maxAgeNanos() < 0, "max age can not be negative");
-        refuseIf(config.maxAgeNanos() != 0 && config.maxAgeNanos() < LEAST_AGE_NANOS, "max age needs to be >= 100ms");
+        rejectIf(config.maxAgeNanos() < 0, "max age can not be negative");
+        rejectIf(config.maxAgeNanos() != 0 && config.maxAgeNanos() < LEAST_AGE_NANOS, "max age needs to be >= 100ms");
         return result;
     }
 
@@ -130,14 +130,14 @@ public final class StreamConfigRules {
                 ? defaultDuplicateWindow(config, isPedantic, limits)
                 : config.duplicateWindowNanos();
         long windowMax = limits.duplicateWindowNanosMax();
-        refuseIf(window < 0, "duplicates window can not be negative");
-        refuseIf(
+        rejectIf(window < 0, "duplicates window can not be negative");
+        rejectIf(
                 config.maxAgeNanos() != 0 && window > config.maxAgeNanos(),
                 "duplicates window can not be larger then max age");
-        refuseIf(
+        rejectIf(
                 windowMax > 0 && window > windowMax,
                 "duplicates window can not be larger then server limit of " + Durations.text(windowMax));
-        refuseIf(window > 0 && window < LEAST_AGE_NANOS, "duplicates window needs to be >= 100ms");
+        rejectIf(window > 0 && window < LEAST_AGE_NANOS, "duplicates window needs to be >= 100ms");
         return config.toBuilder().duplicateWindowNanos(window).build();
     }
 
@@ -155,9 +155,9 @@ public final class StreamConfigRules {
     }
 
     private static void checkBytes(StreamConfig config, ServerLimits limits) {
-        refuseIf(limits.isMaxBytesRequired() && config.maxBytes() <= 0, JetStreamError.STREAM_MAX_BYTES_REQUIRED);
+        rejectIf(limits.isMaxBytesRequired() && config.maxBytes() <= 0, JetStreamError.STREAM_MAX_BYTES_REQUIRED);
         long bytesMax = limits.streamBytesMax(config.storage());
-        refuseIf(bytesMax > 0 && config.maxBytes() > bytesMax, JetStreamError.STREAM_MAX_STREAM_BYTES_EXCEEDED);
+        rejectIf(bytesMax > 0 && config.maxBytes() > bytesMax, JetStreamError.STREAM_MAX_STREAM_BYTES_EXCEEDED);
     }
 
     private static StreamConfig withoutEmptyPlacement(StreamConfig config) {
@@ -165,7 +165,7 @@ public final class StreamConfigRules {
         if (placement == null) {
             return config;
         }
-        refuseIf(!placement.preferred().isEmpty(), "preferred server not permitted in placement");
+        rejectIf(!placement.preferred().isEmpty(), "preferred server not permitted in placement");
         boolean isEmpty = placement.cluster().isEmpty() && placement.tags().isEmpty();
         return isEmpty ? config.toBuilder().placement(null).build() : config;
     }

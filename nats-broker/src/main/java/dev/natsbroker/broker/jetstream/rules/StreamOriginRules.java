@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.rejectIf;
 import static dev.natsbroker.broker.jetstream.rules.Rejections.repairs;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
@@ -31,27 +31,27 @@ final class StreamOriginRules {
         }
         checkSources(result, streams);
         ExternalRules.check(result, streams);
-        OriginCycles.refuse(result, streams);
+        OriginCycles.reject(result, streams);
         checkFilters(result);
         return result;
     }
 
     private static void checkMirrorFeatures(StreamConfig config) {
-        refuseIf(config.firstSeq() != 0, JetStreamError.MIRROR_WITH_FIRST_SEQ);
-        refuseIf(!config.subjects().isEmpty(), JetStreamError.MIRROR_WITH_SUBJECTS);
-        refuseIf(!config.sources().isEmpty(), JetStreamError.MIRROR_WITH_SOURCES);
-        refuseIf(config.allowMsgCounter(), JetStreamError.MIRROR_WITH_COUNTERS);
-        refuseIf(config.allowAtomic(), JetStreamError.MIRROR_WITH_ATOMIC_PUBLISH);
-        refuseIf(config.allowBatched(), JetStreamError.MIRROR_WITH_BATCH_PUBLISH);
-        refuseIf(config.allowMsgSchedules(), JetStreamError.MIRROR_WITH_MSG_SCHEDULES);
+        rejectIf(config.firstSeq() != 0, JetStreamError.MIRROR_WITH_FIRST_SEQ);
+        rejectIf(!config.subjects().isEmpty(), JetStreamError.MIRROR_WITH_SUBJECTS);
+        rejectIf(!config.sources().isEmpty(), JetStreamError.MIRROR_WITH_SOURCES);
+        rejectIf(config.allowMsgCounter(), JetStreamError.MIRROR_WITH_COUNTERS);
+        rejectIf(config.allowAtomic(), JetStreamError.MIRROR_WITH_ATOMIC_PUBLISH);
+        rejectIf(config.allowBatched(), JetStreamError.MIRROR_WITH_BATCH_PUBLISH);
+        rejectIf(config.allowMsgSchedules(), JetStreamError.MIRROR_WITH_MSG_SCHEDULES);
     }
 
     private static void checkMirror(StreamConfig config, StreamSource mirror) {
         checkConsumer(mirror, JetStreamError.MIRROR_DURABLE_CONSUMER_INVALID);
         // The name becomes a part of the subject of the request for a consumer.
-        refuseIf(Subjects.hasWhitespace(mirror.name()), JetStreamError.MIRROR_INVALID_STREAM_NAME);
-        refuseIf(hasBothKindsOfFilters(mirror), JetStreamError.MIRROR_MULTIPLE_FILTERS_NOT_ALLOWED);
-        refuseIf(config.subjectDeleteMarkerTtlNanos() > 0, "subject delete markers forbidden on mirrors");
+        rejectIf(Subjects.hasWhitespace(mirror.name()), JetStreamError.MIRROR_INVALID_STREAM_NAME);
+        rejectIf(hasBothKindsOfFilters(mirror), JetStreamError.MIRROR_MULTIPLE_FILTERS_NOT_ALLOWED);
+        rejectIf(config.subjectDeleteMarkerTtlNanos() > 0, "subject delete markers forbidden on mirrors");
         List<SubjectTransformConfig> transforms = mirror.subjectTransforms();
         int overlapping = sourcesOf(transforms).firstOverlapping();
         for (int i = 0; i < transforms.size(); i++) {
@@ -59,7 +59,7 @@ final class StreamOriginRules {
                     transforms.get(i),
                     JetStreamError.MIRROR_INVALID_SUBJECT_FILTER,
                     JetStreamError.MIRROR_INVALID_TRANSFORM_DESTINATION);
-            refuseIf(i == overlapping, JetStreamError.MIRROR_OVERLAPPING_SUBJECT_FILTERS);
+            rejectIf(i == overlapping, JetStreamError.MIRROR_OVERLAPPING_SUBJECT_FILTERS);
         }
     }
 
@@ -69,12 +69,12 @@ final class StreamOriginRules {
         if (mirror.external() != null) {
             return config;
         }
-        refuseIf(!Names.isValid(mirror.name()), JetStreamError.MIRROR_INVALID_STREAM_NAME);
+        rejectIf(!Names.isValid(mirror.name()), JetStreamError.MIRROR_INVALID_STREAM_NAME);
         StreamConfig origin = streams.find(mirror.name());
         if (origin == null) {
             return config;
         }
-        refuseIf(isTooSmallFor(origin, config), JetStreamError.MIRROR_MAX_MESSAGE_SIZE_TOO_BIG);
+        rejectIf(isTooSmallFor(origin, config), JetStreamError.MIRROR_MAX_MESSAGE_SIZE_TOO_BIG);
         if (config.mirrorDirect() != origin.allowDirect()) {
             repairs(isPedantic, "origin stream has direct get set, mirror has it disabled");
         }
@@ -89,25 +89,25 @@ final class StreamOriginRules {
     }
 
     private static void checkSources(StreamConfig config, StreamLookup streams) {
-        refuseIf(!config.sources().isEmpty() && config.allowMsgSchedules(), JetStreamError.SOURCE_WITH_MSG_SCHEDULES);
+        rejectIf(!config.sources().isEmpty() && config.allowMsgSchedules(), JetStreamError.SOURCE_WITH_MSG_SCHEDULES);
         Set<String> sources = new HashSet<>();
         Set<String> consumers = new HashSet<>();
         for (StreamSource source : config.sources()) {
-            refuseIf(!Names.isValid(source.name()), JetStreamError.SOURCE_INVALID_STREAM_NAME);
-            refuseIf(!sources.add(source.indexName()), JetStreamError.SOURCE_DUPLICATE_DETECTED);
+            rejectIf(!Names.isValid(source.name()), JetStreamError.SOURCE_INVALID_STREAM_NAME);
+            rejectIf(!sources.add(source.indexName()), JetStreamError.SOURCE_DUPLICATE_DETECTED);
             checkSourceFilters(source);
             checkConsumer(source, JetStreamError.SOURCE_DURABLE_CONSUMER_INVALID);
-            refuseIf(
+            rejectIf(
                     source.consumer() != null && !consumers.add(source.consumerIndexName()),
                     JetStreamError.SOURCE_DURABLE_CONSUMER_DUPLICATE_DETECTED);
-            refuseIf(
+            rejectIf(
                     source.external() == null && isTooSmallFor(streams.find(source.name()), config),
                     JetStreamError.SOURCE_MAX_MESSAGE_SIZE_TOO_BIG);
         }
     }
 
     private static void checkSourceFilters(StreamSource source) {
-        refuseIf(hasBothKindsOfFilters(source), JetStreamError.SOURCE_MULTIPLE_FILTERS_NOT_ALLOWED);
+        rejectIf(hasBothKindsOfFilters(source), JetStreamError.SOURCE_MULTIPLE_FILTERS_NOT_ALLOWED);
         List<SubjectTransformConfig> transforms = source.subjectTransforms();
         for (SubjectTransformConfig transform : transforms) {
             StreamTransformRules.check(
@@ -115,7 +115,7 @@ final class StreamOriginRules {
                     JetStreamError.SOURCE_INVALID_SUBJECT_FILTER,
                     JetStreamError.SOURCE_INVALID_TRANSFORM_DESTINATION);
         }
-        refuseIf(sourcesOf(transforms).firstCovered() >= 0, JetStreamError.SOURCE_OVERLAPPING_SUBJECT_FILTERS);
+        rejectIf(sourcesOf(transforms).firstCovered() >= 0, JetStreamError.SOURCE_OVERLAPPING_SUBJECT_FILTERS);
     }
 
     private static SubjectSet sourcesOf(List<SubjectTransformConfig> transforms) {
@@ -128,7 +128,7 @@ final class StreamOriginRules {
     }
 
     /** An existing consumer defines its own start position and filters. */
-    private static void checkConsumer(StreamSource source, JetStreamError refusal) {
+    private static void checkConsumer(StreamSource source, JetStreamError rejection) {
         StreamConsumerSource consumer = source.consumer();
         if (consumer != null) {
             boolean isRight = Names.isValid(consumer.name())
@@ -137,7 +137,7 @@ final class StreamOriginRules {
                     && source.optStartSeq() == 0
                     && source.optStartTime() == null
                     && source.filterSubject().isEmpty();
-            refuseIf(!isRight, refusal);
+            rejectIf(!isRight, rejection);
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.rejectIf;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -33,10 +33,10 @@ final class StreamSubjectRules {
     }
 
     private static void checkSubject(StreamConfig config, String subject) {
-        refuseIf(!Subjects.isValid(subject), "invalid subject");
+        rejectIf(!Subjects.isValid(subject), "invalid subject");
         if (subject.equals(">")) {
-            refuseIf(!config.noAck(), "capturing all subjects requires no-ack to be true");
-            refuseIf(config.numReplicas() != 1, "capturing all subjects requires replicas of 1");
+            rejectIf(!config.noAck(), "capturing all subjects requires no-ack to be true");
+            rejectIf(config.numReplicas() != 1, "capturing all subjects requires replicas of 1");
         }
         if (!config.noAck()) {
             checkServerSubjects(subject);
@@ -57,11 +57,11 @@ final class StreamSubjectRules {
     private static void checkServerSubjects(String subject) {
         boolean isEvent = Subjects.covers("$JS.EVENT.>", subject);
         for (String api : API_SUBJECTS) {
-            refuseIf(
+            rejectIf(
                     !isEvent && Subjects.collides(subject, api),
                     "subjects that overlap with jetstream api require no-ack to be true");
         }
-        refuseIf(
+        rejectIf(
                 Subjects.collides(subject, "$SYS.>") && !Subjects.covers("$SYS.ACCOUNT.>", subject),
                 "subjects that overlap with system api require no-ack to be true");
     }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.rejectIf;
 import static dev.natsbroker.broker.jetstream.rules.Rejections.repairs;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
@@ -56,7 +56,7 @@ final class StreamTransformRules {
             republish = new Republish(ALL, republish.destination(), republish.headersOnly());
         }
         republish = impliedByTransform(config, republish, isPedantic);
-        refuseIf(
+        rejectIf(
                 StreamSubjectRules.collide(List.of(republish.destination()), config.subjects()),
                 "stream configuration for republish destination forms a cycle");
         try {

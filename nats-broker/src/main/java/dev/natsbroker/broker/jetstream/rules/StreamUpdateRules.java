@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.rejectIf;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
@@ -20,7 +20,7 @@ public final class StreamUpdateRules {
     public static void checkRequest(
             StreamConfig request, String nameInSubject, boolean isPedantic, StreamLookup streams, ServerLimits limits) {
         StreamConfigRules.checked(request, isPedantic, streams, limits);
-        refuseIf(!request.name().equals(nameInSubject), JetStreamError.STREAM_MISMATCH);
+        rejectIf(!request.name().equals(nameInSubject), JetStreamError.STREAM_MISMATCH);
     }
 
     /**
@@ -32,14 +32,14 @@ public final class StreamUpdateRules {
     public static StreamConfig forUpdate(
             StreamConfig old, StreamConfig request, boolean isPedantic, StreamLookup streams, ServerLimits limits) {
         StreamConfig config = StreamConfigRules.checked(request, isPedantic, streams, limits);
-        refuseIf(!config.name().equals(old.name()), "stream configuration name must match original");
-        refuseIf(config.numReplicas() > 1 && !limits.isClustered(), JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED);
-        refuseIf(config.storage() != old.storage(), CAN_NOT + "change storage type");
+        rejectIf(!config.name().equals(old.name()), "stream configuration name must match original");
+        rejectIf(config.numReplicas() > 1 && !limits.isClustered(), JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED);
+        rejectIf(config.storage() != old.storage(), CAN_NOT + "change storage type");
         checkRetention(old, config);
-        refuseIf(old.sealed() && !config.sealed(), CAN_NOT + "unseal a sealed stream");
-        refuseIf(old.denyDelete() && !config.denyDelete(), CAN_NOT + "cancel deny message deletes");
-        refuseIf(old.denyPurge() && !config.denyPurge(), CAN_NOT + "cancel deny purge");
-        refuseIf(
+        rejectIf(old.sealed() && !config.sealed(), CAN_NOT + "unseal a sealed stream");
+        rejectIf(old.denyDelete() && !config.denyDelete(), CAN_NOT + "cancel deny message deletes");
+        rejectIf(old.denyPurge() && !config.denyPurge(), CAN_NOT + "cancel deny purge");
+        rejectIf(
                 config.mirror() != null && !config.mirror().equals(old.mirror()),
                 JetStreamError.STREAM_MIRROR_NOT_UPDATABLE);
         checkFeatures(old, config);
@@ -49,13 +49,13 @@ public final class StreamUpdateRules {
     private static void checkRetention(StreamConfig old, StreamConfig config) {
         boolean isWorkQueue = config.retention() == RetentionPolicy.WORK_QUEUE;
         boolean wasWorkQueue = old.retention() == RetentionPolicy.WORK_QUEUE;
-        refuseIf(isWorkQueue != wasWorkQueue, CAN_NOT + "change retention policy to/from workqueue");
+        rejectIf(isWorkQueue != wasWorkQueue, CAN_NOT + "change retention policy to/from workqueue");
     }
 
     private static void checkFeatures(StreamConfig old, StreamConfig config) {
-        refuseIf(old.allowMsgTtl() && !config.allowMsgTtl(), "message TTL status can not be disabled");
-        refuseIf(old.allowMsgCounter() != config.allowMsgCounter(), CAN_NOT + "change message counter setting");
-        refuseIf(old.allowMsgSchedules() && !config.allowMsgSchedules(), "message schedules can not be disabled");
-        refuseIf(old.persistMode() != config.persistMode(), CAN_NOT + "change persist mode");
+        rejectIf(old.allowMsgTtl() && !config.allowMsgTtl(), "message TTL status can not be disabled");
+        rejectIf(old.allowMsgCounter() != config.allowMsgCounter(), CAN_NOT + "change message counter setting");
+        rejectIf(old.allowMsgSchedules() && !config.allowMsgSchedules(), "message schedules can not be disabled");
+        rejectIf(old.persistMode() != config.persistMode(), CAN_NOT + "change persist mode");
     }
 }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.rules;
 
-import static dev.natsbroker.broker.jetstream.rules.Rejections.refuseIf;
+import static dev.natsbroker.broker.jetstream.rules.Rejections.rejectIf;
 
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
@@ -26,14 +26,14 @@ public final class WorkQueueRules {
         if (stream.retention() != RetentionPolicy.WORK_QUEUE || isInternal(config)) {
             return;
         }
-        refuseIf(
+        rejectIf(
                 config.ackPolicy() != AckPolicy.EXPLICIT && config.ackPolicy() != AckPolicy.FLOW_CONTROL,
                 JetStreamError.CONSUMER_WORK_QUEUE_REQUIRES_EXPLICIT_ACK);
-        refuseIf(config.deliverPolicy() != DeliverPolicy.ALL, JetStreamError.CONSUMER_WORK_QUEUE_NOT_DELIVER_ALL);
+        rejectIf(config.deliverPolicy() != DeliverPolicy.ALL, JetStreamError.CONSUMER_WORK_QUEUE_NOT_DELIVER_ALL);
         if (others.stream().allMatch(WorkQueueRules::isInternal)) {
             return;
         }
-        refuseIf(config.filters().isEmpty(), JetStreamError.CONSUMER_WORK_QUEUE_MULTIPLE_UNFILTERED);
+        rejectIf(config.filters().isEmpty(), JetStreamError.CONSUMER_WORK_QUEUE_MULTIPLE_UNFILTERED);
         checkOverlap(config, others);
     }
 
@@ -55,11 +55,11 @@ public final class WorkQueueRules {
         List<String> taken = new ArrayList<>();
         for (ConsumerConfig other : others) {
             if (!isInternal(other)) {
-                refuseIf(other.filters().isEmpty(), JetStreamError.CONSUMER_WORK_QUEUE_NOT_UNIQUE);
+                rejectIf(other.filters().isEmpty(), JetStreamError.CONSUMER_WORK_QUEUE_NOT_UNIQUE);
                 taken.addAll(other.filters());
             }
         }
-        refuseIf(
+        rejectIf(
                 SubjectSet.of(config.filters()).overlaps(SubjectSet.of(taken)),
                 JetStreamError.CONSUMER_WORK_QUEUE_NOT_UNIQUE);
     }

@@ -80,7 +80,7 @@ final class Ingest implements Intake {
             commit.duplicate(message.duplicateOf(), message.reply(), message.replyOffset(), message.replyLength());
             return 0;
         }
-        if (verdict == PublishChecks.Verdict.REFUSE) {
+        if (verdict == PublishChecks.Verdict.REJECT) {
             commit.refused(checks.error(), message);
             return 0;
         }

@@ -97,14 +97,14 @@ final class PublishReceiver implements LaneReceiver {
         ingest.transform(incoming);
         PublishChecks.Verdict verdict = checks.check(incoming);
         String error = switch (verdict) {
-            case REFUSE -> TraceErrors.textOf(checks, incoming, ids, store.lastSequence());
+            case REJECT -> TraceErrors.textOf(checks, incoming, ids, store.lastSequence());
             case DUPLICATE -> "msgid is duplicate";
             case STORE, SKIP -> null;
         };
         NewMessage target = incoming.message();
         String subject = new String(target.subject, target.subjectOffset, target.subjectLength, StandardCharsets.UTF_8);
         boolean showsSubject =
-                error == null || verdict == PublishChecks.Verdict.REFUSE && TraceErrors.showsSubject(checks.error());
+                error == null || verdict == PublishChecks.Verdict.REJECT && TraceErrors.showsSubject(checks.error());
         return new StreamOutcome(
                 context.config().name(), showsSubject ? subject : null, verdict == PublishChecks.Verdict.SKIP, error);
     }

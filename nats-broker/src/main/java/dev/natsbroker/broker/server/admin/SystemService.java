@@ -25,7 +25,7 @@ public final class SystemService implements Service {
         this.worker = environment.machine().occasionalThread("nats-system");
         this.services = new SystemServices(
                 server.view(),
-                new SystemServices.Ways(
+                new SystemServices.Channels(
                         control.lane(), control.intake("A request to the server"), control.publishers()::of, worker),
                 server.log(),
                 () -> pages.pagesOf(server.view(), server.log()),

@@ -10,7 +10,7 @@ import dev.natsbroker.broker.cluster.gateway.GatewayFigures;
 import dev.natsbroker.broker.cluster.gateway.GatewayService;
 import dev.natsbroker.broker.cluster.leaf.ClosedLeafNode;
 import dev.natsbroker.broker.cluster.leaf.JetStreamExtension;
-import dev.natsbroker.broker.cluster.leaf.JetStreamExtension.Standing;
+import dev.natsbroker.broker.cluster.leaf.JetStreamExtension.Eligibility;
 import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import dev.natsbroker.broker.cluster.leaf.LeafService;
 import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
@@ -81,7 +81,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         this.clients = clients;
         this.host = new PeerHost(
                 environment.clock(), server.log(), environment.random(), broker.clients()::nextId, slowLogins);
-        this.extension = new JetStreamExtension(broker::options, this::standing, server.log());
+        this.extension = new JetStreamExtension(broker::options, this::eligibility, server.log());
         this.routes = options.cluster().enabled() ? openRoutes(server.network()) : null;
         this.leafNodes = options.leafNodes().enabled() ? openLeafNodes(server.network(), admission) : null;
         this.gateways = options.gateway().enabled() ? openGateways(server.network()) : null;
@@ -169,7 +169,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
                                 "leafnode_urls",
                                 ownLeafNodeUrls().stream().limit(1).toList()));
             }
-            if (options.extendsJetStream() && standing() != Standing.APART) {
+            if (options.extendsJetStream() && eligibility() != Eligibility.OTHER_CLUSTER) {
                 routes.routes().inform(info -> info.with(EXTENDS_FIELD, broker.serverName()));
             }
             routes.start();
@@ -212,18 +212,18 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     }
 
     /** A server with an empty store follows its neighbors: its disk may have been replaced. */
-    private Standing standing() {
+    private Eligibility eligibility() {
         ClusterNode node = jetStreamCluster();
         if (node != null && node.hasCluster()) {
-            return node.isExtension() ? Standing.MAY_JOIN : Standing.APART;
+            return node.isExtension() ? Eligibility.MAY_JOIN : Eligibility.OTHER_CLUSTER;
         }
         if (routes == null) {
-            return Standing.MAY_JOIN;
+            return Eligibility.MAY_JOIN;
         }
         if (!routes.routes().said(EXTENDS_FIELD).containsAll(routedServers(true))) {
-            return Standing.APART;
+            return Eligibility.OTHER_CLUSTER;
         }
-        return 1 + routedServers(false).size() > configuredServers() / 2 ? Standing.MAY_JOIN : Standing.UNKNOWN;
+        return 1 + routedServers(false).size() > configuredServers() / 2 ? Eligibility.MAY_JOIN : Eligibility.UNKNOWN;
     }
 
     private @Nullable ClusterNode jetStreamCluster() {
@@ -327,7 +327,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     @Override
     public void clusterFound(String name, List<String> urls) {
         if (routes != null) {
-            routes.routes().tell(newsOf(name, urls));
+            routes.routes().sendInfo(newsOf(name, urls));
         }
     }
 
@@ -350,8 +350,8 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     }
 
     @Override
-    public @Nullable LinkSink missingWayOf(Message reply, MatchCache receivers) {
-        return routes == null ? null : routes.routes().missingWayOf(reply, receivers);
+    public @Nullable LinkSink linkForReply(Message reply, MatchCache receivers) {
+        return routes == null ? null : routes.routes().linkForReply(reply, receivers);
     }
 
     @Override

@@ -230,7 +230,7 @@ class ConfigParserTest {
     }
 
     @Test
-    void shouldRefuseAFileThatIncludesItself() {
+    void shouldRejectAFileThatIncludesItself() {
         files.put("main", "include inc");
         files.put("inc", "include main");
 
@@ -275,7 +275,7 @@ class ConfigParserTest {
     }
 
     @Test
-    void shouldRefuseAnUnknownSizeSuffix() {
+    void shouldRejectAnUnknownSizeSuffix() {
         assertThatThrownBy(() -> parser.parseText("a: 1kbb")).hasMessage("expected integer, but got '1kbb'");
     }
 

@@ -60,7 +60,7 @@ class GoFormatTest {
                 "300y1s|time: unknown unit \"y\" in duration \"300y1s\"",
                 "9999999h|time: invalid duration \"9999999h\"",
             })
-    void shouldRefuseWhatIsNoDuration(String text, String message) {
+    void shouldRejectWhatIsNoDuration(String text, String message) {
         assertThatThrownBy(() -> GoFormat.parseDuration(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(message);

@@ -128,7 +128,7 @@ class ApiQueueTest {
     }
 
     @Test
-    void shouldRefuseWhatIsTooMuchOfOneClient() {
+    void shouldRejectWhatIsTooMuchOfOneClient() {
         // given
         for (int i = 0; i < 100; i++) {
             assertThat(offer(INFO, greedy, "STREAM.INFO.S")).isTrue();

@@ -84,7 +84,7 @@ final class TestHost implements StreamHost {
     }
 
     @Override
-    public @Nullable Refusal spaceFor(boolean memory, long bytes) {
+    public @Nullable Rejection spaceFor(boolean memory, long bytes) {
         return account.resources().spaceFor(memory, bytes, 1);
     }
 }

@@ -179,7 +179,7 @@ class ExtendedClusterTest {
     }
 
     @Test
-    void shouldBeRefusedByAHubWithTheHint() {
+    void shouldBeRejectedByAHubWithTheHint() {
         cluster.startWith("S4", """
                 server_name: S4
                 listen: "127.0.0.1:-1"

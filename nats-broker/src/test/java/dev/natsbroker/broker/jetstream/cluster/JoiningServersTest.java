@@ -269,7 +269,7 @@ class JoiningServersTest {
     }
 
     @Test
-    void shouldRefuseRequestsWhileGatewaysJoinTwoClustersWithData() {
+    void shouldRejectRequestsWhileGatewaysJoinTwoClustersWithData() {
         startAll("S3", "S4");
         cluster.names().forEach(cluster::stop);
         startAll("S1", "S2");

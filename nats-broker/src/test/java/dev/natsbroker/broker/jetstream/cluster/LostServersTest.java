@@ -220,7 +220,7 @@ class LostServersTest {
     }
 
     @Test
-    void shouldRefuseTheStoreOfAnotherServer() throws IOException {
+    void shouldRejectTheStoreOfAnotherServer() throws IOException {
         cluster.stop("S3");
         Files.move(cluster.storeOf("S3"), cluster.storeOf("S4"));
 

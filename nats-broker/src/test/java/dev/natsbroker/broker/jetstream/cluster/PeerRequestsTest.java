@@ -178,7 +178,7 @@ class PeerRequestsTest {
     }
 
     @Test
-    void shouldRefuseARescue() {
+    void shouldRejectARescue() {
         JsonNode answer = system.api("META.RESCUE", "{'quorum_needed':1}");
 
         assertThat(codeOf(answer)).isEqualTo(10224);

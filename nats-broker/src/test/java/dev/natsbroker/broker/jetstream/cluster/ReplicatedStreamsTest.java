@@ -119,7 +119,7 @@ class ReplicatedStreamsTest {
             CONSUMER.LEADER.STEPDOWN.there.nope | {} | 10014 | consumer not found
             STREAM.CANCEL_MOVE.there | {} | 10129 | not in progress
             """)
-    void shouldRefuse(String request, String body, int code, String description) {
+    void shouldReject(String request, String body, int code, String description) {
         app.create("there", 3, "");
 
         JsonNode answer = app.api(request, body);

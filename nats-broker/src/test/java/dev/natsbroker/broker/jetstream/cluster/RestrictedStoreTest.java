@@ -19,8 +19,8 @@ class RestrictedStoreTest {
     Path folder;
 
     @AfterEach
-    void requireNoRefusalAndNoOpenFile() {
-        assertThat(disk.refusals()).isEmpty();
+    void requireNoRejectionAndNoOpenFile() {
+        assertThat(disk.rejections()).isEmpty();
         assertThat(disk.openFiles()).isEmpty();
     }
 

@@ -101,7 +101,7 @@ class SuperClusterTest {
             {'server':'nope'} | 10044
             {'server':'W1','cluster':'east'} | 10044
             """)
-    void shouldRefuseToMoveAStreamOffAServerThatDoesNotHaveIt(String request, int code) {
+    void shouldRejectToMoveAStreamOffAServerThatDoesNotHaveIt(String request, int code) {
         assertThat(codeOf(system.api("ACCOUNT.STREAM.MOVE.APP.on-W1", request))).isEqualTo(code);
     }
 

@@ -26,7 +26,7 @@ class ConsumerTextsTest {
     }
 
     @Test
-    void shouldReadOrRefuseWhateverComes() {
+    void shouldReadOrRejectWhateverComes() {
         long seed = 4;
         System.out.println("ConsumerTextsTest seed " + seed);
         Random random = new Random(seed);

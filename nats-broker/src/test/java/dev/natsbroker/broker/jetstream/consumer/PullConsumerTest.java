@@ -151,7 +151,7 @@ class PullConsumerTest {
     }
 
     @Test
-    void shouldRefuseWhatTheConfigurationForbids() {
+    void shouldRejectWhatTheConfigurationForbids() {
         fixture.create(c -> c.maxRequestBatch(2)
                 .maxRequestExpiresNanos(1_000_000_000L)
                 .maxRequestMaxBytes(100)
@@ -170,7 +170,7 @@ class PullConsumerTest {
     }
 
     @Test
-    void shouldRefuseBadJson() {
+    void shouldRejectBadJson() {
         fixture.create(c -> c);
 
         assertThat(statuses(fixture.next("{\"batch\":\"x\"}").all()))
@@ -233,7 +233,7 @@ class PullConsumerTest {
     }
 
     @Test
-    void shouldRefuseWhileOthersWaitForMoreThanThereIs() {
+    void shouldRejectWhileOthersWaitForMoreThanThereIs() {
         fixture.publishMany(3);
         fixture.create(c -> c.maxAckPending(1));
         fixture.next("1");

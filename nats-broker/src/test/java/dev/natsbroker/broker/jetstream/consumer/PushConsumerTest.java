@@ -239,7 +239,7 @@ class PushConsumerTest {
     }
 
     @Test
-    void shouldRefusePullRequests() {
+    void shouldRejectPullRequests() {
         fixture.create(c -> c.deliverSubject("d"));
 
         assertThat(fixture.next("1").all().get(0).status()).isEqualTo("409 Consumer is push based");

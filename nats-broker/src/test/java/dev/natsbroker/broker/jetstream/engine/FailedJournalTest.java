@@ -155,7 +155,7 @@ class FailedJournalTest {
     }
 
     @Test
-    void shouldRefuseAllThatWaitedForTheForceThatFailed() {
+    void shouldRejectAllThatWaitedForTheForceThatFailed() {
         heard.clear();
         disk.failForce(1);
 
@@ -182,7 +182,7 @@ class FailedJournalTest {
     }
 
     @Test
-    void shouldRefuseEveryChangeAndServeWhatIsSafe() {
+    void shouldRejectEveryChangeAndServeWhatIsSafe() {
         ask("$JS.API.STREAM.CREATE.U", "{\"name\":\"U\",\"subjects\":[\"u\"],\"storage\":\"file\"}");
         failJournal();
 
@@ -222,7 +222,7 @@ class FailedJournalTest {
     }
 
     @Test
-    void shouldRefuseTheBatchThatCannotBeStored() {
+    void shouldRejectTheBatchThatCannotBeStored() {
         ask(
                 "$JS.API.STREAM.UPDATE.S",
                 "{\"name\":\"S\",\"subjects\":[\"s\"],\"storage\":\"file\",\"allow_atomic\":true,\"allow_batched\":true}");
@@ -262,7 +262,7 @@ class FailedJournalTest {
     }
 
     @Test
-    void shouldRefuseMessagesOfAStreamWhoseSegmentCannotBeWritten() throws IOException {
+    void shouldRejectMessagesOfAStreamWhoseSegmentCannotBeWritten() throws IOException {
         disk.failWrites(path -> path.toString().endsWith(".seg"));
         String large = "x".repeat(2000);
         int acknowledged = 0;

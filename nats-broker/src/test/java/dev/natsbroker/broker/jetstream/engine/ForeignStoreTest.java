@@ -188,7 +188,7 @@ class ForeignStoreTest {
     }
 
     @Test
-    void shouldRefuseAJournalOfANewerVersionAndChangeNothing() throws IOException {
+    void shouldRejectAJournalOfANewerVersionAndChangeNothing() throws IOException {
         Path marker = disk.files(path -> path.toString().contains("lane-0") && path.endsWith("checkpoint")).stream()
                 .findFirst()
                 .orElseThrow();
@@ -224,7 +224,7 @@ class ForeignStoreTest {
     }
 
     @Test
-    void shouldRefuseADirectoryThatIsInUse(@TempDir Path folder) throws IOException {
+    void shouldRejectADirectoryThatIsInUse(@TempDir Path folder) throws IOException {
         try (StoreRoot first = StoreRoot.open(Disk.system(), folder.resolve("jetstream"))) {
             assertThat(first.streams()).isEmpty();
             assertThatThrownBy(() -> StoreRoot.open(Disk.system(), folder.resolve("jetstream")))

@@ -109,7 +109,7 @@ class FullDiskTest {
     }
 
     @Test
-    void shouldRefusePublishesAndServeReads() {
+    void shouldRejectPublishesAndServeReads() {
         assertThat(ask("A", PAYLOAD)).contains(FULL);
         assertThat(ask("$JS.API.STREAM.MSG.GET.A", "{\"seq\":7}")).contains("\"seq\":7");
         assertThat(ask("$JS.API.STREAM.MSG.GET.C", "{\"seq\":1000000}")).contains("\"err_code\":10037");

@@ -314,7 +314,7 @@ class JournalRecoveryTest {
     }
 
     @Test
-    void shouldRefuseAFileThatIsNoneOfOurs() throws IOException {
+    void shouldRejectAFileThatIsNoneOfOurs() throws IOException {
         JournalRig rig = rigWithFiveBlocks(1);
         Path foreign = JournalRig.LANE.resolve("00000000000000aa-00000000000000bb.journal");
         byte[] text = "Dear diary".getBytes(StandardCharsets.UTF_8);
@@ -330,7 +330,7 @@ class JournalRecoveryTest {
     }
 
     @Test
-    void shouldRefuseANewerVersion() throws IOException {
+    void shouldRejectANewerVersion() throws IOException {
         JournalRig rig = rigWithFiveBlocks(1);
         Path path = onlyFile(rig);
         byte[] header = new byte[32];

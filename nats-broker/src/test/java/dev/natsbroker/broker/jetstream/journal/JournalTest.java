@@ -435,7 +435,7 @@ class JournalTest {
     }
 
     @Test
-    void shouldRefuseToOpenWhatWasNotRecovered() throws IOException {
+    void shouldRejectToOpenWhatWasNotRecovered() throws IOException {
         JournalRig rig = new JournalRig(1);
         rig.appendDurably(1, 10);
 

@@ -39,13 +39,13 @@ public final class ModelSamples {
     }
 
     public static StreamConfig stream(String json) {
-        return StreamConfigRequest.read(json.getBytes(StandardCharsets.UTF_8), Unknown.REFUSE)
+        return StreamConfigRequest.read(json.getBytes(StandardCharsets.UTF_8), Unknown.REJECT)
                 .config();
     }
 
     public static ConsumerConfig consumer(String json) {
         return CreateConsumerRequest.read(
-                        ("{\"config\":" + json + '}').getBytes(StandardCharsets.UTF_8), Unknown.REFUSE)
+                        ("{\"config\":" + json + '}').getBytes(StandardCharsets.UTF_8), Unknown.REJECT)
                 .config();
     }
 }

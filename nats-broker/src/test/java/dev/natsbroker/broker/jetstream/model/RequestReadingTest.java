@@ -19,10 +19,10 @@ class RequestReadingTest {
     }
 
     private static StreamConfigRequest stream(String json) {
-        return StreamConfigRequest.read(utf8(json), Unknown.REFUSE);
+        return StreamConfigRequest.read(utf8(json), Unknown.REJECT);
     }
 
-    private static String refusal(Runnable reading) {
+    private static String rejection(Runnable reading) {
         JetStreamException refused = catchThrowableOfType(JetStreamException.class, reading::run);
         assertThat(refused).isNotNull();
         assertThat(refused.error().errCode()).isEqualTo(10025);
@@ -85,8 +85,8 @@ class RequestReadingTest {
                     {"bogus":1,x ~ invalid character 'x' looking for beginning of object key string at offset 12
                     \ufeff{} ~ invalid character '\\ufeff' looking for beginning of value at offset 3
                     """)
-    void shouldRefuseWithTheTextsOfTheReference(String json, String text) {
-        assertThat(refusal(() -> stream(json.replace("^", "`")))).isEqualTo(text.replace("^", "`"));
+    void shouldRejectWithTheTextsOfTheReference(String json, String text) {
+        assertThat(rejection(() -> stream(json.replace("^", "`")))).isEqualTo(text.replace("^", "`"));
     }
 
     @ParameterizedTest
@@ -101,8 +101,8 @@ class RequestReadingTest {
                     {"config":1} ~ json: cannot unmarshal number into Go struct field CreateConsumerRequest.config of type server.ConsumerConfig
                     {"config":{"max_deliver":9223372036854775808}} ~ json: cannot unmarshal number 9223372036854775808 into Go struct field CreateConsumerRequest.config.max_deliver of type int
                     """)
-    void shouldRefuseConsumersWithTheTextsOfTheReference(String json, String text) {
-        assertThat(refusal(() -> CreateConsumerRequest.read(utf8(json), Unknown.REFUSE)))
+    void shouldRejectConsumersWithTheTextsOfTheReference(String json, String text) {
+        assertThat(rejection(() -> CreateConsumerRequest.read(utf8(json), Unknown.REJECT)))
                 .isEqualTo(text);
     }
 
@@ -158,16 +158,16 @@ class RequestReadingTest {
                         .config()
                         .name())
                 .isEqualTo("A");
-        assertThat(refusal(() -> StreamConfigRequest.read(utf8("{\"name\":1}"), Unknown.IGNORE)))
+        assertThat(rejection(() -> StreamConfigRequest.read(utf8("{\"name\":1}"), Unknown.IGNORE)))
                 .contains("of type string");
     }
 
     @Test
-    void shouldRefuseDeepNestingWithoutRecursion() {
-        assertThat(refusal(() -> stream("[".repeat(10_001)))).isEqualTo("exceeded max depth at offset 10001");
-        assertThat(refusal(() -> stream("{\"name\":" + "[".repeat(10_000))))
+    void shouldRejectDeepNestingWithoutRecursion() {
+        assertThat(rejection(() -> stream("[".repeat(10_001)))).isEqualTo("exceeded max depth at offset 10001");
+        assertThat(rejection(() -> stream("{\"name\":" + "[".repeat(10_000))))
                 .isEqualTo("exceeded max depth at offset 10008");
-        assertThat(refusal(() -> stream("{\"name\":" + "[".repeat(9_999) + "]".repeat(9_999) + '}')))
+        assertThat(rejection(() -> stream("{\"name\":" + "[".repeat(9_999) + "]".repeat(9_999) + '}')))
                 .contains("cannot unmarshal array");
     }
 
@@ -176,7 +176,7 @@ class RequestReadingTest {
         byte[] json = utf8("{\"name\":\"\\ud800x?\"}");
         json[json.length - 3] = (byte) 0xff;
 
-        assertThat(StreamConfigRequest.read(json, Unknown.REFUSE).config().name())
+        assertThat(StreamConfigRequest.read(json, Unknown.REJECT).config().name())
                 .isEqualTo("\ufffdx\ufffd");
     }
 
@@ -195,7 +195,7 @@ class RequestReadingTest {
                         (random.nextInt(3) == 0 ? random.nextInt(256) : "{}[]\",:0-tn\\u ".charAt(random.nextInt(14)));
             }
             try {
-                StreamConfigRequest.read(json, random.nextBoolean() ? Unknown.IGNORE : Unknown.REFUSE);
+                StreamConfigRequest.read(json, random.nextBoolean() ? Unknown.IGNORE : Unknown.REJECT);
             } catch (JetStreamException e) {
                 assertThat(e.error().errCode()).as("seed %d", seed).isEqualTo(10025);
             } catch (RuntimeException e) {

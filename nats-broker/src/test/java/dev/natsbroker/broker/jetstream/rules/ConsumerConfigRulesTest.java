@@ -22,7 +22,7 @@ class ConsumerConfigRulesTest {
         return ConsumerConfigRules.forCreate(ModelSamples.consumer(json), STREAM, isPedantic, ServerLimits.UNLIMITED);
     }
 
-    private static String refusal(Runnable rule) {
+    private static String rejection(Runnable rule) {
         JetStreamException refused = catchThrowableOfType(JetStreamException.class, rule::run);
         return refused == null
                 ? ""
@@ -64,26 +64,26 @@ class ConsumerConfigRulesTest {
                     {"priority_policy":"overflow","priority_groups":[""]} ~ 10161 Group name cannot be an empty string
                     {"priority_policy":"overflow","priority_groups":["a b"]} ~ 10162 Valid priority group name must match A-Z, a-z, 0-9, -_/=)+ and may not exceed 16 characters
                     """)
-    void shouldRefuseWithTheTextsOfTheReference(String json, String text) {
-        assertThat(refusal(() -> created(json, false))).isEqualTo(text);
+    void shouldRejectWithTheTextsOfTheReference(String json, String text) {
+        assertThat(rejection(() -> created(json, false))).isEqualTo(text);
     }
 
     @Test
     void shouldSayWhatIsPedantic() {
-        assertThat(refusal(() -> created("{\"max_deliver\":-5}", true)))
+        assertThat(rejection(() -> created("{\"max_deliver\":-5}", true)))
                 .isEqualTo("10157 pedantic mode: max_deliver must be set to -1");
-        assertThat(refusal(() -> created("{\"backoff\":[5]}", true)))
+        assertThat(rejection(() -> created("{\"backoff\":[5]}", true)))
                 .isEqualTo("10157 pedantic mode: first backoff value has to equal batch AckWait");
     }
 
     @Test
-    void shouldRefuseUpdatesOfFixedFields() {
+    void shouldRejectUpdatesOfFixedFields() {
         ConsumerConfig old = created("{\"durable_name\":\"C\"}", false);
 
-        assertThat(refusal(() -> ConsumerUpdateRules.forUpdate(
+        assertThat(rejection(() -> ConsumerUpdateRules.forUpdate(
                         old, created("{\"durable_name\":\"C\",\"deliver_policy\":\"new\"}", false), any -> false)))
                 .isEqualTo("10012 deliver policy can not be updated");
-        assertThat(refusal(() -> ConsumerUpdateRules.forUpdate(
+        assertThat(rejection(() -> ConsumerUpdateRules.forUpdate(
                         old, created("{\"durable_name\":\"C\",\"deliver_subject\":\"d\"}", false), any -> false)))
                 .isEqualTo("10012 can not update pull consumer to push based");
     }
@@ -95,11 +95,11 @@ class ConsumerConfigRulesTest {
         ConsumerConfig some = created("{\"ack_policy\":\"explicit\",\"filter_subject\":\"s.a\"}", false);
         ConsumerConfig all = created("{\"ack_policy\":\"explicit\"}", false);
 
-        assertThat(refusal(() -> WorkQueueRules.checkNew(some, queue, List.of())))
+        assertThat(rejection(() -> WorkQueueRules.checkNew(some, queue, List.of())))
                 .isEmpty();
-        assertThat(refusal(() -> WorkQueueRules.checkNew(some, queue, List.of(all))))
+        assertThat(rejection(() -> WorkQueueRules.checkNew(some, queue, List.of(all))))
                 .startsWith("10100 ");
-        assertThat(refusal(() -> WorkQueueRules.checkNew(all, queue, List.of(some))))
+        assertThat(rejection(() -> WorkQueueRules.checkNew(all, queue, List.of(some))))
                 .startsWith("10099 ");
     }
 }

@@ -30,7 +30,7 @@ class StreamConfigRulesTest {
         return config;
     }
 
-    private static String refusal(Runnable rule) {
+    private static String rejection(Runnable rule) {
         JetStreamException refused = catchThrowableOfType(JetStreamException.class, rule::run);
         return refused == null
                 ? ""
@@ -98,8 +98,8 @@ class StreamConfigRulesTest {
                     {"subjects":["t.>"],"republish":{"src":"t.*","dest":"b.>"}} ~ 10052 stream configuration for republish with transform from 't.*' to 'b.>' not valid
                     {"placement":{"preferred":"x"}} ~ 10052 preferred server not permitted in placement
                     """)
-    void shouldRefuseWithTheTextsOfTheReference(String json, String text) {
-        assertThat(refusal(() -> created(json, false))).isEqualTo(text);
+    void shouldRejectWithTheTextsOfTheReference(String json, String text) {
+        assertThat(rejection(() -> created(json, false))).isEqualTo(text);
     }
 
     @ParameterizedTest
@@ -110,9 +110,9 @@ class StreamConfigRulesTest {
                     {"duplicate_window":1000000000,"republish":{"dest":"x.>"}} ~ 10157 pedantic mode: republish source can not be empty
                     {"duplicate_window":1000000000,"allow_msg_schedules":true} ~ 10052 message scheduling cannot be set if roll-ups are disabled
                     """)
-    void shouldRefuseWhatItWouldRepair(String json, String text) {
-        assertThat(refusal(() -> created(json, true))).isEqualTo(text);
-        assertThat(refusal(() -> created(json, false))).isEmpty();
+    void shouldRejectWhatItWouldRepair(String json, String text) {
+        assertThat(rejection(() -> created(json, true))).isEqualTo(text);
+        assertThat(rejection(() -> created(json, false))).isEmpty();
     }
 
     @Test
@@ -149,11 +149,11 @@ class StreamConfigRulesTest {
                     {"deny_delete":true} ~ 10052 message TTL status can not be disabled
                     {"deny_delete":true,"allow_msg_ttl":true,"persist_mode":"async"} ~ 10052 stream configuration update can not change persist mode
                     """)
-    void shouldRefuseUpdatesOfFixedFields(String json, String text) {
+    void shouldRejectUpdatesOfFixedFields(String json, String text) {
         StreamConfig old = created("{\"deny_delete\":true,\"allow_msg_ttl\":true}", false);
         StreamConfig request = ModelSamples.stream(json.replaceFirst("\\{", "{\"name\":\"S\","));
 
-        assertThat(refusal(() -> StreamUpdateRules.forUpdate(old, request, false, STREAMS::get, LIMITS)))
+        assertThat(rejection(() -> StreamUpdateRules.forUpdate(old, request, false, STREAMS::get, LIMITS)))
                 .isEqualTo(text);
     }
 

@@ -283,7 +283,7 @@ final class AdversarialGroup {
         }
 
         @Override
-        public void tellCommitted(String follower) {
+        public void notifyCommitted(String follower) {
             if (members.containsKey(follower)) {
                 world.at(world.soon(3), () -> inform(members.get(follower)));
             }

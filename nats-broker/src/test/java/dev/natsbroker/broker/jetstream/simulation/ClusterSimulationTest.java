@@ -94,7 +94,7 @@ class ClusterSimulationTest {
     }
 
     @Test
-    void shouldHandOverToAServerWithSpaceAndRefuseMessagesWithoutOne() {
+    void shouldHandOverToAServerWithSpaceAndRejectMessagesWithoutOne() {
         ClusterSimulation cluster = new ClusterSimulation(1).found();
         String first = cluster.client
                 .insist("STREAM.CREATE.s", "{'name':'s','num_replicas':3}", any -> true)

@@ -159,7 +159,7 @@ class FollowerGetTest {
     }
 
     @Test
-    void shouldRefuseWhatItHasNoSpaceForAndAnswerTheRest() {
+    void shouldRejectWhatItHasNoSpaceForAndAnswerTheRest() {
         String large = "{'seq':1}" + " ".repeat(1_000_000);
         leader.losesCalls = true;
 

@@ -564,7 +564,7 @@ class LostMajorityTest {
     }
 
     @Test
-    void shouldRefuseToRescueAStreamWhileAnOlderVersionRuns() {
+    void shouldRejectToRescueAStreamWhileAnOlderVersionRuns() {
         found(1, 5);
         List<String> servers = fill("s", 3);
         kill(servers.get(1), servers.get(2));
@@ -591,7 +591,7 @@ class LostMajorityTest {
     }
 
     @Test
-    void shouldRefuseToRescueWhatHasALeader() {
+    void shouldRejectToRescueWhatHasALeader() {
         found(1, 3);
         fill("s", 3);
 
@@ -616,7 +616,7 @@ class LostMajorityTest {
     }
 
     @Test
-    void shouldRefuseRequestsWhenTwoEmptiedServersHaveFoundedAnotherCluster() {
+    void shouldRejectRequestsWhenTwoEmptiedServersHaveFoundedAnotherCluster() {
         found(1, 3);
         fill("s", 3);
         kill("S1", "S2", "S3");

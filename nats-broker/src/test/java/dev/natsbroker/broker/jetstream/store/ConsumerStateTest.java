@@ -220,7 +220,7 @@ class ConsumerStateTest {
     }
 
     @Test
-    void shouldRefuseDamagedSnapshotsAndKeepItsState() {
+    void shouldRejectDamagedSnapshotsAndKeepItsState() {
         Random random = new Random(11);
         ConsumerState state = new ConsumerState();
         state.start(1, 0);
@@ -243,7 +243,7 @@ class ConsumerStateTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNoEffect() {
+    void shouldRejectWhatIsNoEffect() {
         Random random = new Random(12);
         for (int i = 0; i < 20_000; i++) {
             ConsumerState state = new ConsumerState();

@@ -85,7 +85,7 @@ public final class LaneFixture implements AutoCloseable {
             lane, intake, new CommitQueue(failures::add), clock, new Random(20_261_125), new SilentLog());
     private final Host host = new Host();
     private volatile long usage;
-    private StreamHost.@Nullable Refusal refusal;
+    private StreamHost.@Nullable Rejection rejection;
     private long stallNanos;
 
     /** A lane whose batches settle commits and flush what was published. */
@@ -218,8 +218,8 @@ public final class LaneFixture implements AutoCloseable {
     }
 
     /** Lets the account have no room from now on (null: room). */
-    public void refuse(StreamHost.@Nullable Refusal reason) {
-        refusal = reason;
+    public void reject(StreamHost.@Nullable Rejection reason) {
+        rejection = reason;
     }
 
     /** The clock. */
@@ -301,8 +301,8 @@ public final class LaneFixture implements AutoCloseable {
         }
 
         @Override
-        public @Nullable Refusal spaceFor(boolean memory, long bytes) {
-            return refusal;
+        public @Nullable Rejection spaceFor(boolean memory, long bytes) {
+            return rejection;
         }
     }
 

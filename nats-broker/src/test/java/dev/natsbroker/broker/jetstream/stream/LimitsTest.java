@@ -60,7 +60,7 @@ class LimitsTest {
     }
 
     @Test
-    void shouldRefuseNewMessagesWhenFull() {
+    void shouldRejectNewMessagesWhenFull() {
         try (var s = new StreamFixture(c -> c.discard(DiscardPolicy.NEW).maxMsgs(2))) {
             s.publish("s.1", "x");
             s.publish("s.1", "x");
@@ -95,7 +95,7 @@ class LimitsTest {
     }
 
     @Test
-    void shouldRefuseNewMessagesOfAFullSubject() {
+    void shouldRejectNewMessagesOfAFullSubject() {
         try (var s = new StreamFixture(c -> c.discard(DiscardPolicy.NEW)
                 .maxMsgsPerSubject(1)
                 .discardNewPerSubject(true)

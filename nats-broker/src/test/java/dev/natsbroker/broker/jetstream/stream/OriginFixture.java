@@ -123,7 +123,7 @@ public final class OriginFixture implements AutoCloseable {
                         + delivered + "}}");
     }
 
-    public void refuse(Received request, int code, int errCode, String description) {
+    public void reject(Received request, int code, int errCode, String description) {
         answer(
                 request,
                 "",

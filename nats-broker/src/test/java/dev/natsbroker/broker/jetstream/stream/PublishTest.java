@@ -231,7 +231,7 @@ class PublishTest {
     }
 
     @Test
-    void shouldRefuseRollup() {
+    void shouldRejectRollup() {
         try (var s = new StreamFixture()) {
             assertThat(s.publish("s.1", "a", "Nats-Rollup: sub")).isEqualTo(error(500, 10111, "rollup not permitted"));
             s.update(c -> c.allowRollup(true));
@@ -242,7 +242,7 @@ class PublishTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "500ms", "-1", "text", "-5s", "1.s.", "99999999999999999999", "1x"})
-    void shouldRefuseInvalidTtl(String ttl) {
+    void shouldRejectInvalidTtl(String ttl) {
         try (var s = new StreamFixture(c -> c.allowMsgTtl(true))) {
             assertThat(s.publish("s.1", "x", "Nats-TTL: " + ttl))
                     .isEqualTo(error(400, 10165, "invalid per-message TTL"));
@@ -250,7 +250,7 @@ class PublishTest {
     }
 
     @Test
-    void shouldRefuseTtlWhereItIsDisabled() {
+    void shouldRejectTtlWhereItIsDisabled() {
         try (var s = new StreamFixture()) {
             assertThat(s.publish("s.1", "x", "Nats-TTL: 5"))
                     .isEqualTo(error(400, 10166, "per-message TTL is disabled"));
@@ -275,7 +275,7 @@ class PublishTest {
     }
 
     @Test
-    void shouldRefuseSourceHeaderSchedulesAndBatches() {
+    void shouldRejectSourceHeaderSchedulesAndBatches() {
         try (var s = new StreamFixture()) {
             assertThat(s.publish("s.1", "", "Nats-Stream-Source: X 1")).contains("10227");
             assertThat(s.publish("s.1", "", "Nats-Schedule: @every 1s")).contains("10188");
@@ -294,7 +294,7 @@ class PublishTest {
     }
 
     @Test
-    void shouldRefuseWhenSealed() {
+    void shouldRejectWhenSealed() {
         try (var s = new StreamFixture()) {
             s.publish("s.1", "x");
             s.lane().run(() -> s.stream().operations().seal());
@@ -345,7 +345,7 @@ class PublishTest {
     }
 
     @Test
-    void shouldRefuseWhileTheDeviceIsFull() {
+    void shouldRejectWhileTheDeviceIsFull() {
         try (var s = new StreamFixture(c -> c.storage(StorageType.FILE))) {
             s.diskFull(true);
             assertThat(s.publish("s.1", "x")).isEqualTo(error(503, 10023, "insufficient resources"));
@@ -357,7 +357,7 @@ class PublishTest {
     }
 
     @Test
-    void shouldRefuseForWantOfSpaceWhileOthersWaitForTheDevice() {
+    void shouldRejectForWantOfSpaceWhileOthersWaitForTheDevice() {
         try (var s = new StreamFixture(c -> c.storage(StorageType.FILE))) {
             s.publish("s.1", "waits");
             s.diskFull(true);
@@ -381,7 +381,7 @@ class PublishTest {
     }
 
     @Test
-    void shouldRefuseWrongCounters() {
+    void shouldRejectWrongCounters() {
         try (var s = new StreamFixture(c -> c.allowMsgCounter(true))) {
             assertThat(s.publish("s.1", "")).isEqualTo(error(400, 10169, "message counter increment is missing"));
             assertThat(s.publish("s.1", "x", "Nats-Incr: 1")).contains("10170");
@@ -471,14 +471,14 @@ class PublishTest {
     }
 
     @Test
-    void shouldRefuseForLackOfSpace() {
+    void shouldRejectForLackOfSpace() {
         try (var s = new StreamFixture(c -> c.maxMsgSize(10))) {
-            s.lane().refuse(StreamHost.Refusal.ACCOUNT);
+            s.lane().reject(StreamHost.Rejection.ACCOUNT);
             assertThat(s.publish("s.1", "x")).isEqualTo(error(400, 10002, "resource limits exceeded for account"));
             assertThat(s.publish("s.1", "x".repeat(11))).contains("10054");
-            s.lane().refuse(StreamHost.Refusal.SERVER);
+            s.lane().reject(StreamHost.Rejection.SERVER);
             assertThat(s.publish("s.1", "x")).isEqualTo(error(503, 10023, "insufficient resources"));
-            s.lane().refuse(null);
+            s.lane().reject(null);
             assertThat(s.publish("s.1", "x")).contains("\"seq\":1}");
         }
     }

@@ -28,7 +28,7 @@ class StreamOperationsTest {
                 .join();
     }
 
-    private static void assertRefused(StreamFixture s, Consumer<StreamOperations> operation, int code, String text) {
+    private static void assertRejected(StreamFixture s, Consumer<StreamOperations> operation, int code, String text) {
         assertThatThrownBy(() -> run(s, operation))
                 .hasRootCauseInstanceOf(JetStreamException.class)
                 .satisfies(e -> {
@@ -40,7 +40,7 @@ class StreamOperationsTest {
 
     private static MessageCopy get(StreamFixture s, String json) {
         MessageGetRequest request =
-                MessageGetRequest.read(json.getBytes(StandardCharsets.UTF_8), GoJsonReader.Unknown.REFUSE);
+                MessageGetRequest.read(json.getBytes(StandardCharsets.UTF_8), GoJsonReader.Unknown.REJECT);
         return s.lane().ask(() -> s.stream().operations().get(request));
     }
 
@@ -85,20 +85,20 @@ class StreamOperationsTest {
             run(s, o -> o.delete(1, true));
             run(s, o -> o.delete(3, true));
             run(s, o -> o.delete(5, true));
-            assertRefused(s, o -> o.delete(sequence, true), code, text);
+            assertRejected(s, o -> o.delete(sequence, true), code, text);
         }
     }
 
     @Test
-    void shouldRefuseWhatIsDeniedOrSealed() {
+    void shouldRejectWhatIsDeniedOrSealed() {
         try (var s = new StreamFixture()) {
             s.publish("s.1", "x");
             s.update(c -> c.denyDelete(true).denyPurge(true));
-            assertRefused(s, o -> o.delete(1, true), 10057, "message delete not permitted");
-            assertRefused(s, o -> o.purge("", 0, 0), 10110, "stream purge not permitted");
+            assertRejected(s, o -> o.delete(1, true), 10057, "message delete not permitted");
+            assertRejected(s, o -> o.purge("", 0, 0), 10110, "stream purge not permitted");
             run(s, StreamOperations::seal);
-            assertRefused(s, o -> o.delete(1, true), 10109, "invalid operation on sealed stream");
-            assertRefused(s, o -> o.purge("", 0, 0), 10109, "invalid operation on sealed stream");
+            assertRejected(s, o -> o.delete(1, true), 10109, "invalid operation on sealed stream");
+            assertRejected(s, o -> o.purge("", 0, 0), 10109, "invalid operation on sealed stream");
         }
     }
 
@@ -120,7 +120,7 @@ class StreamOperationsTest {
             assertThat(purge(s, "", 0, 0)).isEqualTo(1);
             assertThat(s.state().firstSequence()).isEqualTo(11);
             assertThat(s.state().lastSequence()).isEqualTo(10);
-            assertRefused(s, o -> o.purge("", 3, 3), 10003, "bad request");
+            assertRejected(s, o -> o.purge("", 3, 3), 10003, "bad request");
         }
     }
 
@@ -166,7 +166,7 @@ class StreamOperationsTest {
                 "{\"seq\":1,\"last_by_subj\":\"s.1\"}",
                 "{\"last_by_subj\":\"s.1\",\"next_by_subj\":\"s.1\"}"
             })
-    void shouldRefuseBadRequests(String json) {
+    void shouldRejectBadRequests(String json) {
         try (var s = new StreamFixture()) {
             assertThatThrownBy(() -> get(s, json)).cause().hasMessageContaining("bad request");
         }

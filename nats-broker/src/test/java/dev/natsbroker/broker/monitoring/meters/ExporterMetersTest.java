@@ -110,7 +110,7 @@ class ExporterMetersTest {
     }
 
     @Test
-    void shouldRefuseAPrefixThatPrometheusWouldChange() {
+    void shouldRejectAPrefixThatPrometheusWouldChange() {
         assertThatThrownBy(() -> new ExporterMeterOptions(true, "my-nats")).hasMessageContaining("\"my-nats\"");
     }
 }

@@ -353,7 +353,7 @@ class ConnzTest {
                     limit=x&sort=bad       | Error decoding int for 'limit': strconv.Atoi: parsing "x": invalid syntax
                     limit=x&auth=y&cid=z   | Error decoding boolean for 'auth': strconv.ParseBool: parsing "y": invalid syntax
                     """)
-    void shouldRefuseParametersThatMakeNoSense(String query, String message) {
+    void shouldRejectParametersThatMakeNoSense(String query, String message) {
         HttpResponse<String> response = broker.get("/connz?" + query);
 
         assertThat(response.statusCode()).isEqualTo(400);

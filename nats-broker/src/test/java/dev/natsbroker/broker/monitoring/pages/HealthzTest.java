@@ -30,7 +30,7 @@ class HealthzTest {
     }
 
     @Test
-    void shouldRefuseToCheckAssetsWithoutTheirOwner() {
+    void shouldRejectToCheckAssetsWithoutTheirOwner() {
         assertBadRequest(
                 "?stream=s",
                 "{\"status\":\"error\",\"error\":\"\\\"account\\\" must not be empty when checking stream health\"}");
@@ -51,7 +51,7 @@ class HealthzTest {
 
     @ParameterizedTest
     @CsvSource({"js-enabled", "js-enabled-only", "js-server-only", "js-meta-only", "details"})
-    void shouldRefuseParametersThatMakeNoSense(String name) {
+    void shouldRejectParametersThatMakeNoSense(String name) {
         HttpResponse<String> response = broker.get("/healthz?" + name + "=x");
 
         assertThat(response.statusCode()).isEqualTo(400);

@@ -105,7 +105,7 @@ class OtherServersPagesTest {
         "/jsz, stream-leader-only, boolean, ParseBool",
         "/ipqueuesz, all, boolean, ParseBool"
     })
-    void shouldRefuseParametersThatMakeNoSense(String path, String name, String type, String function) {
+    void shouldRejectParametersThatMakeNoSense(String path, String name, String type, String function) {
         HttpResponse<String> response = broker.get(path + "?" + name + "=x");
 
         assertThat(response.statusCode()).isEqualTo(400);

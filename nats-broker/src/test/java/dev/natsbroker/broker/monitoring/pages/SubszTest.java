@@ -175,7 +175,7 @@ class SubszTest {
                     test=foo..bar       | invalid test subject, must be valid publish subject: foo..bar
                     subs=1&test=%3E     | invalid test subject, must be valid publish subject: >
                     """)
-    void shouldRefuseParametersThatMakeNoSense(String query, String message) {
+    void shouldRejectParametersThatMakeNoSense(String query, String message) {
         HttpResponse<String> response = broker.get("/subsz?" + query);
 
         assertThat(response.statusCode()).isEqualTo(400);

@@ -31,7 +31,7 @@ class RestrictedLogTest {
         }
         directory.setAside();
 
-        assertThat(disk.refusals()).isEmpty();
+        assertThat(disk.rejections()).isEmpty();
         assertThat(disk.openFiles()).isEmpty();
     }
 

@@ -152,7 +152,7 @@ class SystemNetworkTest implements ServerLog {
     }
 
     @Test
-    void shouldRefuseItsSubjectsToClientsOfTheSystemAccount() {
+    void shouldRejectItsSubjectsToClientsOfTheSystemAccount() {
         try (RawClient client = RawClient.connect(first.port(), "\"user\":\"S\",\"pass\":\"S\"")) {
             client.send("PUB $NRG.JVM.x 0\r\n\r\n")
                     .expect("-ERR 'Permissions Violation for Publish to \"$NRG.JVM.x\"'\r\n");

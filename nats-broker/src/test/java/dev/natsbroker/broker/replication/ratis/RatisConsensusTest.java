@@ -341,7 +341,7 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
     }
 
     @Test
-    void shouldRefuseASecondServerWithTheSameName() {
+    void shouldRejectASecondServerWithTheSameName() {
         found(1);
 
         TestMember twin = group.add("s0");

@@ -92,12 +92,12 @@ final class Pipe implements Scheduler.Actor {
         } else if (packets.poll() == null) {
             endNanos = Scheduler.NEVER;
         } else if (wires.isUp(reader.host().address())) {
-            line.from(reader).refuse();
+            line.from(reader).reject();
         }
     }
 
     /** What a system answers to bytes for a socket that it does not have; it follows what that socket has sent. */
-    private void refuse() {
+    private void reject() {
         if (endNanos == Scheduler.NEVER) {
             isReset = true;
             endAfter(wires.delayNanos());

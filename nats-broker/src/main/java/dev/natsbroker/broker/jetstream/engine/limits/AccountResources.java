@@ -75,15 +75,15 @@ public final class AccountResources {
     }
 
     /** Why {@code bytes} more cannot be stored in a stream with this many replicas, or null if they can. Callable from any thread. */
-    public StreamHost.@Nullable Refusal spaceFor(boolean memory, long bytes, int replicas) {
+    public StreamHost.@Nullable Rejection spaceFor(boolean memory, long bytes, int replicas) {
         if ((missingTiers & 1 << replicas) != 0) {
-            return StreamHost.Refusal.NO_TIER;
+            return StreamHost.Rejection.NO_TIER;
         }
         RemainingLimits known = share;
         if (known == null ? !usage.hasSpaceFor(memory, bytes) : !known.hasSpaceFor(usage, memory, bytes, replicas)) {
-            return StreamHost.Refusal.ACCOUNT;
+            return StreamHost.Rejection.ACCOUNT;
         }
-        return server.hasSpaceFor(memory, bytes) ? null : StreamHost.Refusal.SERVER;
+        return server.hasSpaceFor(memory, bytes) ? null : StreamHost.Rejection.SERVER;
     }
 
     /** Counts one more consumer. Callable from any thread. */

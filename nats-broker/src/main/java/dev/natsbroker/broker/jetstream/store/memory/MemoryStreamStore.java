@@ -42,7 +42,7 @@ public final class MemoryStreamStore implements StreamStore {
     private long first;
     private long last;
     private long lastTimeNanos;
-    private long toldHeapBytes;
+    private long reportedHeapBytes;
 
     /**
      * Creates an empty store.
@@ -124,14 +124,14 @@ public final class MemoryStreamStore implements StreamStore {
         last = sequence;
         lastTimeNanos = message.timeNanos;
         bytes += sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
-        tellHeap(HEAP_STEP);
+        reportHeap(HEAP_STEP);
     }
 
-    private void tellHeap(long step) {
+    private void reportHeap(long step) {
         long taken = blocks.heldBytes() + index.size() * INDEX_BYTES + (long) subjects.size() * SUBJECT_BYTES;
-        long change = taken - toldHeapBytes;
+        long change = taken - reportedHeapBytes;
         if (Math.abs(change) >= step) {
-            toldHeapBytes = taken;
+            reportedHeapBytes = taken;
             heap.accept(change);
         }
     }
@@ -187,7 +187,7 @@ public final class MemoryStreamStore implements StreamStore {
             first = index.next(sequence + 1);
         }
         blocks.remove(place);
-        tellHeap(HEAP_STEP);
+        reportHeap(HEAP_STEP);
     }
 
     private void unlink(int id, long place) {
@@ -226,7 +226,7 @@ public final class MemoryStreamStore implements StreamStore {
         blocks.clear();
         bytes = 0;
         first = last + 1;
-        tellHeap(1);
+        reportHeap(1);
     }
 
     /** Removes a message that belongs to a purge, which is reported to the listener as a whole. */

@@ -41,12 +41,12 @@ final class AtomicBatches {
 
     /** Handles a message with {@code Nats-Batch-Id}. */
     void take(IncomingMessage incoming) {
-        ApiError refusal = writer.space(incoming);
-        if (refusal == null) {
-            refusal = shape(incoming.headers());
+        ApiError rejection = writer.space(incoming);
+        if (rejection == null) {
+            rejection = shape(incoming.headers());
         }
-        if (refusal != null) {
-            commit.refused(refusal, incoming);
+        if (rejection != null) {
+            commit.refused(rejection, incoming);
             return;
         }
         AtomicBatch batch = find(incoming);

@@ -90,21 +90,21 @@ final class BatchChecks {
         if (message.headersLength > PublishChecks.HEADERS_MAX) {
             return JetStreamError.STREAM_HEADER_EXCEEDS_MAXIMUM.toError();
         }
-        ApiError refusal = incoming.headers().isEmpty() ? null : identity(incoming, config);
-        if (refusal == null && config.allowMsgCounter()) {
-            refusal = counters.add(incoming, config);
+        ApiError rejection = incoming.headers().isEmpty() ? null : identity(incoming, config);
+        if (rejection == null && config.allowMsgCounter()) {
+            rejection = counters.add(incoming, config);
         }
-        if (refusal == null && !incoming.headers().isEmpty()) {
-            refusal = order(incoming, config);
+        if (rejection == null && !incoming.headers().isEmpty()) {
+            rejection = order(incoming, config);
         }
-        return refusal != null ? refusal : track(incoming, config, size);
+        return rejection != null ? rejection : track(incoming, config, size);
     }
 
     private @Nullable ApiError identity(IncomingMessage incoming, StreamConfig config) {
         PublishHeaders headers = incoming.headers();
-        ApiError refusal = counters.shape(incoming, config);
-        if (refusal != null) {
-            return refusal;
+        ApiError rejection = counters.shape(incoming, config);
+        if (rejection != null) {
+            return rejection;
         }
         if (headers.hasValue(PublishHeader.EXPECTED_STREAM)
                 && !headers.is(PublishHeader.EXPECTED_STREAM, config.name().getBytes(StandardCharsets.UTF_8))) {
@@ -139,14 +139,14 @@ final class BatchChecks {
     }
 
     private @Nullable ApiError order(IncomingMessage incoming, StreamConfig config) {
-        ApiError refusal = lastSequence(incoming.headers());
-        if (refusal == null) {
-            refusal = lastOfSubject(incoming);
+        ApiError rejection = lastSequence(incoming.headers());
+        if (rejection == null) {
+            rejection = lastOfSubject(incoming);
         }
-        if (refusal == null) {
-            refusal = schedules.check(incoming, isSchedule);
+        if (rejection == null) {
+            rejection = schedules.check(incoming, isSchedule);
         }
-        return refusal == null ? rollUp(incoming, config) : refusal;
+        return rejection == null ? rollUp(incoming, config) : rejection;
     }
 
     private @Nullable ApiError lastSequence(PublishHeaders headers) {

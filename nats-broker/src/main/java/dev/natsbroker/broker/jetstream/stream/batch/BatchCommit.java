@@ -54,7 +54,7 @@ final class BatchCommit {
             return JetStreamError.STREAM_SEALED.toError();
         }
         long size = store.sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
-        StreamHost.Refusal noSpace = usage.spaceFor(size);
+        StreamHost.Rejection noSpace = usage.spaceFor(size);
         if (noSpace != null) {
             return noSpace.error().toError();
         }
@@ -76,12 +76,12 @@ final class BatchCommit {
 
     /** Commits {@code batch}; the response goes to the publisher of {@code last}. */
     void commit(AtomicBatch batch, IncomingMessage last) {
-        ApiError refusal = check(batch);
-        if (refusal == null && store.isFull()) {
-            refusal = JetStreamError.INSUFFICIENT_RESOURCES.toError();
+        ApiError rejection = check(batch);
+        if (rejection == null && store.isFull()) {
+            rejection = JetStreamError.INSUFFICIENT_RESOURCES.toError();
         }
-        if (refusal != null) {
-            commit.refused(refusal, last);
+        if (rejection != null) {
+            commit.refused(rejection, last);
             return;
         }
         long sequence = store(batch);
@@ -101,9 +101,9 @@ final class BatchCommit {
                 return JetStreamError.ATOMIC_PUBLISH_UNSUPPORTED_HEADER_BATCH.with(
                         PublishHeader.EXPECTED_LAST_MSG_ID.headerName());
             }
-            ApiError refusal = checks.check(current);
-            if (refusal != null) {
-                return refusal;
+            ApiError rejection = checks.check(current);
+            if (rejection != null) {
+                return rejection;
             }
             staged.keepHeaders(current);
             NewMessage message = current.message();
@@ -118,7 +118,7 @@ final class BatchCommit {
      */
     private @Nullable ApiError spaceForAll(long bytes) {
         long max = context.config().maxBytes();
-        StreamHost.Refusal noSpace = usage.spaceFor(max > 0 ? Math.min(bytes, max - store.bytes()) : bytes);
+        StreamHost.Rejection noSpace = usage.spaceFor(max > 0 ? Math.min(bytes, max - store.bytes()) : bytes);
         return noSpace == null ? null : noSpace.error().toError();
     }
 

@@ -52,17 +52,17 @@ final class FastBatches {
 
     /** Handles a message whose reply subject ends with {@code .$FI}. */
     void take(IncomingMessage incoming) {
-        ApiError refusal = writer.space(incoming);
-        if (refusal == null) {
-            refusal = shape(incoming);
+        ApiError rejection = writer.space(incoming);
+        if (rejection == null) {
+            rejection = shape(incoming);
         }
         FastBatch batch = null;
-        if (refusal == null) {
+        if (rejection == null) {
             batch = open.get(reply.id());
-            refusal = batch == null ? mayOpen() : null;
+            rejection = batch == null ? mayOpen() : null;
         }
-        if (refusal != null) {
-            commit.refused(refusal, incoming);
+        if (rejection != null) {
+            commit.refused(rejection, incoming);
             return;
         }
         if (batch == null) {
@@ -163,9 +163,9 @@ final class FastBatches {
             flow(batch, 0, incoming);
         }
         checks.begin();
-        ApiError refusal = checks.check(incoming);
-        if (refusal != null) {
-            refused(batch, incoming, refusal);
+        ApiError rejection = checks.check(incoming);
+        if (rejection != null) {
+            refused(batch, incoming, rejection);
             return;
         }
         long sequence = writer.store(incoming);
@@ -182,8 +182,8 @@ final class FastBatches {
         }
     }
 
-    private void refused(FastBatch batch, IncomingMessage incoming, ApiError refusal) {
-        boolean duplicate = refusal.is(JetStreamError.ATOMIC_PUBLISH_CONTAINS_DUPLICATE_MESSAGE);
+    private void refused(FastBatch batch, IncomingMessage incoming, ApiError rejection) {
+        boolean duplicate = rejection.is(JetStreamError.ATOMIC_PUBLISH_CONTAINS_DUPLICATE_MESSAGE);
         boolean commits = reply.commits();
         if (duplicate) {
             if (batch.advance(open.size())) {
@@ -195,11 +195,11 @@ final class FastBatches {
         }
         if (!batch.gapOk && batch.last == 1) {
             end(batch);
-            refuseFirst(batch, incoming, refusal, duplicate);
+            rejectFirst(batch, incoming, rejection, duplicate);
             return;
         }
         if (!duplicate) {
-            send("{\"type\":\"err\",\"seq\":" + reply.number() + ",\"error\":" + json(refusal) + '}', incoming);
+            send("{\"type\":\"err\",\"seq\":" + reply.number() + ",\"error\":" + json(rejection) + '}', incoming);
             if (batch.gapOk && !commits) {
                 return;
             }
@@ -209,13 +209,13 @@ final class FastBatches {
     }
 
     /** A batch whose first message fails gets the error response of an ordinary message. */
-    private void refuseFirst(FastBatch batch, IncomingMessage incoming, ApiError refusal, boolean duplicate) {
+    private void rejectFirst(FastBatch batch, IncomingMessage incoming, ApiError rejection, boolean duplicate) {
         long original = checks.duplicateOf();
         if (duplicate && original > 0) {
             String fields = ",\"duplicate\": true" + BatchCommit.fields(batch.id, reply.number());
             acknowledge(original, fields, incoming);
         } else {
-            commit.refused(refusal, incoming);
+            commit.refused(rejection, incoming);
         }
     }
 

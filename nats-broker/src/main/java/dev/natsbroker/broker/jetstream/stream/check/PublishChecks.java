@@ -41,7 +41,7 @@ public final class PublishChecks {
         /** It was stored before: see {@link IncomingMessage#duplicateOf}. */
         DUPLICATE,
         /** Reject it with {@link PublishChecks#error}. */
-        REFUSE
+        REJECT
     }
 
     public static final int RECORD_MAX = 32 << 20;
@@ -75,13 +75,13 @@ public final class PublishChecks {
         return error;
     }
 
-    private Verdict refuse(ApiError reason) {
+    private Verdict reject(ApiError reason) {
         error = reason;
-        return Verdict.REFUSE;
+        return Verdict.REJECT;
     }
 
-    private Verdict refuse(JetStreamError reason) {
-        return refuse(reason.toError());
+    private Verdict reject(JetStreamError reason) {
+        return reject(reason.toError());
     }
 
     /** Runs all checks for a message that is not part of a batch. */
@@ -90,37 +90,37 @@ public final class PublishChecks {
         NewMessage message = incoming.message();
         long size = size(message);
         if (config.storage() == StorageType.FILE && size > RECORD_MAX) {
-            return refuse(JetStreamError.STREAM_STORE_FAILED.with("message too large"));
+            return reject(JetStreamError.STREAM_STORE_FAILED.with("message too large"));
         }
         if (config.sealed()) {
-            return refuse(JetStreamError.STREAM_SEALED);
+            return reject(JetStreamError.STREAM_SEALED);
         }
         if (isTooLarge(incoming, config)) {
-            return refuse(JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM);
+            return reject(JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM);
         }
         if (message.headersLength > HEADERS_MAX) {
-            return refuse(JetStreamError.STREAM_HEADER_EXCEEDS_MAXIMUM);
+            return reject(JetStreamError.STREAM_HEADER_EXCEEDS_MAXIMUM);
         }
         if (!incoming.headers().isEmpty()) {
-            ApiError refusal = expectations(incoming, config);
-            if (refusal != null) {
-                return refuse(refusal);
+            ApiError rejection = expectations(incoming, config);
+            if (rejection != null) {
+                return reject(rejection);
             }
             if (isDuplicate(incoming, config)) {
                 return Verdict.DUPLICATE;
             }
-            refusal = lastIdAndRollup(incoming, config);
-            if (refusal != null) {
-                return refuse(refusal);
+            rejection = lastIdAndRollup(incoming, config);
+            if (rejection != null) {
+                return reject(rejection);
             }
         }
         if (config.allowMsgCounter()) {
-            ApiError refusal = counter.apply(incoming);
-            if (refusal != null) {
-                return refuse(refusal);
+            ApiError rejection = counter.apply(incoming);
+            if (rejection != null) {
+                return reject(rejection);
             }
             if (isTooLarge(incoming, config)) {
-                return refuse(JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM);
+                return reject(JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM);
             }
             size = size(message);
         }
@@ -137,9 +137,9 @@ public final class PublishChecks {
 
     private @Nullable ApiError expectations(IncomingMessage incoming, StreamConfig config) {
         PublishHeaders headers = incoming.headers();
-        ApiError refusal = counter.shape(incoming, config);
-        if (refusal != null) {
-            return refusal;
+        ApiError rejection = counter.shape(incoming, config);
+        if (rejection != null) {
+            return rejection;
         }
         if (headers.hasValue(PublishHeader.EXPECTED_STREAM) && !headers.is(PublishHeader.EXPECTED_STREAM, streamName)) {
             return JetStreamError.STREAM_NOT_MATCH.toError();
@@ -150,14 +150,14 @@ public final class PublishChecks {
                 return JetStreamError.MESSAGE_TTL_DISABLED.toError();
             }
         }
-        refusal = expectedSequences(incoming);
-        if (refusal == null && !incoming.isSourced()) {
-            refusal = schedules.check(incoming, Map.of());
-            if (refusal == null && headers.hasValue(PublishHeader.STREAM_SOURCE)) {
-                refusal = JetStreamError.MESSAGE_SOURCE_HEADER_NOT_ALLOWED.toError();
+        rejection = expectedSequences(incoming);
+        if (rejection == null && !incoming.isSourced()) {
+            rejection = schedules.check(incoming, Map.of());
+            if (rejection == null && headers.hasValue(PublishHeader.STREAM_SOURCE)) {
+                rejection = JetStreamError.MESSAGE_SOURCE_HEADER_NOT_ALLOWED.toError();
             }
         }
-        return refusal;
+        return rejection;
     }
 
     private @Nullable ApiError expectedSequences(IncomingMessage incoming) {
@@ -232,24 +232,24 @@ public final class PublishChecks {
     /** The checks of limits. */
     private Verdict space(IncomingMessage incoming, StreamConfig config, long size) {
         NewMessage message = incoming.message();
-        StreamHost.Refusal noSpace = usage.spaceFor(size);
-        if (noSpace == StreamHost.Refusal.SERVER) {
-            return refuse(noSpace.error());
+        StreamHost.Rejection noSpace = usage.spaceFor(size);
+        if (noSpace == StreamHost.Rejection.SERVER) {
+            return reject(noSpace.error());
         }
         if (config.retention() == RetentionPolicy.INTEREST
                 && !listeners.isInterestedIn(message.subject, message.subjectOffset, message.subjectLength)) {
             return Verdict.SKIP;
         }
         if (noSpace != null) {
-            return refuse(noSpace.error());
+            return reject(noSpace.error());
         }
         if (incoming.headers().hasValue(PublishHeader.TTL) && !takeTtl(incoming, config)) {
-            return refuse(JetStreamError.MESSAGE_TTL_INVALID);
+            return reject(JetStreamError.MESSAGE_TTL_INVALID);
         }
         if (config.discard() == DiscardPolicy.NEW) {
             String full = full(incoming, config, size(message));
             if (full != null) {
-                return refuse(JetStreamError.STREAM_STORE_FAILED.with(full));
+                return reject(JetStreamError.STREAM_STORE_FAILED.with(full));
             }
         }
         return Verdict.STORE;

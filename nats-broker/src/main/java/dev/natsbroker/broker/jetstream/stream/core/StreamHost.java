@@ -68,7 +68,7 @@ public interface StreamHost {
 
     /** Why the account or the server has no space for {@code bytes} more, as an API error, or null if there is space. */
     @Nullable
-    Refusal spaceFor(boolean memory, long bytes);
+    Rejection spaceFor(boolean memory, long bytes);
 
     /** The server's maximum message size, in bytes. */
     default int maxPayload() {
@@ -96,7 +96,7 @@ public interface StreamHost {
     }
 
     /** Reasons to reject a message for lack of space. */
-    enum Refusal {
+    enum Rejection {
         /** The account's limit is reached. */
         ACCOUNT(JetStreamError.ACCOUNT_RESOURCES_EXCEEDED),
         /** The account has lost the tier of the stream. */
@@ -106,7 +106,7 @@ public interface StreamHost {
 
         private final JetStreamError error;
 
-        Refusal(JetStreamError error) {
+        Rejection(JetStreamError error) {
             this.error = error;
         }
 

@@ -21,7 +21,7 @@ public final class UsageReport {
     }
 
     /** Why there is no space for {@code bytes} more, or null if there is. */
-    public StreamHost.@Nullable Refusal spaceFor(long bytes) {
+    public StreamHost.@Nullable Rejection spaceFor(long bytes) {
         return context.host().spaceFor(memory, store.bytes() - reported + bytes);
     }
 

@@ -121,7 +121,7 @@ final class MirrorLink extends OriginLink {
         incoming.takeCopy(message);
         stripHeaders(incoming);
         transforms.apply(incoming.message(), context.services().random());
-        StreamHost.Refusal noSpace = spaceFor(incoming.message());
+        StreamHost.Rejection noSpace = spaceFor(incoming.message());
         if (noSpace != null) {
             failed(noSpace.error().toError());
             return false;
@@ -140,12 +140,12 @@ final class MirrorLink extends OriginLink {
      * Why the account or the server has no space for the copy; null if there is space. A mirror that is at its {@code max_bytes} frees space
      * by itself.
      */
-    private StreamHost.@Nullable Refusal spaceFor(NewMessage message) {
+    private StreamHost.@Nullable Rejection spaceFor(NewMessage message) {
         long size = context.store().sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
-        StreamHost.Refusal refusal = usage.spaceFor(size);
+        StreamHost.Rejection rejection = usage.spaceFor(size);
         long max = context.config().maxBytes();
         boolean displaces = max > 0 && context.store().bytes() + size > max;
-        return displaces && refusal != StreamHost.Refusal.NO_TIER ? null : refusal;
+        return displaces && rejection != StreamHost.Rejection.NO_TIER ? null : rejection;
     }
 
     /** Removes the headers that the origin has already checked. */

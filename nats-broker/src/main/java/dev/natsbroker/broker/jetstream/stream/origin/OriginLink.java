@@ -163,13 +163,15 @@ abstract class OriginLink {
         }
         status.scan(message);
         endRequest();
-        ApiError refusal = answer.error();
-        if (refusal != null && isUnknownThere(refusal) && request.canBeDowngraded()) {
+        ApiError rejection = answer.error();
+        if (rejection != null && isUnknownThere(rejection) && request.canBeDowngraded()) {
             ask(request.downgraded(names));
-        } else if (refusal != null && refusal.is(JetStreamError.CONSUMER_STREAM_IDENTITY_MISMATCH) && forgetOrigin()) {
+        } else if (rejection != null
+                && rejection.is(JetStreamError.CONSUMER_STREAM_IDENTITY_MISMATCH)
+                && forgetOrigin()) {
             connectSoon();
-        } else if (refusal != null) {
-            failed(refusal);
+        } else if (rejection != null) {
+            failed(rejection);
         } else if (!answer.isComplete() || (!request.isDurable() && !Subjects.isValid(answer.deliverSubject()))) {
             failed(setupFailed("invalid consumer create response"));
         } else if (request.isDurable() && !answer.acknowledgesByFlow()) {
@@ -179,8 +181,8 @@ abstract class OriginLink {
         }
     }
 
-    private static boolean isUnknownThere(ApiError refusal) {
-        return refusal.is(JetStreamError.REQUIRED_API_LEVEL) || refusal.is(JetStreamError.INVALID_JSON);
+    private static boolean isUnknownThere(ApiError rejection) {
+        return rejection.is(JetStreamError.REQUIRED_API_LEVEL) || rejection.is(JetStreamError.INVALID_JSON);
     }
 
     abstract ApiError setupFailed(String reason);

@@ -72,16 +72,16 @@ public final class DirectGet {
             return;
         }
         MessageGetRequest request = null;
-        byte[] refusal = message.bodyLength() == message.headersLength() ? EMPTY : null;
+        byte[] rejection = message.bodyLength() == message.headersLength() ? EMPTY : null;
         if (needsHigherLevel(message)) {
-            refusal = LEVEL;
-        } else if (refusal == null) {
+            rejection = LEVEL;
+        } else if (rejection == null) {
             request = parse(message);
-            refusal =
+            rejection =
                     request == null ? MALFORMED : request.isEmpty() ? EMPTY : request.isBadForDirectGet() ? BAD : null;
         }
-        if (refusal != null || request == null) {
-            status(refusal == null ? MALFORMED : refusal, message);
+        if (rejection != null || request == null) {
+            status(rejection == null ? MALFORMED : rejection, message);
         } else if (request.batch() > 0 || !request.multiLast().isEmpty()) {
             batch(request, message);
         } else {

@@ -48,7 +48,7 @@ final class DirectGetBatch {
                     : new LastMessagesAnswer(context, replies, request, end, reply);
             answers.add(new Pending(answer, reply));
         } catch (MissingMessageException e) {
-            refuse(reply);
+            reject(reply);
         }
         if (!isGoingOn) {
             step();
@@ -59,7 +59,7 @@ final class DirectGetBatch {
         isGoingOn = false;
         if (!commits.isActive()) {
             if (context.host().isReplicated()) { // another replica can respond
-                answers.forEach(pending -> refuse(pending.reply));
+                answers.forEach(pending -> reject(pending.reply));
             }
             answers.clear();
             return;
@@ -78,12 +78,12 @@ final class DirectGetBatch {
         try {
             return pending.answer.step();
         } catch (MissingMessageException e) {
-            refuse(pending.reply);
+            reject(pending.reply);
             return true;
         }
     }
 
-    private void refuse(byte[] reply) {
+    private void reject(byte[] reply) {
         replies.status(DirectGet.NO_RESPONDERS, reply, 0, reply.length);
     }
 

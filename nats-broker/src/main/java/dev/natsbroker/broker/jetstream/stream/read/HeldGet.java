@@ -78,7 +78,7 @@ public final class HeldGet {
     }
 
     /** Rejects the request because too many are held. */
-    public void refuse() {
+    public void reject() {
         status(DirectGetBatch.TOO_MANY_REQUESTS);
     }
 

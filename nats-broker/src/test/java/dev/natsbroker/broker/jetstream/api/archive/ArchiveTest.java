@@ -125,7 +125,7 @@ class ArchiveTest {
     }
 
     @Test
-    void shouldRefuseDamageAndNeverFailOtherwise() {
+    void shouldRejectDamageAndNeverFailOtherwise() {
         // given
         long seed = Seeds.chosen();
         System.out.println("ArchiveTest -Dtest.seed=" + seed);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StoreLockTest {
     @Test
-    void shouldKeepTheLockWhenASecondBrokerOfTheJvmIsRefused(@TempDir Path store) throws IOException {
+    void shouldKeepTheLockWhenASecondBrokerOfTheJvmIsRejected(@TempDir Path store) throws IOException {
         StoreLock lock = StoreLock.take(store);
         Path alias = store.resolveSibling(store.getFileName() + "-alias");
         Files.createSymbolicLink(alias, store);

@@ -45,7 +45,7 @@ class StoreProblemsTest {
                 });
     }
 
-    private void requireRefusal(Disk disk, Path store, String... parts) {
+    private void requireRejection(Disk disk, Path store, String... parts) {
         assertThatThrownBy(() -> NatsBroker.builder()
                         .options(options(store))
                         .disk(disk)
@@ -60,7 +60,7 @@ class StoreProblemsTest {
     void shouldSayThatTheStoreDirectoryIsAFile() throws IOException {
         Path file = Files.writeString(folder.resolve("file"), "x");
 
-        requireRefusal(
+        requireRejection(
                 Disk.system(),
                 file,
                 file.toString(),
@@ -73,7 +73,7 @@ class StoreProblemsTest {
     void shouldSayThatTheFolderInTheStoreDirectoryIsAFile() throws IOException {
         Path file = Files.writeString(folder.resolve("jetstream"), "x");
 
-        requireRefusal(
+        requireRejection(
                 Disk.system(),
                 folder,
                 file.toString(),
@@ -86,7 +86,7 @@ class StoreProblemsTest {
     void shouldSayWhoHasNoPermission() {
         Path denied = folder.resolve("jetstream/accounts");
 
-        requireRefusal(
+        requireRejection(
                 refusing("createDirectories", new AccessDeniedException(denied.toString())),
                 folder,
                 "no permission to use " + denied,
@@ -97,7 +97,7 @@ class StoreProblemsTest {
     void shouldSayThatTheFileSystemCanOnlyBeRead() {
         Path file = folder.resolve("jetstream/journal/lane-0/checkpoint.new");
 
-        requireRefusal(
+        requireRejection(
                 refusing("open", new FileSystemException(file.toString(), null, "Read-only file system")),
                 folder,
                 file + " is on a read-only file system",
@@ -106,7 +106,7 @@ class StoreProblemsTest {
 
     @Test
     void shouldSayWhatElseIsWrong() {
-        requireRefusal(
+        requireRejection(
                 refusing("syncDirectory", new FileSystemException(folder.toString(), null, "Input/output error")),
                 folder,
                 "Input/output error",

@@ -176,7 +176,7 @@ class LogSchedulerTest {
     }
 
     @Test
-    void shouldPauseAndThenRefuseOnlyTheStreamWithTheLongBacklog() {
+    void shouldPauseAndThenRejectOnlyTheStreamWithTheLongBacklog() {
         assertThat(busy.publish(20, 64 << 10)).isFalse();
         assertThat(busy.publish(20, 64 << 10)).isTrue();
         assertThat(busy.refused).isZero();

@@ -146,7 +146,7 @@ class FileStoreAssetsTest {
     }
 
     @Test
-    void shouldRefuseADescriptionOfANewerVersion() throws IOException {
+    void shouldRejectADescriptionOfANewerVersion() throws IOException {
         rig.create();
         byte[] bytes = FileFrame.of(FileFrame.STREAM, 7, new byte[30]);
         Bytes.putShort(bytes, 4, 2);
@@ -159,7 +159,7 @@ class FileStoreAssetsTest {
     }
 
     @Test
-    void shouldRefuseToCreateOverAStream() {
+    void shouldRejectToCreateOverAStream() {
         rig.create();
         assertThatThrownBy(rig::create).isInstanceOf(UnreadableStoreException.class);
     }

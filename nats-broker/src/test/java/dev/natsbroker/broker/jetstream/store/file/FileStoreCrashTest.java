@@ -238,7 +238,7 @@ class FileStoreCrashTest {
     }
 
     @Test
-    void shouldRefuseAppendsWhileTheDiskIsFullAndGoOnAfterwards() {
+    void shouldRejectAppendsWhileTheDiskIsFullAndGoOnAfterwards() {
         FileStoreRig rig = filled(10);
         FileStreamStore store = rig.load();
         rig.disk.capacity(rig.disk.usedBytes());

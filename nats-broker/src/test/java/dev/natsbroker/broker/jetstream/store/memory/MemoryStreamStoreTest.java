@@ -28,7 +28,7 @@ class MemoryStreamStoreTest extends StreamStoreContract {
     }
 
     @Test
-    void shouldRefuseASequenceThatDoesNotFollow() {
+    void shouldRejectASequenceThatDoesNotFollow() {
         append(1, 10);
         message.sequence = 1;
         assertThatThrownBy(() -> memory.append(message)).isInstanceOf(IllegalArgumentException.class);

@@ -94,7 +94,7 @@ class AtomicBatchTest {
     }
 
     @Test
-    void shouldRefuseGapAndUnknownBatch() {
+    void shouldRejectGapAndUnknownBatch() {
         Inbox advisories = fixture.lane().subscribe("$JS.EVENT.ADVISORY.STREAM.BATCH_ABANDONED.>");
         publish("s.1", "z", 1, "");
 
@@ -110,7 +110,7 @@ class AtomicBatchTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNotWellFormed() {
+    void shouldRejectWhatIsNotWellFormed() {
         assertThat(publish("s.1", "q", 1, "2")).isEqualTo(error(400, 10200, "atomic publish batch commit is invalid"));
         assertThat(publish("s.1", "w".repeat(65), 1, ""))
                 .isEqualTo(error(400, 10179, "atomic publish batch ID is invalid"));
@@ -151,7 +151,7 @@ class AtomicBatchTest {
     }
 
     @Test
-    void shouldRefuseIdThatStreamHasAlready() {
+    void shouldRejectIdThatStreamHasAlready() {
         fixture.publish("s.1", "", "Nats-Msg-Id: m");
 
         assertThat(publish("s.1", "w", 1, "1", "Nats-Msg-Id: m"))
@@ -179,7 +179,7 @@ class AtomicBatchTest {
     }
 
     @Test
-    void shouldRefuseTooLargeBatch() {
+    void shouldRejectTooLargeBatch() {
         Inbox advisories = fixture.lane().subscribe("$JS.EVENT.ADVISORY.STREAM.BATCH_ABANDONED.>");
         String tooLarge = error(400, 10199, "atomic publish batch is too large: 5");
         for (int i = 1; i <= 5; i++) {

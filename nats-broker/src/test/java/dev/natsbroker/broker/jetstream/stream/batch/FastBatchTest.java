@@ -98,7 +98,7 @@ class FastBatchTest {
     @ValueSource(
             strings = {"f.10.x.1.0", "f.10.ok.0.0", "f.10.ok.1.1", "f.10.ok.1.9", "f.10.ok.2.0", "f.10.ok.1.3", "ok.1.0"
             })
-    void shouldRefuseMalformedReply(String protocol) {
+    void shouldRejectMalformedReply(String protocol) {
         String malformed =
                 "{\"error\":{\"code\":400,\"err_code\":10206,\"description\":\"batch publish pattern is invalid\"},"
                         + "\"stream\":\"S\",\"seq\":0}";
@@ -107,7 +107,7 @@ class FastBatchTest {
     }
 
     @Test
-    void shouldRefuseLongIdUnknownIdAndStreamWithoutFastBatches() {
+    void shouldRejectLongIdUnknownIdAndStreamWithoutFastBatches() {
         assertThat(publish("n".repeat(65), 10, "ok", 1, START))
                 .containsExactly(
                         "{\"error\":{\"code\":400,\"err_code\":10207,\"description\":\"batch publish ID is invalid\"},\"stream\":\"S\",\"seq\":0}");

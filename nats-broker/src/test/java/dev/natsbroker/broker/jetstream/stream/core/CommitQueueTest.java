@@ -146,7 +146,7 @@ class CommitQueueTest {
     }
 
     @Test
-    void shouldRefuseOnlyThoseWhoWaitForWhatIsLost() {
+    void shouldRejectOnlyThoseWhoWaitForWhatIsLost() {
         // given
         await(10, 1, "r1");
         await(20, 2, "r2");
@@ -162,7 +162,7 @@ class CommitQueueTest {
     }
 
     @Test
-    void shouldRefuseWhoeverWaitsForALostPositionLater() {
+    void shouldRejectWhoeverWaitsForALostPositionLater() {
         // given
         queue.durable(10);
         queue.fail(JetStreamError.STREAM_STORE_FAILED.with("lost"));

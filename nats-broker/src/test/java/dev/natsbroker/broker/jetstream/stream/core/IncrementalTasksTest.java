@@ -132,7 +132,7 @@ class IncrementalTasksTest {
     }
 
     @Test
-    void shouldRefuseThePurgeOfAStreamThatIsDeletedMeanwhile() {
+    void shouldRejectThePurgeOfAStreamThatIsDeletedMeanwhile() {
         try (var s = filled(c -> c)) {
             CompletableFuture<Long> purge = s.lane()
                     .streamLane()

@@ -142,13 +142,13 @@ class MirrorLinkTest {
 
     @Test
     void shouldShowErrorAndRetryLaterEachTime() {
-        fixture.refuse(fixture.request(), 404, 10059, "stream not found");
+        fixture.reject(fixture.request(), 404, 10059, "stream not found");
         assertThat(Objects.requireNonNull(info().error()).errCode()).isEqualTo(10059);
         assertThat(info().activeNanos()).isEqualTo(-1);
 
         fixture.lane().advance(Duration.ofSeconds(11));
         assertThat(fixture.requests()).isEmpty();
-        fixture.refuse(fixture.request(Duration.ofMillis(1_200)), 404, 10059, "stream not found");
+        fixture.reject(fixture.request(Duration.ofMillis(1_200)), 404, 10059, "stream not found");
         fixture.lane().advance(Duration.ofSeconds(21));
         assertThat(fixture.requests()).isEmpty();
 
@@ -167,7 +167,7 @@ class MirrorLinkTest {
 
     @Test
     void shouldAskOlderServerForLess() {
-        fixture.refuse(fixture.request(), 412, 10185, "JetStream minimum api level required");
+        fixture.reject(fixture.request(), 412, 10185, "JetStream minimum api level required");
 
         Received request = fixture.request(Duration.ZERO);
 

@@ -147,7 +147,7 @@ class SourceLinkTest {
         fixture.deliver(7, 1, 1, "o.a", "x");
         fixture.restart();
 
-        fixture.refuse(fixture.request(), 400, 10225, "consumer's stream identity does not match: new");
+        fixture.reject(fixture.request(), 400, 10225, "consumer's stream identity does not match: new");
         Received request = fixture.request(Duration.ofMillis(2_200));
         fixture.accept(request, 0, "new");
         fixture.deliver(1, 1, 1, "o.a", "first");
@@ -158,9 +158,9 @@ class SourceLinkTest {
 
     @Test
     void shouldAskOlderServersForLessStepByStep() {
-        fixture.refuse(fixture.request(), 412, 10185, "level");
+        fixture.reject(fixture.request(), 412, 10185, "level");
         Received four = fixture.request(Duration.ZERO);
-        fixture.refuse(four, 412, 10185, "level");
+        fixture.reject(four, 412, 10185, "level");
         Received none = fixture.request(Duration.ZERO);
 
         assertThat(four.headers()).isEqualTo("NATS/1.0\r\nNats-Required-Api-Level: 4\r\n\r\n");
@@ -206,7 +206,7 @@ class SourceLinkTest {
         assertThat(info().lag()).isEqualTo(40);
         assertThat(info().activeNanos()).isEqualTo(Duration.ofSeconds(2).toNanos());
         fixture.restart();
-        fixture.refuse(fixture.request(), 404, 10059, "stream not found");
+        fixture.reject(fixture.request(), 404, 10059, "stream not found");
         assertThat(Objects.requireNonNull(info().error()).errCode()).isEqualTo(10059);
     }
 }

@@ -97,7 +97,7 @@ class DirectGetTest {
                 "{\"multi_last\":[\"s.9\"]}                   | 404 No Results",
                 "{\"multi_last\":[\"s.1\"],\"up_to_time\":\"2020-11-25T12:00:00Z\"} | 404 No Results",
             })
-    void shouldRefuse(String body, String status) {
+    void shouldReject(String body, String status) {
         s.publish("s.1", "a");
         assertThat(s.request(GET, body == null ? "" : body))
                 .extracting(Received::headers)
@@ -105,7 +105,7 @@ class DirectGetTest {
     }
 
     @Test
-    void shouldRefuseBySubject() {
+    void shouldRejectBySubject() {
         s.publish("s.1", "a");
         assertThat(last(s.request(GET + ".s.2", ""))).isEqualTo("NATS/1.0 404 Message Not Found\r\n\r\n");
         assertThat(last(s.request(GET + ".s.1", "{\"seq\":1}"))).isEqualTo("NATS/1.0 408 Bad Request\r\n\r\n");
@@ -256,7 +256,7 @@ class DirectGetTest {
     }
 
     @Test
-    void shouldRefuseTooManyResults() {
+    void shouldRejectTooManyResults() {
         s.lane().run(() -> {
             IncomingMessage message = new IncomingMessage();
             for (int i = 0; i < 1_025; i++) {

@@ -50,7 +50,7 @@ class CronExpressionTest {
                 "x * * * * *",
                 "* * * * * moo"
             })
-    void shouldRefuseWhatIsNoPattern(String pattern) {
+    void shouldRejectWhatIsNoPattern(String pattern) {
         assertThat(CronExpression.parse(pattern)).isNull();
     }
 

@@ -55,7 +55,7 @@ class ScheduledMessagesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"@at x", "@every 999ms", "@every x", "@nope", "0 0 0 30 2 *", "* * * * *", "@at "})
-    void shouldRefusePatternThatIsNone(String pattern) {
+    void shouldRejectPatternThatIsNone(String pattern) {
         assertThat(schedule(pattern)).isEqualTo(error(10189, "message schedules pattern is invalid"));
     }
 
@@ -70,12 +70,12 @@ class ScheduledMessagesTest {
             Nats-Schedule-Time-Zone: X/Y       | 10223 | message schedules time zone is invalid
             Nats-Schedule-Time-Zone: +02:00    | 10223 | message schedules time zone is invalid
             """)
-    void shouldRefuseWrongOption(String header, int errCode, String description) {
+    void shouldRejectWrongOption(String header, int errCode, String description) {
         assertThat(schedule("@hourly", header)).isEqualTo(error(errCode, description));
     }
 
     @Test
-    void shouldRefuseWrongTarget() {
+    void shouldRejectWrongTarget() {
         String wrong = error(10190, "message schedules target is invalid");
         String pattern = "Nats-Schedule: @hourly";
 
@@ -99,7 +99,7 @@ class ScheduledMessagesTest {
     }
 
     @Test
-    void shouldRefuseWhereSchedulesAreOff() {
+    void shouldRejectWhereSchedulesAreOff() {
         fixture.close();
         fixture = new StreamFixture();
 
