@@ -99,7 +99,7 @@ class ConfFormsTest {
             authorization.auth-callout: {}                            | auth-callout                | issuer
             authorization.auth-callout: {issuer: A, auth-users: a}    | authorization.auth-callout  | account nkey
             server-metadata: {example.com/zone: a}                    | server-metadata             | brackets
-            operator: ''                                              | operator                    | everybody
+            operator: ''                                              | operator                    | anyone could connect
             authorization: {proxy-required: true, users: [{user: a}]} | proxy-required              | each user
             operator: no-such.jwt                                     | operator                    | no-such.jwt
             trusted-keys: [O1]                                        | trusted-keys                | operator nkey

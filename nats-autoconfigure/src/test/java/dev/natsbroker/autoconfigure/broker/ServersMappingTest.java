@@ -170,7 +170,7 @@ class ServersMappingTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "cluster.routes=nats://u:s3cret@ | nats.broker.cluster.routes: '' has no host",
+                "cluster.routes=nats://u:s3cret@ | nats.broker.cluster.routes: '' has a missing or invalid host",
                 "cluster.password=s3cret | nats.broker.cluster.password: it is set without a user",
                 "cluster.port=70000 | cluster port 70000 is out of range",
                 "leaf-nodes.remotes[0].account=A | nats.broker.leaf-nodes.remotes.urls: no URL is set"
