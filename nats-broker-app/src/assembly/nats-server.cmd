@@ -20,9 +20,9 @@ set "NATS_SERVER_JAVA=%JAVA_HOME:"=%\bin\java.exe"
 if not exist "%NATS_SERVER_JAVA%" goto no_java
 
 :run
-rem Those options of the launcher for Linux and macOS that every Java from 17 on takes.
-set "NATS_SERVER_DEFAULTS=-XX:MaxRAMPercentage=40 -XX:MinRAMPercentage=40 -XX:+UseSerialGC -Xms24m -XX:-UsePerfData"
-set "NATS_SERVER_DEFAULTS=%NATS_SERVER_DEFAULTS% -XX:MinHeapFreeRatio=20 -XX:MaxHeapFreeRatio=25 -XX:-ShrinkHeapInSteps"
+rem Those options of the launcher for Linux and macOS that every Java from 17 on takes. The JVM chooses the collector.
+set "NATS_SERVER_DEFAULTS=-XX:MaxRAMPercentage=40 -XX:MinRAMPercentage=40 -Xms24m -XX:-UsePerfData"
+set "NATS_SERVER_DEFAULTS=%NATS_SERVER_DEFAULTS% -XX:MaxGCPauseMillis=20 -XX:+ExplicitGCInvokesConcurrent -XX:MinHeapFreeRatio=30 -XX:MaxHeapFreeRatio=50"
 set "NATS_SERVER_DEFAULTS=%NATS_SERVER_DEFAULTS% -Dio.netty.leakDetection.level=disabled"
 "%NATS_SERVER_JAVA%" %NATS_SERVER_DEFAULTS% "-XX:CompileCommandFile=%NATS_SERVER_LIB%\compiler-hints" %NATS_SERVER_JAVA_OPTS% -jar "%NATS_SERVER_LIB%\nats-broker-app-thin.jar" %*
 exit /b %ERRORLEVEL%

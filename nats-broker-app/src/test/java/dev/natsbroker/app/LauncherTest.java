@@ -38,11 +38,16 @@ class LauncherTest {
     @TempDir
     Path root;
 
+    private String operatorOptions = "";
+
     private record Run(int status, String output) {}
 
     @BeforeEach
     void makeCheckout() throws IOException {
-        Files.copy(Path.of("../nats-server"), root.resolve("nats-server"));
+        Files.writeString(
+                root.resolve("nats-server"),
+                Files.readString(Path.of("../nats-server"))
+                        .replaceAll("/proc/meminfo|/proc/self|/sys/fs|/sys/devices", "machine$0"));
         Files.createFile(root.resolve("pom.xml"));
         script("jdk/bin/java", JAVA);
         script("jdk/bin/javac", "");
@@ -129,6 +134,59 @@ class LauncherTest {
         assertThat(launch().output()).contains("continuing without a cache", "started");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "400, 2, 0::/, memory.max, max, -XX:+UseSerialGC",
+        "8192, 2, 0::/, memory.max, max, -XX:+UseG1GC -XX:MaxNewSize=48m",
+        "8192, 8, 0::/, memory.max, max, -XX:+UseG1GC -XX:MaxNewSize=192m",
+        "8192, 8, 0::/, memory.max, 536870912, -XX:+UseG1GC -XX:MaxNewSize=32m",
+        "8192, 8, 0::/, memory.max, 268435456, -XX:+UseSerialGC",
+        "8192, 2, 0::/system.slice/nats.service, system.slice/memory.max, 268435456, -XX:+UseSerialGC",
+        "8192, 2, 4:memory:/docker/1, memory/memory.limit_in_bytes, 268435456, -XX:+UseSerialGC",
+        "8192, 2, 4:memory:/, memory/memory.limit_in_bytes, 9223372036854771712, -XX:+UseG1GC"
+    })
+    void shouldChooseTheCollectorByMemoryAndProcessors(
+            int mebibytes, int processors, String group, String limitFile, String limit, String expected)
+            throws Exception {
+        machineHas(mebibytes, processors);
+        machineFile("proc/self/cgroup", group);
+        machineFile("sys/fs/cgroup/" + limitFile, limit);
+        alreadyBuilt();
+
+        assertThat(launch().output()).startsWith("started").contains(expected).containsOnlyOnce("GC ");
+    }
+
+    @Test
+    void shouldKeepTheCollectorOfTheOperator() throws Exception {
+        operatorOptions = "-XX:+UseZGC";
+        alreadyBuilt();
+
+        assertThat(launch().output()).contains("-XX:+UseZGC").doesNotContain("G1", "Serial", "MaxNewSize");
+    }
+
+    @Test
+    void shouldUseACacheThatALargerMachineHasMade() throws Exception {
+        machineHas(8192, 2);
+        launch();
+
+        machineHas(256, 2);
+
+        assertThat(launch().output()).contains("-XX:+UseSerialGC", "-XX:AOTCache=");
+    }
+
+    private void machineHas(int mebibytes, int processors) throws IOException {
+        machineFile("proc/meminfo", "MemTotal:    " + mebibytes * 1024 + " kB");
+        for (int i = 0; i < processors; i++) {
+            machineFile("sys/devices/system/cpu/cpu" + i + "/online", "1");
+        }
+    }
+
+    private void machineFile(String name, String line) throws IOException {
+        Path file = root.resolve("machine").resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, line + "\n");
+    }
+
     private void javaIs(String version, String system, String libc) throws IOException {
         Files.write(
                 root.resolve("jdk/release"),
@@ -160,6 +218,7 @@ class LauncherTest {
         environment.clear();
         environment.put("JAVA_HOME", root.resolve("jdk").toString());
         environment.put("PATH", root.resolve("jdk/bin") + ":" + System.getenv("PATH"));
+        environment.put("NATS_SERVER_JAVA_OPTS", operatorOptions);
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         return new Run(process.waitFor(), output);

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Returns heap memory to the operating system when the process is idle. The serial collector collects its old generation only when that is
- * full, so after a peak of load most resident memory would remain garbage indefinitely. A collection while idle delays no client. Owned by the
+ * Returns heap memory to the operating system when the process is idle. A collector collects the old generation only when that fills
+ * up, so after a peak of load most resident memory would remain garbage indefinitely. A collection while idle delays no client. Owned by the
  * main thread, which calls {@link #look} periodically.
  */
 public final class IdleHeap {
