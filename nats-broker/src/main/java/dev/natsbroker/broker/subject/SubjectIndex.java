@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.subject;
 
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,30 @@ public final class SubjectIndex<T> {
             return literal == null ? Matches.empty() : literalOnly(literal);
         }
         return combine(literal, hits);
+    }
+
+    /** Adds the plain subscriptions that {@link #match} would find to {@code into}, without allocating a result. */
+    public void collectPlain(byte[] b, int off, int len, List<T> into) {
+        Keyed literal = literals.isEmpty() ? null : literals.get(b, off, len, Subjects.hash(b, off, len, seed));
+        if (literal instanceof FilterNode) {
+            collectPlain(node(literal), into);
+        } else if (literal != null && entry(literal).queue == null) {
+            into.add(entry(literal).value);
+        }
+        if (!wildcards.isEmpty()) {
+            int hits = wildcards.match(b, off, len);
+            for (int i = 0; i < hits; i++) {
+                collectPlain(wildcards.hit(i), into);
+            }
+            wildcards.forgetHits();
+        }
+    }
+
+    private static <T> void collectPlain(FilterNode<T> node, List<T> into) {
+        Slots<T> slots = node.plain();
+        for (int i = 0; slots != null && i < slots.count(); i++) {
+            into.add(slots.get(i).value);
+        }
     }
 
     /** Whether {@link #match} would find anything. */

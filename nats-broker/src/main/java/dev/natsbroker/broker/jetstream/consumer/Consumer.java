@@ -125,12 +125,17 @@ public final class Consumer implements StreamListener {
         closed = false;
         pendingCount.recount();
         interests.subscribe(this::receiveNext, this::receiveAck, this::receiveFlowControl);
-        context.stream.addListener(this);
+        listen();
         redelivery.start();
         push.configured();
         pause.configured();
         inactivity.configured();
         schedule();
+    }
+
+    private void listen() {
+        context.isIndexed = FilterIndexing.applies(context.filter(), state.pending(), context.store);
+        context.stream.addListener(this);
     }
 
     /** The name; callable from any thread. */
@@ -278,6 +283,16 @@ public final class Consumer implements StreamListener {
     }
 
     @Override
+    public @Nullable SubjectFilter indexedFilter() {
+        return context.isIndexed ? context.filter() : null;
+    }
+
+    @Override
+    public void stored(long sequence) {
+        pendingCount.stored(sequence);
+    }
+
+    @Override
     public void committed(long sequence) {
         work();
     }
@@ -311,7 +326,7 @@ public final class Consumer implements StreamListener {
                 state.ack(entry);
             }
         }
-        long next = nextBehindPurge(filter, first);
+        long next = new StartPosition(context).afterPurge(filter, first);
         state.raiseFloor(next);
         if (pending.pendingCount() < before) {
             acks.removed();
@@ -319,16 +334,6 @@ public final class Consumer implements StreamListener {
         context.cursor.raise(next);
         pendingCount.recount();
         schedule();
-    }
-
-    /** The earliest sequence to continue at: if the purge covered the consumer's whole filter, the first that the purge has left. */
-    private long nextBehindPurge(byte[] filter, long first) {
-        SubjectFilter purged = SubjectFilter.of(filter);
-        if (purged.isAll() || !context.filter().isCoveredBy(filter)) {
-            return first;
-        }
-        long left = context.store.nextMatching(purged, first);
-        return left == 0 ? context.store.lastSequence() + 1 : left;
     }
 
     @Override
@@ -385,6 +390,8 @@ public final class Consumer implements StreamListener {
         SubjectFilter oldFilter = context.filter();
         if (context.config(config)) {
             pendingCount.recount();
+            context.stream.removeListener(this);
+            listen();
             context.stream.interestLost(oldFilter, context.store.firstSequence());
         }
         if (!config.deliverSubject().equals(old.deliverSubject())) {

@@ -28,6 +28,9 @@ final class ConsumerContext {
     final RandomGenerator random;
     final Nuid nuid;
 
+    /** Whether the stream reports each matching message that it stores, and no others. */
+    boolean isIndexed;
+
     private volatile ConsumerConfig config;
     private SubjectFilter filter;
 

@@ -34,7 +34,7 @@ final class PendingCount {
     long value() {
         long last = store.lastSequence();
         if (last > countedTo) {
-            count += matchesBetween(Math.max(countedTo + 1, context.cursor.resume()), last);
+            count += context.isIndexed ? 0 : matchesBetween(Math.max(countedTo + 1, context.cursor.resume()), last);
             countedTo = last;
         }
         return count;
@@ -58,6 +58,14 @@ final class PendingCount {
             next = store.nextMatching(filter, next + 1);
         }
         return matches;
+    }
+
+    /** Counts a new message of an indexed consumer. */
+    void stored(long sequence) {
+        countedTo = sequence;
+        if (context.cursor.isAhead(sequence)) {
+            count++;
+        }
     }
 
     /** A message was delivered for the first time. */

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
+import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.LastOfSubjects;
 import dev.natsbroker.broker.jetstream.stream.ReadyFilter;
 import java.time.Instant;
@@ -47,6 +48,16 @@ final class StartPosition {
         int from = Arrays.binarySearch(all, state.deliveredStream() + 1);
         long[] rest = Arrays.copyOfRange(all, from < 0 ? -from - 1 : from, all.length);
         context.cursor.moveTo(rest, state.skipUntil() + 1);
+    }
+
+    /** The earliest sequence to continue at: if the purge covered the consumer's whole filter, the first that the purge has left. */
+    long afterPurge(byte[] filter, long first) {
+        SubjectFilter purged = SubjectFilter.of(filter);
+        if (purged.isAll() || !context.filter().isCoveredBy(filter)) {
+            return first;
+        }
+        long left = store.nextMatching(purged, first);
+        return left == 0 ? store.lastSequence() + 1 : left;
     }
 
     private boolean isLastPerSubject() {

@@ -47,6 +47,7 @@ final class ConsumerChecks {
                         : account.context().options().limits().defaultMaxConsumers();
         if (isLimited(config)
                 && max > 0
+                && others.size() >= max
                 && others.stream().filter(ConsumerChecks::isLimited).count() >= max) {
             throw JetStreamError.MAXIMUM_CONSUMERS_LIMIT.toException();
         }
@@ -56,7 +57,7 @@ final class ConsumerChecks {
     static void requirePlaceInTier(
             ConsumerConfig config, Collection<ConsumerConfig> others, StreamConfig stream, JetStreamAccount account) {
         long max = limitsOf(config, stream, account).maxConsumers();
-        if (max <= 0 || !isLimited(config)) {
+        if (max <= 0 || others.size() < max || !isLimited(config)) {
             return;
         }
         boolean hasTiers = !account.resources().limits().tiers().isEmpty();

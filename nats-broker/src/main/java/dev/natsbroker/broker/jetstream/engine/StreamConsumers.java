@@ -19,11 +19,13 @@ import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import java.nio.charset.StandardCharsets;
+import java.util.AbstractCollection;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -38,8 +40,7 @@ public final class StreamConsumers {
     private final Stream stream;
     private final Nuid nuid;
     private final AdvisoryPublisher advisories;
-    private final Map<String, ConsumerEntry> consumers = new TreeMap<>(Utf8Order.INSTANCE);
-    private volatile List<ConsumerEntry> snapshot = List.of();
+    private final Map<String, ConsumerEntry> consumers = new ConcurrentSkipListMap<>(Utf8Order.INSTANCE);
     private boolean deleted;
     private boolean hasResigned;
     /** The log position after the last consumer was created or deleted. */
@@ -64,7 +65,7 @@ public final class StreamConsumers {
 
     /** A snapshot of the consumers, sorted by name. Callable from any thread. */
     public List<ConsumerEntry> snapshot() {
-        return snapshot;
+        return List.copyOf(consumers.values());
     }
 
     /** The consumers sorted by name. */
@@ -104,7 +105,6 @@ public final class StreamConsumers {
             consumers.put(consumer.name(), consumer);
             entry.account().resources().addConsumer();
         }
-        snapshot = List.copyOf(consumers.values());
     }
 
     /** Creates a consumer that continues from its archived state. */
@@ -125,7 +125,6 @@ public final class StreamConsumers {
                 .resume(stream, kept.definition(), kept.state(), kept.store(), () -> idle(name));
         consumers.put(name, consumer);
         entry.account().resources().addConsumer();
-        snapshot = List.copyOf(consumers.values());
         consumer.followReplicasOf(stream.config()); // the stream may have been scaled while it did not run
     }
 
@@ -208,7 +207,7 @@ public final class StreamConsumers {
     }
 
     private ConsumerEntry add(String wantedName, ConsumerConfig config) {
-        List<ConsumerConfig> others = configsBut(null);
+        Collection<ConsumerConfig> others = configs();
         ConsumerChecks.requirePlace(config, others, stream.config(), entry.account());
         WorkQueueRules.checkNew(config, stream.config(), others);
         ConsumerChecks.requireValidLength(config);
@@ -219,7 +218,6 @@ public final class StreamConsumers {
                 .create(stream, config, name, stream.services().clock().now(), () -> idle(name));
         entry.account().resources().addConsumer();
         consumers.put(name, consumer);
-        snapshot = List.copyOf(consumers.values());
         changed = Math.max(changed, consumer.position());
         return consumer;
     }
@@ -232,7 +230,22 @@ public final class StreamConsumers {
         return name;
     }
 
-    private List<ConsumerConfig> configsBut(@Nullable ConsumerEntry one) {
+    /** A view, because most checks of a new consumer need only the number of the others. */
+    private Collection<ConsumerConfig> configs() {
+        return new AbstractCollection<>() {
+            @Override
+            public Iterator<ConsumerConfig> iterator() {
+                return consumers.values().stream().map(ConsumerEntry::config).iterator();
+            }
+
+            @Override
+            public int size() {
+                return consumers.size();
+            }
+        };
+    }
+
+    private List<ConsumerConfig> configsBut(ConsumerEntry one) {
         return consumers.values().stream()
                 .filter(consumer -> consumer != one)
                 .map(ConsumerEntry::config)
@@ -278,7 +291,6 @@ public final class StreamConsumers {
         if (consumer == null) {
             return;
         }
-        snapshot = List.copyOf(consumers.values());
         changed = Math.max(changed, consumer.position());
         entry.account().resources().removeConsumer();
     }
@@ -291,7 +303,6 @@ public final class StreamConsumers {
             stream.usage().release();
             consumers.values().forEach(each -> entry.account().resources().removeConsumer());
             consumers.clear();
-            snapshot = List.of();
         }
     }
 

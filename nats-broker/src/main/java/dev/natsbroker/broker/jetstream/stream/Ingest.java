@@ -123,7 +123,7 @@ final class Ingest implements Intake {
         try {
             if (isRetained) {
                 effects.beforeAppend(message);
-                store.append(target);
+                appendAndNotify(target);
             } else {
                 store.skipTo(target.sequence, target.timeNanos);
             }
@@ -177,6 +177,11 @@ final class Ingest implements Intake {
         });
     }
 
+    private void appendAndNotify(NewMessage target) {
+        store.append(target);
+        listeners.stored(target.sequence, target.subject, target.subjectOffset, target.subjectLength);
+    }
+
     /** Replaces the last message of a subject by a delete marker, regardless of limits. A crash leaves both changes or neither. */
     void replaceByMarker(long expired, IncomingMessage marker) {
         long sequence = 0;
@@ -206,7 +211,7 @@ final class Ingest implements Intake {
         target.timeNanos = timeNanos;
         times.copied(sequence, timeNanos);
         effects.beforeAppend(message);
-        store.append(target);
+        appendAndNotify(target);
         effects.mirrored(sequence, message);
         commit.advanced(sequence);
     }

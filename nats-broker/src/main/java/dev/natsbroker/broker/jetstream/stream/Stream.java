@@ -276,7 +276,7 @@ public final class Stream {
 
     /** Adds a consumer. */
     public void addListener(StreamListener listener) {
-        listeners.add(listener);
+        listeners.add(listener, store().lastSequence());
     }
 
     /** Removes a consumer. If it was deleted, {@link #interestLost} follows. */

@@ -1,7 +1,18 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
+import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import org.jspecify.annotations.Nullable;
+
 /** A stream's view of a consumer. Called on the lane. */
 public interface StreamListener {
+    /** The filter of the only messages that it is notified of, or null for all. Read when the listener is added. */
+    default @Nullable SubjectFilter indexedFilter() {
+        return null;
+    }
+
+    /** A message that matches the {@link #indexedFilter} was appended. It may not be durable yet. */
+    default void stored(long sequence) {}
+
     /** Messages up to {@code sequence} may be delivered: they are durable. Called once for many messages. */
     void committed(long sequence);
 

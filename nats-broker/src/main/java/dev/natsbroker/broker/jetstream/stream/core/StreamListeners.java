@@ -1,53 +1,99 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.subject.SubjectIndex;
+import dev.natsbroker.broker.subject.Subjects;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
-/** The consumers of a stream: notifies them, and asks them which messages they need. Owned by the lane. */
+/**
+ * The consumers of a stream: notifies them, and asks them which messages they need. They are indexed by filter, so that a message visits only
+ * those that it matches. Owned by the lane.
+ */
 public final class StreamListeners {
     /** Notifying this many consumers is one unit of work. */
     private static final int LISTENERS_PER_UNIT = 8;
 
-    private final List<StreamListener> listeners = new ArrayList<>();
+    private static final class Registration {
+        private final StreamListener listener;
+        private final List<SubjectIndex.Entry<Registration>> entries = new ArrayList<>(1);
+        /** The last sequence that it was told of. */
+        private long lastStored;
+        /** The last lookup that found it: several of its filters may match one subject. */
+        private long lookup;
 
-    /** The index of the consumer that matched the last subject; it often matches the next one. */
-    private int lastInterested;
+        private boolean awaitsCommit;
 
-    /** Adds a consumer. */
-    public void add(StreamListener listener) {
-        listeners.add(listener);
+        Registration(StreamListener listener) {
+            this.listener = listener;
+        }
+    }
+
+    private final Map<StreamListener, Registration> all = new LinkedHashMap<>();
+    private final SubjectIndex<Registration> index = new SubjectIndex<>();
+    private final List<StreamListener> unindexed = new ArrayList<>();
+    private final List<Registration> awaitingCommit = new ArrayList<>();
+    private final List<Registration> matches = new ArrayList<>();
+    private long lookups;
+
+    /** Adds a consumer to a stream that ends at {@code lastSequence}. */
+    public void add(StreamListener listener, long lastSequence) {
+        Registration registration = new Registration(listener);
+        all.put(listener, registration);
+        SubjectFilter filter = listener.indexedFilter();
+        if (filter == null) {
+            unindexed.add(listener);
+            return;
+        }
+        for (byte[] each : filter.filters()) {
+            if (Subjects.isValid(each, 0, each.length)) { // an invalid filter matches nothing
+                registration.entries.add(index.insert(each, null, registration));
+            }
+        }
+        awaitCommit(registration, lastSequence);
     }
 
     /** Removes a consumer. */
     public void remove(StreamListener listener) {
-        listeners.remove(listener);
+        Registration registration = all.remove(listener);
+        if (registration == null) {
+            return;
+        }
+        if (registration.entries.isEmpty()) {
+            unindexed.remove(listener);
+        }
+        registration.entries.forEach(index::remove);
+        registration.entries.clear();
+        if (awaitingCommit.size() > 2 * all.size()) { // an idle stream has no commit that would drop them
+            awaitingCommit.removeIf(each -> each.entries.isEmpty());
+        }
     }
 
     /** Whether the stream has no consumer. */
     public boolean isEmpty() {
-        return listeners.isEmpty();
+        return all.isEmpty();
     }
 
     /** A copy, for notifications during which consumers may be added or removed. */
     public List<StreamListener> snapshot() {
-        return List.copyOf(listeners);
+        return List.copyOf(all.keySet());
     }
 
-    /** The cost of removing one message, in the units of {@code IncrementalTask.step}. */
+    /** The cost of removing one message like the last, in the units of {@code IncrementalTask.step}. */
     public int removalCost() {
-        return 1 + listeners.size() / LISTENERS_PER_UNIT;
+        return 1 + (unindexed.size() + matches.size()) / LISTENERS_PER_UNIT;
     }
 
     /** Whether the filter of any consumer matches the subject. */
     public boolean isInterestedIn(byte[] subject, int offset, int length) {
-        int hint = lastInterested;
-        if (hint < listeners.size() && listeners.get(hint).isInterestedIn(subject, offset, length)) {
+        if (index.hasInterest(subject, offset, length)) {
             return true;
         }
-        for (int i = 0; i < listeners.size(); i++) {
-            if (listeners.get(i).isInterestedIn(subject, offset, length)) {
-                lastInterested = i;
+        for (int i = 0; i < unindexed.size(); i++) {
+            if (unindexed.get(i).isInterestedIn(subject, offset, length)) {
                 return true;
             }
         }
@@ -56,10 +102,16 @@ public final class StreamListeners {
 
     /** Whether a consumer whose filter matches the message has yet to acknowledge it. */
     public boolean needs(StoredMessage message) {
-        for (int i = 0; i < listeners.size(); i++) {
-            StreamListener listener = listeners.get(i);
+        for (int i = 0; i < unindexed.size(); i++) {
+            StreamListener listener = unindexed.get(i);
             if (listener.isInterestedIn(message.buffer(), message.subjectOffset(), message.subjectLength())
                     && listener.needs(message.sequence())) {
+                return true;
+            }
+        }
+        match(message.buffer(), message.subjectOffset(), message.subjectLength());
+        for (int i = 0; i < matches.size(); i++) {
+            if (matches.get(i).listener.needs(message.sequence())) {
                 return true;
             }
         }
@@ -68,32 +120,88 @@ public final class StreamListeners {
 
     /** The highest sequence that any consumer has delivered or skipped. */
     public long delivered() {
-        return listeners.stream().mapToLong(StreamListener::delivered).max().orElse(0);
+        return all.keySet().stream().mapToLong(StreamListener::delivered).max().orElse(0);
+    }
+
+    /** See {@link StreamListener#stored}. */
+    public void stored(long sequence, byte[] subject, int offset, int length) {
+        match(subject, offset, length);
+        for (int i = 0; i < matches.size(); i++) {
+            Registration registration = matches.get(i);
+            if (isFirstVisit(registration)) {
+                registration.listener.stored(sequence);
+                awaitCommit(registration, sequence);
+            }
+        }
+    }
+
+    private void awaitCommit(Registration registration, long sequence) {
+        registration.lastStored = sequence;
+        if (!registration.awaitsCommit) {
+            registration.awaitsCommit = true;
+            awaitingCommit.add(registration);
+        }
     }
 
     void committed(long sequence) {
-        for (int i = 0; i < listeners.size(); i++) {
-            listeners.get(i).committed(sequence);
+        for (int i = 0; i < unindexed.size(); i++) {
+            unindexed.get(i).committed(sequence);
+        }
+        for (int i = 0; i < awaitingCommit.size(); i++) {
+            awaitingCommit.get(i).listener.committed(sequence);
+        }
+        keepUncommitted(sequence);
+    }
+
+    private void keepUncommitted(long committed) {
+        int kept = 0;
+        for (int i = 0; i < awaitingCommit.size(); i++) {
+            Registration registration = awaitingCommit.get(i);
+            registration.awaitsCommit = registration.lastStored > committed;
+            if (registration.awaitsCommit) {
+                awaitingCommit.set(kept++, registration);
+            }
+        }
+        while (awaitingCommit.size() > kept) {
+            awaitingCommit.remove(awaitingCommit.size() - 1);
         }
     }
 
     /** See {@link StreamListener#removed}. */
     public void removed(long sequence, byte[] subject, int offset, int length) {
-        for (int i = 0; i < listeners.size(); i++) {
-            listeners.get(i).removed(sequence, subject, offset, length);
+        for (int i = 0; i < unindexed.size(); i++) {
+            unindexed.get(i).removed(sequence, subject, offset, length);
+        }
+        match(subject, offset, length);
+        for (int i = 0; i < matches.size(); i++) {
+            Registration registration = matches.get(i);
+            if (isFirstVisit(registration)) {
+                registration.listener.removed(sequence, subject, offset, length);
+            }
         }
     }
 
+    private void match(byte[] subject, int offset, int length) {
+        lookups++;
+        matches.clear();
+        index.collectPlain(subject, offset, length, matches);
+    }
+
+    private boolean isFirstVisit(Registration registration) {
+        boolean isFirst = registration.lookup != lookups;
+        registration.lookup = lookups;
+        return isFirst;
+    }
+
     void purged(byte[] filter, long fromSequence, long toSequence, long first) {
-        for (int i = 0; i < listeners.size(); i++) {
-            listeners.get(i).purged(filter, fromSequence, toSequence, first);
-        }
+        snapshot().forEach(listener -> listener.purged(filter, fromSequence, toSequence, first));
     }
 
     /** Removes all consumers, and notifies them that the stream has stopped. */
     public void close(boolean deleted) {
         List<StreamListener> last = snapshot();
-        listeners.clear(); // first, or each consumer would search the list to remove itself
+        unindexed.clear(); // first, or each removal would search the list
+        last.forEach(this::remove);
         last.forEach(listener -> listener.streamClosed(deleted));
     }
 }

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +112,7 @@ public final class Consumers {
     private final MissingData missing;
     private final ConsumerStates states;
     private final Map<Integer, Entry> byId = new LinkedHashMap<>();
+    private final Map<String, Entry> byName = new HashMap<>();
     private final TreeSet<String> deletedNames = new TreeSet<>();
     private int nextId = 1;
 
@@ -144,17 +146,13 @@ public final class Consumers {
     }
 
     private @Nullable Entry find(String name) {
-        for (Entry entry : byId.values()) {
-            if (entry.name.equals(name)) {
-                return entry;
-            }
-        }
-        return null;
+        return byName.get(name);
     }
 
     private void add(Entry entry) {
         nextId = Math.max(nextId, entry.id + 1);
         byId.put(entry.id, entry);
+        byName.put(entry.name, entry);
     }
 
     private void changed(Entry entry, long position) {
@@ -166,6 +164,7 @@ public final class Consumers {
     private void remove(Entry entry) {
         entry.deleted = true;
         byId.remove(entry.id);
+        byName.remove(entry.name, entry);
         deletedNames.add(entry.name);
     }
 
@@ -250,7 +249,7 @@ public final class Consumers {
 
     /** The names of deleted consumers whose files can be removed, because no current consumer has the same name. */
     public List<String> takeDeleted() {
-        byId.values().forEach(entry -> deletedNames.remove(entry.name));
+        deletedNames.removeIf(byName::containsKey);
         List<String> names = List.copyOf(deletedNames);
         deletedNames.clear();
         return names;
