@@ -8,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -63,6 +62,7 @@ public final class TrainingRun {
             UNSUB 2\r
             PING\r
             """;
+    private static final String SYSTEM_REQUEST = "SUB user.info 3\r\nPUB $SYS.REQ.USER.INFO user.info 0\r\n\r\n";
     private static final List<String> PAGES = List.of(
             "/", "/varz", "/connz?subs=1", "/subsz", "/jsz", "/healthz", "/actuator/health", "/actuator/prometheus");
 
@@ -116,6 +116,7 @@ public final class TrainingRun {
                 read(URI.create("http://127.0.0.1:" + pages.getPort() + page).toURL());
             }
         }
+        TrainingTls.run(folder);
         if (isFor("cluster")) {
             TrainingCluster.run(folder);
         } else {
@@ -165,15 +166,8 @@ public final class TrainingRun {
 
     private static void talk(InetSocketAddress clients) throws IOException {
         try (Socket socket = TrainingSockets.connect(clients)) {
-            socket.getOutputStream().write(SESSION.getBytes(StandardCharsets.US_ASCII));
-            StringBuilder received = new StringBuilder();
-            while (received.indexOf("PONG") < 0) {
-                int next = socket.getInputStream().read();
-                if (next < 0) {
-                    throw new IOException("the server closed the connection after: " + received);
-                }
-                received.append((char) next);
-            }
+            TrainingSockets.exchange(socket, SESSION, "PONG");
+            TrainingSockets.exchange(socket, SYSTEM_REQUEST, "MSG user.info");
         }
     }
 }
