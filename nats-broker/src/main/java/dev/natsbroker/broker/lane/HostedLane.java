@@ -92,6 +92,11 @@ final class HostedLane extends Lane {
     }
 
     @Override
+    public void leaveEventLoop() {
+        host.relocate();
+    }
+
+    @Override
     boolean isClosed() {
         return closed;
     }
@@ -105,6 +110,7 @@ final class HostedLane extends Lane {
         execute(() -> {
             closed = true;
             timers().close();
+            host.laneClosed();
             ended.complete(null);
         });
         if (!host.isCurrent() && !closed) {

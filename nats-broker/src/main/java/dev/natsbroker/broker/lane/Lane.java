@@ -108,6 +108,9 @@ public abstract class Lane implements Executor, AutoCloseable {
     /** Whether the caller is a task of this lane. */
     public abstract boolean isCurrent();
 
+    /** Moves a lane that shares an event loop to a thread of its own, because its tasks may block from now on. Any thread may call it. */
+    public void leaveEventLoop() {}
+
     /** Whether {@link #close} was called. */
     abstract boolean isClosed();
 

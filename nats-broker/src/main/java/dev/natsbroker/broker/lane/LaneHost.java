@@ -11,4 +11,10 @@ public interface LaneHost extends Executor {
 
     /** Runs {@code task} on the thread after {@code delay}. */
     Future<?> schedule(Runnable task, long delay, TimeUnit unit);
+
+    /** Continues on a thread that does no other work, if this host can. Any thread may call it. */
+    default void relocate() {}
+
+    /** Called by the lane's last task. */
+    default void laneClosed() {}
 }

@@ -94,12 +94,18 @@ final class PackageTable {
         jetStreamRow("jetstream.store", "jetstream.journal", "jetstream.model");
         jetStreamRow("jetstream.store.file.format", "jetstream.store");
         fileStoreRow("jetstream.store.file.state");
-        fileStoreRow("jetstream.store.file.metadata", "jetstream.store.file.state");
-        fileStoreRow("jetstream.store.file.segment", "jetstream.store.file.state");
+        fileStoreRow("jetstream.store.file.lsm");
+        fileStoreRow("jetstream.store.file.subjects", "jetstream.store.file.state", "jetstream.store.file.lsm");
+        fileStoreRow("jetstream.store.file.ids", "jetstream.store.file.state", "jetstream.store.file.lsm");
+        fileStoreRow("jetstream.store.file.metadata", "jetstream.store.file.state", "jetstream.store.file.ids");
+        fileStoreRow("jetstream.store.file.segment", "jetstream.store.file.state", "jetstream.store.file.subjects");
         fileStoreRow(
                 "jetstream.store.file",
                 "jetstream.store.file.segment",
                 "jetstream.store.file.metadata",
+                "jetstream.store.file.subjects",
+                "jetstream.store.file.ids",
+                "jetstream.store.file.lsm",
                 "jetstream.store.file.state");
         jetStreamRow("jetstream.store.memory", "jetstream.store", "jetstream.model");
         jetStreamRow("jetstream.stream.message", "jetstream.store", "jetstream.model");
@@ -139,6 +145,7 @@ final class PackageTable {
                         "jetstream.store.file.format",
                         "jetstream.store.file.metadata",
                         "jetstream.store.file.segment",
+                        "jetstream.store.file.lsm",
                         "jetstream.store.memory",
                         "account",
                         "routing"));

@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
@@ -185,6 +186,26 @@ class HostedLaneTest {
         // then
         assertThat(failures).hasSize(1);
         assertThat(done).containsExactly("next");
+    }
+
+    @Test
+    void shouldLeaveItsEventLoopWithoutReorderingTasks() throws Exception {
+        // given
+        Lane movable = Lane.on(new RelocatableHost(loop, "own"), "hosted", clock, failures::add);
+        movable.execute(() -> done.add("before"));
+        loop.run();
+
+        // when
+        movable.leaveEventLoop();
+        movable.execute(() -> done.add("queued on " + Thread.currentThread().getName()));
+        CompletableFuture<Thread> thread = movable.ask(Thread::currentThread);
+        loop.run();
+        movable.close();
+        thread.get().join();
+
+        // then
+        assertThat(done).containsExactly("before", "queued on own");
+        assertThat(failures).isEmpty();
     }
 
     @Test

@@ -124,7 +124,7 @@ final class JetStreamRecovery {
     private void open(Path directory, LaneResources lane, boolean logsAreWhole) {
         try {
             FileStreamStore store = FileStreamStore.open(
-                    stores.fileContext(lane.local()), directory, ConsumerStates.USUAL, logsAreWhole);
+                    stores.fileContext(lane.local().commands()), directory, ConsumerStates.USUAL, logsAreWhole);
             found(new Recovered(directory, store, StreamDefinition.fromBytes(store.meta()), lane));
         } catch (UnreadableStoreException | GoJsonException e) {
             lane.streams().decrementAndGet();

@@ -15,6 +15,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.MemoryStorage;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamStorage;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
+import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StorageType;
@@ -24,6 +25,7 @@ import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
+import dev.natsbroker.broker.jetstream.store.file.lsm.IndexMemory;
 import dev.natsbroker.broker.jetstream.store.memory.MemoryStreamStore;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
@@ -56,6 +58,7 @@ final class LaneStores implements StreamStores {
     private final Disk disk;
     private final Executor background;
     private final FileStoreOptions options;
+    private final IndexMemory indexMemory;
     private final RandomGenerator random;
     private final ServerNames server;
     private final LimitOptions limits;
@@ -82,6 +85,7 @@ final class LaneStores implements StreamStores {
         this.disk = disk;
         this.background = background;
         this.options = options;
+        this.indexMemory = new IndexMemory(options.diskIndexes());
         this.random = random;
         this.server = server;
         this.limits = limits;
@@ -94,8 +98,8 @@ final class LaneStores implements StreamStores {
     }
 
     /** The context for a file store that writes to {@code log}. */
-    FileStoreContext fileContext(LaneLog log) {
-        return new FileStoreContext(disk, log.commands(), background, options);
+    FileStoreContext fileContext(CommandLog log) {
+        return new FileStoreContext(disk, log, background, options, indexMemory);
     }
 
     /** The lane with the fewest streams. */
@@ -150,7 +154,7 @@ final class LaneStores implements StreamStores {
         try {
             root.makeAccount(account);
             FileStreamStore store = FileStreamStore.create(
-                    fileContext(log),
+                    fileContext(log.commands()),
                     root.stream(account, config.name()),
                     random.nextLong() & Long.MAX_VALUE,
                     config.name(),

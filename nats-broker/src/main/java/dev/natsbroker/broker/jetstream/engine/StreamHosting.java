@@ -79,8 +79,7 @@ public final class StreamHosting {
 
     /** The context for a store that writes to {@code log}. */
     public FileStoreContext fileContext(CommandLog log) {
-        return new FileStoreContext(
-                setup.disk(), log, setup.storage().background(), setup.storage().files());
+        return stores.fileContext(log);
     }
 
     /** The streams recovered from the local journals at startup; called once. */

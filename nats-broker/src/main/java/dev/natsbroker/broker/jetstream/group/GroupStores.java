@@ -14,7 +14,7 @@ import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.replica.ReplicaState;
-import dev.natsbroker.broker.jetstream.store.DedupeTable;
+import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.lane.Lane;
 import java.nio.ByteBuffer;
@@ -377,7 +377,7 @@ final class GroupStores implements BlockLog.Listener {
 
     /** An id is evicted only when both this server's clock and the leader's agree: either may be wrong. */
     private static void forgetOldIds(Member member, long epochNanos) {
-        DedupeTable ids = member.store.ids();
+        MessageIdTable ids = member.store.ids();
         if (ids.size() > 1) {
             long before = Math.min(epochNanos, member.store.lastTimeNanos())
                     - member.copy.definition().config().duplicateWindowNanos();

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.move;
 
-import dev.natsbroker.broker.jetstream.store.DedupeTable;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
@@ -30,18 +30,18 @@ public final class MessagePage {
 
     /** The page that begins at a sequence. */
     public static byte[] read(StreamStore store, long from) {
-        DedupeTable ids = store.ids();
-        long firstId = ids.numberAt(from);
-        long limit = firstId + IDS_MAX < ids.nextNumber() ? ids.sequenceOf(firstId + IDS_MAX) : store.lastSequence();
+        long beyondIds = store.ids().forEach(from, IDS_MAX, (sequence, date, id, offset, length) -> {});
         MessagePage messages = new MessagePage();
-        long end = messages.addMessages(store, from, limit);
+        long end = messages.addMessages(store, from, beyondIds == 0 ? store.lastSequence() : beyondIds - 1);
         MessagePage all = new MessagePage();
-        ids.entries(firstId, ids.numberAt(end + 1))
-                .forEach((sequence, date, id, offset, length) -> all.space(length)
-                        .putLong(sequence)
-                        .putLong(date)
-                        .putInt(length)
-                        .put(id, offset, length));
+        store.ids().forEach(from, IDS_MAX, (sequence, date, id, offset, length) -> {
+            if (sequence <= end) {
+                all.space(length).putLong(sequence).putLong(date).putInt(length).put(id, offset, length);
+            }
+        });
+        if (!store.isComplete()) { // reading the ids has found damage
+            throw new MissingMessageException();
+        }
         all.space(messages.page.position()).putLong(0).put(messages.page.flip()).putLong(0);
         all.page.putLong(end).putLong(store.lastSequence()).putLong(store.lastTimeNanos());
         return Arrays.copyOf(all.page.array(), all.page.position());

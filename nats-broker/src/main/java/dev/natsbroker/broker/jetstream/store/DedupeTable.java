@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The message ids of a stream's duplicate window, which outlive their messages: a queue of entries in storage order, evicted at the head,
- * and a hash index over them. About 48 bytes and the id per message. Entries are held in chunks and the index grows incrementally, so
- * that no message pays for rehashing millions of others. A long id is stored as a digest. Owned by the lane.
+ * A {@link MessageIdTable} in memory: a queue of entries and a hash index over them. About 48 bytes and the id per message. Entries are held in
+ * chunks and the index grows incrementally, so that no message pays for rehashing millions of others. A long id is stored as a digest. Owned by the
+ * lane.
  *
  * <pre>
  *   chunks   | 256 entries | 256 entries | ...        entry: sequence, date, hash, id's bytes
@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *   slots    hash (32 bits) | number + 1 (32 bits)    0: free; linear probing, at most half full
  * </pre>
  */
-public final class DedupeTable {
+public final class DedupeTable implements MessageIdTable {
+    private static final int ENTRY_BYTES = 48;
     private static final int FIRST_SLOTS = 128;
     private static final int CHUNK_BITS = 8;
     private static final int CHUNK = 1 << CHUNK_BITS;
@@ -27,7 +28,7 @@ public final class DedupeTable {
     private static final int MOVES = 8;
 
     /** Longer ids are stored as their digest, after two bytes with which no id can begin. */
-    private static final int ID_MAX = 256;
+    public static final int ID_MAX = 256;
 
     private static final byte[] DIGEST = {'\r', '\n'};
 
@@ -56,12 +57,6 @@ public final class DedupeTable {
             System.arraycopy(id, offset, ids, start, length);
             ends[at] = start + length;
         }
-    }
-
-    /** Visits entries. */
-    public interface Visitor {
-        /** The id is {@code length} bytes of {@code ids} at {@code offset}. */
-        void entry(long sequence, long dateNanos, byte[] ids, int offset, int length);
     }
 
     /** A snapshot of entries, which any thread may read while the table keeps changing. */
@@ -114,6 +109,7 @@ public final class DedupeTable {
     private @Nullable Chunk[] chunks = new @Nullable Chunk[4];
     private long head;
     private long tail;
+    private long idBytes;
     private long[] slots = new long[FIRST_SLOTS];
 
     /** The old table during a resize; the entries from {@link #moved} on are still in it. */
@@ -131,9 +127,14 @@ public final class DedupeTable {
         this.seed = seed;
     }
 
-    /** How many ids are remembered. */
-    public int size() {
-        return (int) (tail - head);
+    @Override
+    public long size() {
+        return tail - head;
+    }
+
+    /** The approximate memory usage in bytes. */
+    public long bytes() {
+        return size() * ENTRY_BYTES + idBytes;
     }
 
     /** The number of the oldest entry; numbers increase by one for each entry and are never reused. */
@@ -156,28 +157,28 @@ public final class DedupeTable {
         tail = number;
     }
 
-    /** The sequence of the oldest entry; only if there is one. */
+    @Override
     public long firstSequence() {
         return chunk(head).sequences[at(head)];
     }
 
-    /** The date of the oldest entry; only if there is one. */
+    @Override
     public long firstDateNanos() {
         return chunk(head).dates[at(head)];
     }
 
-    /** The sequence of the newest entry, 0 if there is none. */
+    @Override
     public long lastSequence() {
         return head == tail ? 0 : chunk(tail - 1).sequences[at(tail - 1)];
     }
 
     /** The sequence of an existing entry. */
-    public long sequenceOf(long number) {
+    private long sequenceOf(long number) {
         return chunk(number).sequences[at(number)];
     }
 
     /** The number of the first entry whose sequence is at least {@code sequence}; {@link #nextNumber} if there is none. */
-    public long numberAt(long sequence) {
+    private long numberAt(long sequence) {
         long low = head;
         long high = tail;
         while (low < high) {
@@ -189,6 +190,13 @@ public final class DedupeTable {
             }
         }
         return low;
+    }
+
+    @Override
+    public long forEach(long fromSequence, int most, Visitor visitor) {
+        long from = numberAt(fromSequence);
+        entries(from, from + most).forEach(visitor);
+        return from + most < tail ? sequenceOf(from + most) : 0;
     }
 
     /** The existing entries from {@code fromNumber}, inclusive, to {@code toNumber}, exclusive. */
@@ -203,7 +211,7 @@ public final class DedupeTable {
         return entries;
     }
 
-    /** The sequence stored with this id, 0 if there is none. */
+    @Override
     public long find(byte[] id, int offset, int length) {
         if (head == tail) {
             return 0;
@@ -224,7 +232,7 @@ public final class DedupeTable {
         return chunk(number).sequences[at(number)];
     }
 
-    /** Adds an id. An id that is already present gets a new entry. */
+    @Override
     public void put(byte[] id, int offset, int length, long sequence, long dateNanos) {
         if (length == 0) {
             return;
@@ -248,7 +256,8 @@ public final class DedupeTable {
         enter(id, offset, length, hash, sequence, dateNanos);
     }
 
-    private static byte[] digest(byte[] id, int offset, int length) {
+    /** The form in which an id of more than {@link #ID_MAX} bytes is stored. */
+    public static byte[] digest(byte[] id, int offset, int length) {
         try {
             MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
             sha256.update(id, offset, length);
@@ -270,6 +279,7 @@ public final class DedupeTable {
         chunk.dates[at] = dateNanos;
         chunk.hashes[at] = hash;
         chunk.keep(at, id, offset, length);
+        idBytes += length;
         tail++;
     }
 
@@ -289,18 +299,19 @@ public final class DedupeTable {
         }
     }
 
-    /** Removes all entries. */
+    @Override
     public void forgetAll() {
         head = tail;
         clear();
     }
 
-    /** Removes the oldest entry. */
+    @Override
     public void removeFirst() {
         long slot = slot(chunk(head).hashes[at(head)], head);
         if (!free(slots, slot)) {
             free(old, slot);
         }
+        idBytes -= chunk(head).ends[at(head)] - chunk(head).start(at(head));
         head++;
         if (head == tail) {
             clear();
@@ -385,6 +396,7 @@ public final class DedupeTable {
 
     private void clear() {
         Arrays.fill(chunks, null);
+        idBytes = 0;
         old = NO_SLOTS;
         if (slots.length > FIRST_SLOTS) {
             slots = new long[FIRST_SLOTS];

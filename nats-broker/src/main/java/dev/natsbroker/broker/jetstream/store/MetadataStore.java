@@ -6,12 +6,15 @@ public interface MetadataStore {
      * The message ids of the duplicate window. The stream adds the id of each stored message and evicts it when it expires; the store persists
      * it until then, even if the message is removed.
      */
-    DedupeTable ids();
+    MessageIdTable ids();
 
     /** Whether {@link #ids} is complete; otherwise it may lack ids of stored messages. */
     default boolean hasAllIds() {
         return false;
     }
+
+    /** Records that the stream has added the ids of all stored messages. */
+    default void markAllIdsRead() {}
 
     /** Logs the id of a message that was skipped, which a crash would otherwise lose. */
     default void logId(byte[] id, int offset, int length, long sequence, long dateNanos) {}

@@ -77,15 +77,13 @@ public interface ReadableStore {
     /** Visits each subject that matches, in no particular order. */
     void subjects(SubjectFilter filter, SubjectTotals totals);
 
-    /**
-     * Visits some of the matching subjects, for incremental listings. The store may change between calls: subjects added or removed meanwhile
-     * may or may not be visited. The reported first sequences may be too low.
-     *
-     * @param from 0 at first, then the result of the previous call
-     * @param work the number of subjects to examine
-     * @return where to continue, 0 at the end
-     */
-    int subjects(SubjectFilter filter, int from, int work, SubjectTotals totals);
+    /** Begins an incremental listing of the subjects that match. */
+    SubjectListing listSubjects(SubjectFilter filter);
+
+    /** Whether a subject may have more than {@code messages} messages; false spares the caller a listing of all subjects. */
+    default boolean maySubjectExceed(long messages) {
+        return true;
+    }
 
     /**
      * Prepares queries with a filter: scans the subjects, which is slow if there are many.

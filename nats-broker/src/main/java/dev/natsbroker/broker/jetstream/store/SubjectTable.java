@@ -30,6 +30,7 @@ public final class SubjectTable {
     private static final int COUNT = 2;
     private static final int PLACE = 3;
     private static final int FIRST_CAPACITY = 8;
+    private static final int SUBJECT_BYTES = 50;
     /** How many reused ids are remembered for the {@link MatchedSubjects} that have not processed them. */
     private static final int REUSE_LOG = 1024;
     /** A table that has had this many ids frees its memory once it is empty. */
@@ -41,6 +42,7 @@ public final class SubjectTable {
     private long[][] pages = {new long[FIRST_CAPACITY << RECORD_BITS]};
     private int limit;
     private int size;
+    private long nameBytes;
     private int firstFree = NONE;
     private long generation;
 
@@ -67,6 +69,11 @@ public final class SubjectTable {
     /** The number of subjects. */
     public int size() {
         return size;
+    }
+
+    /** The approximate memory usage in bytes. */
+    public long bytes() {
+        return (long) size * SUBJECT_BYTES + nameBytes;
     }
 
     /** One more than the highest id that was ever assigned: for arrays and loops by id. */
@@ -112,13 +119,17 @@ public final class SubjectTable {
         return id;
     }
 
-    /** Counts one more message at any position among those of its subject, for a repaired message. */
-    public void addAnywhere(byte[] subject, int offset, int length, long sequence) {
-        int known = find(subject, offset, length);
-        long last = known == NONE ? sequence : Math.max(last(known), sequence);
-        int id = add(subject, offset, length, sequence);
-        first(id, Math.min(first(id), sequence));
-        last(id, last);
+    /** Sets the totals of a subject, which is added if necessary. A count of 0 removes it. */
+    public void put(byte[] subject, int offset, int length, long count, long first, long last) {
+        int hash = hash(subject, offset, length);
+        int known = size == 0 ? NONE : slots.find(hash, subject, offset, length);
+        int id = known == NONE ? insert(hash, subject, offset, length) : known;
+        set(id, FIRST, first);
+        set(id, LAST, last);
+        set(id, COUNT, count);
+        if (count == 0) {
+            remove(id);
+        }
     }
 
     /** Counts one message less, and removes the subject with its last message. Returns whether the subject was removed. */
@@ -134,6 +145,7 @@ public final class SubjectTable {
     /** Removes a subject, however many messages it has. */
     public void remove(int id) {
         slots.remove(hashOf(id), id);
+        nameBytes -= length(id);
         arena.remove(place(id));
         set(id, COUNT, 0);
         set(id, FIRST, firstFree);
@@ -235,12 +247,21 @@ public final class SubjectTable {
         }
     }
 
+    /** Lists the matching subjects in the order of their ids. */
+    public SubjectListing list(SubjectFilter filter) {
+        int[] next = {0};
+        return (work, totals) -> {
+            next[0] = forEach(filter, next[0], work, totals);
+            return next[0] > 0;
+        };
+    }
+
     /**
      * Visits the matching subjects with an id from {@code from} to {@code from + work - 1}; the table may change between two such calls.
      *
      * @return where to continue, 0 at the end
      */
-    public int forEach(SubjectFilter filter, int from, int work, SubjectTotals totals) {
+    private int forEach(SubjectFilter filter, int from, int work, SubjectTotals totals) {
         MatchedSubjects ids = matched(filter);
         int end = filter.isLiteral() ? limit : (int) Math.min(limit, (long) from + work);
         for (int id = ids.next(from, end); id != NONE; id = ids.next(id + 1, end)) {
@@ -284,6 +305,7 @@ public final class SubjectTable {
         int id = newId();
         set(id, PLACE, (long) hash << 32 | arena.put(id, subject, offset, length) & 0xFFFF_FFFFL);
         slots.insert(hash, id);
+        nameBytes += length;
         size++;
         generation++;
         return id;
@@ -324,6 +346,7 @@ public final class SubjectTable {
         arena = new SubjectArena(this::moved);
         pages = new long[][] {new long[FIRST_CAPACITY << RECORD_BITS]};
         limit = 0;
+        nameBytes = 0;
         firstFree = NONE;
         epoch++;
     }

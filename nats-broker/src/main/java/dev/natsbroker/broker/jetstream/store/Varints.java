@@ -1,14 +1,14 @@
 package dev.natsbroker.broker.jetstream.store;
 
 /** Variable-length integers: 7 bits per byte, low bits first, with the high bit set in all bytes but the last. */
-final class Varints {
+public final class Varints {
     /** The maximum length of a varint in bytes. */
-    static final int LENGTH_MAX = 10;
+    public static final int LENGTH_MAX = 10;
 
     private Varints() {}
 
     /** Writes {@code value}; returns the offset after it. */
-    static int put(long value, byte[] target, int offset) {
+    public static int put(long value, byte[] target, int offset) {
         int at = offset;
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
@@ -19,7 +19,25 @@ final class Varints {
         return at;
     }
 
-    /** Reads consecutive numbers. */
+    /** The number at {@code offset} of bytes that are known to be intact. */
+    public static long get(byte[] bytes, int offset) {
+        long value = 0;
+        int at = offset;
+        for (int shift = 0; ; shift += 7) {
+            byte next = bytes[at++];
+            value |= (long) (next & 0x7F) << shift;
+            if (next >= 0) {
+                return value;
+            }
+        }
+    }
+
+    /** How many bytes {@code value} takes. */
+    public static int length(long value) {
+        return (Long.SIZE + 6 - Long.numberOfLeadingZeros(value | 1)) / 7;
+    }
+
+    /** Reads consecutive numbers, and rejects malformed ones. */
     static final class Reader {
         private final byte[] bytes;
         private final int end;

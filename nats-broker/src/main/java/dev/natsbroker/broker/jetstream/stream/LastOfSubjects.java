@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.store.SubjectListing;
 import java.util.Arrays;
 
 /**
@@ -12,17 +13,17 @@ import java.util.Arrays;
  */
 public final class LastOfSubjects implements IncrementalTask {
     private final ReadableStore store;
-    private final SubjectFilter filter;
+    private final SubjectListing subjects;
     private final long end;
     private final StoredMessage message = new StoredMessage();
-    private int next;
+
     private long[] found = new long[16];
     private int count;
 
     /** Searches up to {@code end}; later messages are ignored. */
     public LastOfSubjects(ReadableStore store, SubjectFilter filter, long end) {
         this.store = store;
-        this.filter = filter;
+        this.subjects = store.listSubjects(filter);
         this.end = end;
     }
 
@@ -33,7 +34,7 @@ public final class LastOfSubjects implements IncrementalTask {
 
     @Override
     public int step(int work) {
-        next = store.subjects(filter, next, work, (subject, offset, length, messages, first, last) -> {
+        boolean hasMore = subjects.next(work, (subject, offset, length, messages, first, last) -> {
             if (last <= end) {
                 add(last);
             } else if (first <= end) {
@@ -45,7 +46,7 @@ public final class LastOfSubjects implements IncrementalTask {
             }
             return true;
         });
-        return next == 0 ? Math.max(1, work - count) : 0;
+        return hasMore ? 0 : Math.max(1, work - count);
     }
 
     int count() {

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.store.SubjectListing;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.core.IncrementalTasks;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
@@ -121,7 +122,7 @@ final class LimitEnforcement {
     /** Removes the messages that exceed the per-subject limit. */
     private final class Subjects implements IncrementalTask {
         private final Deque<byte[]> beyond = new ArrayDeque<>();
-        private int next;
+        private final SubjectListing subjects = store.listSubjects(SubjectFilter.ALL);
         private boolean isAtEnd;
 
         @Override
@@ -154,13 +155,14 @@ final class LimitEnforcement {
         private int look(int work) {
             int looks = Math.min(work, IncrementalTasks.TURN);
             long max = context.config().maxMsgsPerSubject();
-            next = store.subjects(SubjectFilter.ALL, next, looks, (subject, offset, length, count, first, last) -> {
-                if (count > max) {
-                    beyond.add(Arrays.copyOfRange(subject, offset, offset + length));
-                }
-                return true;
-            });
-            isAtEnd = next == 0;
+            isAtEnd = !store.maySubjectExceed(max)
+                    || !subjects.next(looks, (subject, offset, length, count, first, last) -> {
+                        if (count > max) {
+                            beyond.add(Arrays.copyOfRange(subject, offset, offset + length));
+                        }
+                        return true;
+                    });
+
             return looks;
         }
     }

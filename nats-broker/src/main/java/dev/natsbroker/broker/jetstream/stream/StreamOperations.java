@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.RangeVisitor;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.store.SubjectListing;
 import dev.natsbroker.broker.jetstream.store.SubjectTotals;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
@@ -108,11 +109,9 @@ public final class StreamOperations {
      */
     public CompletableFuture<Void> subjects(String filter, SubjectTotals totals) {
         CompletableFuture<Void> shown = new CompletableFuture<>();
-        SubjectFilter wanted = SubjectFilter.of(filter);
-        int[] next = {0};
+        SubjectListing subjects = store.listSubjects(SubjectFilter.of(filter));
         context.services().work().begin(work -> {
-            next[0] = store.subjects(wanted, next[0], work, totals);
-            if (next[0] > 0) {
+            if (subjects.next(work, totals)) {
                 return 0;
             }
             shown.complete(null);

@@ -20,6 +20,7 @@ import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.lane.RelocatableHost;
 import dev.natsbroker.broker.link.LanePublisher;
 import dev.natsbroker.broker.link.PublishingThreads;
 import dev.natsbroker.broker.monitoring.BrokerView;
@@ -130,7 +131,7 @@ public final class JetStreamService implements JetStreamView, Service {
         }
         LaneFactory factory = new LaneFactory(
                 own,
-                broker.loops(),
+                hostsOf(broker),
                 publishers,
                 environment.clock(),
                 environment.random(),
@@ -151,6 +152,12 @@ public final class JetStreamService implements JetStreamView, Service {
                 environment.disk(),
                 StorageParts.standard(),
                 broker.accounts()::systemAccount);
+    }
+
+    private static List<RelocatableHost> hostsOf(BrokerView broker) {
+        return broker.loops().stream()
+                .map(loop -> new RelocatableHost(loop, "nats-js-" + loop.index()))
+                .toList();
     }
 
     private static JetStreamApi startApi(

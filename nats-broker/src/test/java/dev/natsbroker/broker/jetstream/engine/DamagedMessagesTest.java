@@ -7,6 +7,7 @@ import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
+import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,7 +27,7 @@ class DamagedMessagesTest {
             1,
             true,
             new JournalOptions(1 << 16, 1 << 13, 1 << 12, 4, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1)),
-            new FileStoreOptions(1024, 512, 1 << 20, 2));
+            new FileStoreOptions(1024, 512, 1 << 20, 2, IndexSizes.TINY));
     private static final List<Integer> DAMAGED = List.of(3, 4, 5, 20);
 
     private final ManualClock clock = new ManualClock(Instant.parse("2026-11-25T12:00:00Z"));

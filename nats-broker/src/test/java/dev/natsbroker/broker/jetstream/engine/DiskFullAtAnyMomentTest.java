@@ -6,6 +6,7 @@ import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
+import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,7 +24,7 @@ class DiskFullAtAnyMomentTest {
             1,
             true,
             new JournalOptions(1 << 16, 1 << 13, 1 << 12, 4, 2, SyncPolicy.ALWAYS, Duration.ofSeconds(1)),
-            new FileStoreOptions(1 << 15, 1 << 12, 1 << 20, 2));
+            new FileStoreOptions(1 << 15, 1 << 12, 1 << 20, 2, IndexSizes.TINY));
     private static final List<String> STREAMS = List.of("A", "B", "C");
 
     private final ManualClock clock = new ManualClock(Instant.parse("2026-11-25T12:00:00Z"));

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
+import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,7 +21,7 @@ class EngineRestartTest {
             2,
             true,
             new JournalOptions(1 << 13, 2048, 1024, 4, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1)),
-            new FileStoreOptions(4096, 1024, 1 << 16, 2));
+            new FileStoreOptions(4096, 1024, 1 << 16, 2, IndexSizes.TINY));
 
     private final ManualClock clock = new ManualClock(Instant.parse("2026-11-25T12:00:00Z"));
     private final List<EngineLife.Heard> heard = new ArrayList<>();

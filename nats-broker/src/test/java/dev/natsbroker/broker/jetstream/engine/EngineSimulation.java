@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.LogSource;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
+import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
@@ -53,7 +54,8 @@ final class EngineSimulation {
                         random.nextInt(3),
                         SyncPolicy.ALWAYS,
                         Duration.ofSeconds(1)),
-                new FileStoreOptions(segment, 128 << random.nextInt(3), 1 << 16, 1 + random.nextInt(3)));
+                new FileStoreOptions(
+                        segment, 128 << random.nextInt(3), 1 << 16, 1 + random.nextInt(3), IndexSizes.TINY));
         disk = new SimulatedDisk(random.nextLong());
         disk.offerUncached(seed % 2 == 0);
         disk.createDirectories(EngineLife.STORE);

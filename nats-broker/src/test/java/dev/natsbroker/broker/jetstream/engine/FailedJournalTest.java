@@ -6,6 +6,7 @@ import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
+import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,7 +23,7 @@ class FailedJournalTest {
             1,
             true,
             new JournalOptions(1 << 16, 4096, 1024, 4, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1)),
-            new FileStoreOptions(4096, 1024, 1 << 16, 2));
+            new FileStoreOptions(4096, 1024, 1 << 16, 2, IndexSizes.TINY));
 
     private static final String STORE_FAILED = "\"code\":503,\"err_code\":10077";
 

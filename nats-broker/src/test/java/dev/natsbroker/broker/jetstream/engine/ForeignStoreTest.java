@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.engine.disk.StoreRoot;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
+import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,7 +32,7 @@ class ForeignStoreTest {
             1,
             true,
             new JournalOptions(1 << 14, 1 << 12, 1 << 12, 4, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1)),
-            new FileStoreOptions(2048, 512, 1 << 16, 2));
+            new FileStoreOptions(2048, 512, 1 << 16, 2, DiskIndexOptions.DEFAULT));
     private static final Path STREAMS = EngineLife.STORE.resolve("jetstream/accounts/+a/streams");
 
     private final ManualClock clock = new ManualClock(Instant.parse("2026-11-25T12:00:00Z"));

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
+import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,7 +24,7 @@ class FullDiskTest {
             1,
             true,
             new JournalOptions(1 << 18, 1 << 13, 1 << 13, 4, 2, SyncPolicy.ALWAYS, Duration.ofSeconds(1)),
-            new FileStoreOptions(1 << 17, 1 << 12, 1 << 20, 2));
+            new FileStoreOptions(1 << 17, 1 << 12, 1 << 20, 2, DiskIndexOptions.DEFAULT));
     private static final long CAPACITY = 3 << 20;
     private static final String FULL = "\"err_code\":10023";
     private static final String PAYLOAD = "x".repeat(1000);

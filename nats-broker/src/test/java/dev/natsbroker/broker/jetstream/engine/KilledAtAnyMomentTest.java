@@ -6,6 +6,7 @@ import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
+import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,7 +19,7 @@ class KilledAtAnyMomentTest {
             1,
             true,
             new JournalOptions(1 << 12, 1 << 10, 1 << 10, 4, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1)),
-            new FileStoreOptions(2048, 512, 1 << 16, 2));
+            new FileStoreOptions(2048, 512, 1 << 16, 2, IndexSizes.TINY));
     private static final int MESSAGES = 16;
 
     private final ManualClock clock = new ManualClock(Instant.parse("2026-11-25T12:00:00Z"));

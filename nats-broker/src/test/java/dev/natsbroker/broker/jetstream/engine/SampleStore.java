@@ -4,6 +4,7 @@ import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
+import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
@@ -25,7 +26,7 @@ final class SampleStore {
             1,
             true,
             new JournalOptions(1 << 16, 1 << 13, 1 << 12, 4, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1)),
-            new FileStoreOptions(8192, 2048, 1 << 20, 2));
+            new FileStoreOptions(8192, 2048, 1 << 20, 2, DiskIndexOptions.DEFAULT));
 
     final ManualClock clock;
     private final Random random;

@@ -40,6 +40,7 @@ import dev.natsbroker.broker.routing.RouterPublishers;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
 
     private static final JournalOptions JOURNAL =
             new JournalOptions(8_192, 1_024, 4_096, 8, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1));
-    private static final FileStoreOptions SMALL_FILES = new FileStoreOptions(1_024, 256, 1 << 20, 2);
+
     private static final Instant EPOCH = Instant.parse("2026-01-01T00:00:00Z");
 
     final String name;
@@ -204,7 +205,8 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 world.at(world.soon(5), () -> thread.execute(task));
             }
         };
-        return new StorageParts(JOURNAL, SMALL_FILES, sync, background, UnaryOperator.identity(), () -> {});
+        FileStoreOptions smallFiles = new FileStoreOptions(1_024, 256, 1 << 20, 2, world.indexes);
+        return new StorageParts(JOURNAL, smallFiles, sync, background, UnaryOperator.identity(), () -> {});
     }
 
     private Topology topology(int expected) {

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
+import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
+import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,7 +46,11 @@ final class World implements ClusterClock {
     /** Of the servers that start from now on. */
     JetStreamAccountOptions accountLimits = JetStreamAccountOptions.unlimited();
 
+    /** With even seeds, streams keep their subjects and message ids on disk. */
+    final DiskIndexOptions indexes;
+
     World(long seed) {
+        this.indexes = seed % 2 == 0 ? IndexSizes.TINY : DiskIndexOptions.DEFAULT;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
     }
 

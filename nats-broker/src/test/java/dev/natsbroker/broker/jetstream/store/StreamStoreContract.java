@@ -612,15 +612,14 @@ public abstract class StreamStoreContract {
         }
         for (String filter : List.of(">", "a.*", "b.3")) {
             Map<String, Long> shown = new TreeMap<>();
-            int next = 0;
+            SubjectListing listing = store.listSubjects(SubjectFilter.of(filter));
+            boolean hasMore;
             do {
-                next = store.subjects(
-                        SubjectFilter.of(filter),
-                        next,
+                hasMore = listing.next(
                         7,
                         (bytes, offset, length, count, first, last) ->
                                 shown.put(new String(bytes, offset, length, UTF_8), count) == null);
-            } while (next > 0);
+            } while (hasMore);
             Map<String, Long> all = new TreeMap<>();
             hand.subjects(SubjectFilter.of(filter)).forEach((subject, totals) -> all.put(subject, totals.get(0)));
             assertThat(shown).isEqualTo(all);

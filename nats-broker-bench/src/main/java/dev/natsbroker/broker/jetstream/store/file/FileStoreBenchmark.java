@@ -6,6 +6,8 @@ import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
+import dev.natsbroker.broker.jetstream.store.file.lsm.IndexMemory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -74,7 +76,8 @@ public class FileStoreBenchmark {
         byte[] payload = new byte[128];
         message.payload(payload, 0, payload.length);
         directory = Files.createTempDirectory("file-store-benchmark");
-        FileStoreContext context = new FileStoreContext(Disk.system(), log, Runnable::run, FileStoreOptions.DEFAULT);
+        FileStoreContext context = new FileStoreContext(
+                Disk.system(), log, Runnable::run, FileStoreOptions.DEFAULT, new IndexMemory(DiskIndexOptions.DEFAULT));
         open = FileStreamStore.create(context, directory.resolve("s"), 1, "S", new byte[0]);
         last = 0;
         append();

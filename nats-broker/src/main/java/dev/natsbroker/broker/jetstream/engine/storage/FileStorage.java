@@ -32,6 +32,7 @@ public record FileStorage(LaneResources lane, LaneLog log, FileStreamStore store
         compress(config);
         store.cache(log.readCache());
         store.share(log.tails());
+        store.whenLarge(lane.lane()::leaveEventLoop);
         log.log().register(store.asset());
     }
 

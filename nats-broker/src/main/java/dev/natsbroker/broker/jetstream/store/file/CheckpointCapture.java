@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
 import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
 import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.NewFile;
+import dev.natsbroker.broker.jetstream.store.file.lsm.MapSnapshot;
 import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
 import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
 import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
@@ -16,9 +17,12 @@ import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreFailedException;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Captures what a checkpoint has to write from all parts of a store. Owned by the stream's lane. */
 record CheckpointCapture(
@@ -29,6 +33,7 @@ record CheckpointCapture(
         DamageLog damage,
         MissingData missing,
         SegmentCapture segmentCapture,
+        SubjectCatalog subjects,
         StreamDescription description,
         Consumers consumers,
         StreamExtras extras) {
@@ -77,7 +82,7 @@ record CheckpointCapture(
         }
         segmentCapture.capture(work.segments);
         captureConsumers(work, position);
-        work.idParts = extras.ids().capture(progress.checkpointNumber(), work.obsolete);
+        captureIndexes(work, position);
         work.noteFile = extras.captureNote();
         if (damage.isDirty()) {
             work.lostFile = new NewFile(context.files().lost(), damage.capture(context.asset()));
@@ -92,6 +97,17 @@ record CheckpointCapture(
                 segmentCapture.entries(work.segments),
                 missing.encode());
         work.checkpointFile = new NewFile(context.files().checkpoint(), manifest.encode(context.asset()));
+    }
+
+    private void captureIndexes(StoreCheckpoint work, long position) {
+        long number = progress.checkpointNumber();
+        work.ids = extras.ids().capture(number, totals.messages(), work.obsolete);
+        for (MapSnapshot index : Stream.of(subjects.snapshot(segmentCapture::summaries), work.ids.index())
+                .filter(Objects::nonNull)
+                .toList()) {
+            work.indexes.add(() -> index.write(context.asset(), number, position));
+        }
+        subjects.supersede(number, work.obsolete);
     }
 
     private void captureConsumers(StoreCheckpoint work, long position) {
@@ -111,7 +127,7 @@ record CheckpointCapture(
     private void giveBack(StoreCheckpoint work) {
         segmentCapture.abandoned(work.segments);
         segmentCapture.forget(work.obsolete);
-        extras.ids().giveBack(work.idParts);
+        extras.ids().giveBack(work.ids);
         if (work.noteFile != null) {
             extras.giveBackNote();
         }

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
+
 /**
  * How a stream is laid out in files.
  *
@@ -7,12 +9,15 @@ package dev.natsbroker.broker.jetstream.store.file;
  * @param tailBytes how much is buffered in memory before it is written to the segment
  * @param indexBytesMax how much memory the loaded indexes of sealed segments may take together
  * @param compactionsMax how many segments one checkpoint rewrites at most, so that it does not block the sync thread
+ * @param diskIndexes when and how subjects and message ids move to disk
  */
-public record FileStoreOptions(int segmentBytes, int tailBytes, long indexBytesMax, int compactionsMax) {
+public record FileStoreOptions(
+        int segmentBytes, int tailBytes, long indexBytesMax, int compactionsMax, DiskIndexOptions diskIndexes) {
     private static final int SEGMENT_BYTES_MAX = 1 << 30;
 
     /** Segments of 16 MiB, a tail of 256 KiB, 48 MiB of indexes, 4 compactions. */
-    public static final FileStoreOptions DEFAULT = new FileStoreOptions(16 << 20, 256 << 10, 48 << 20, 4);
+    public static final FileStoreOptions DEFAULT =
+            new FileStoreOptions(16 << 20, 256 << 10, 48 << 20, 4, DiskIndexOptions.DEFAULT);
 
     /** Checks the ranges. */
     public FileStoreOptions {

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
-import dev.natsbroker.broker.jetstream.store.DedupeTable;
 import dev.natsbroker.broker.jetstream.store.DurableState;
+import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.Purge;
 import dev.natsbroker.broker.jetstream.store.RangeVisitor;
@@ -11,6 +11,7 @@ import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.store.SubjectListing;
 import dev.natsbroker.broker.jetstream.store.SubjectTotals;
 import dev.natsbroker.broker.jetstream.store.file.format.Inventory;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
@@ -132,7 +133,7 @@ public final class FileStreamStore implements StreamStore {
 
     @Override
     public long subjectCount() {
-        return parts.table.size();
+        return parts.subjects.size();
     }
 
     @Override
@@ -215,12 +216,12 @@ public final class FileStreamStore implements StreamStore {
 
     @Override
     public long lastOf(byte[] subject, int offset, int length) {
-        return parts.search.lastOf(subject, offset, length);
+        return parts.subjects.find(subject, offset, length).last();
     }
 
     @Override
     public long countOf(byte[] subject, int offset, int length) {
-        return parts.search.countOf(subject, offset, length);
+        return parts.subjects.find(subject, offset, length).count();
     }
 
     @Override
@@ -229,13 +230,18 @@ public final class FileStreamStore implements StreamStore {
     }
 
     @Override
-    public int subjects(SubjectFilter filter, int from, int work, SubjectTotals totals) {
-        return parts.table.forEach(filter, from, work, totals);
+    public SubjectListing listSubjects(SubjectFilter filter) {
+        return parts.subjects.list(filter);
+    }
+
+    @Override
+    public boolean maySubjectExceed(long messages) {
+        return parts.subjects.mayExceed(messages);
     }
 
     @Override
     public int prepare(SubjectFilter filter, int work) {
-        return parts.table.prepare(filter, work);
+        return parts.subjects.prepare(filter, work);
     }
 
     @Override
@@ -319,6 +325,11 @@ public final class FileStreamStore implements StreamStore {
         parts.writer.share(tails);
     }
 
+    /** Runs {@code action} once the store keeps an index on disk, or is about to: its queries may then block on disk I/O. */
+    public void whenLarge(Runnable action) {
+        parts.large.thenRun(action);
+    }
+
     /** Whether new payloads are compressed; stored ones stay as they are. */
     public void compress(boolean enabled) {
         parts.compression.enabled(enabled);
@@ -326,16 +337,19 @@ public final class FileStreamStore implements StreamStore {
 
     /** Flushes and releases memory if the store was not used since the last call. To be called every few seconds. */
     public void tick() {
-        if (used) {
-            used = false;
-        } else {
-            parts.lifecycle.idle();
-        }
+        boolean isIdle = !used;
+        used = false;
+        parts.lifecycle.tick(isIdle);
     }
 
     @Override
-    public DedupeTable ids() {
-        return parts.extras.ids().table();
+    public MessageIdTable ids() {
+        return parts.extras.ids();
+    }
+
+    @Override
+    public void markAllIdsRead() {
+        parts.extras.ids().markComplete();
     }
 
     @Override

@@ -147,7 +147,7 @@ public final class InventoryCheck {
         missing.remove(RepairPart.CONSUMERS, 1, MissingData.ALL);
         lackAll(target.consumers());
         missing.add(RepairPart.DESCRIPTION, 1, 1);
-        missing.add(RepairPart.IDS, extras.ids().table().lastSequence() + 1, MissingData.ALL);
+        missing.add(RepairPart.IDS, extras.ids().lastSequence() + 1, MissingData.ALL);
         if (extent.erasedAt() > progress.checkpointPosition()) {
             missing.markErases();
         }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
-import dev.natsbroker.broker.jetstream.store.DedupeTable;
+import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
 import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
 import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
@@ -41,7 +41,7 @@ record RepairSource(
         long end = switch (request.part()) {
             case DESCRIPTION -> answer.addDescription(description.get().meta(), extras.note());
             case CONSUMERS -> answer.addConsumers();
-            case IDS -> answer.addIds(extras.ids().table());
+            case IDS -> answer.addIds(extras.ids());
             case DELETIONS, MESSAGES -> answer.addMessages();
         };
         return answer.page(position, end);
@@ -107,18 +107,19 @@ record RepairSource(
             return request.to();
         }
 
-        long addIds(DedupeTable ids) {
-            long number = ids.numberAt(request.from());
-            for (; number < ids.nextNumber() && hasSpace(); number += IDS_AT_ONCE) {
-                ids.entries(number, number + IDS_AT_ONCE)
-                        .forEach((sequence, date, id, offset, length) ->
-                                add(Bytes.wrap(new byte[2 * Long.BYTES + length])
-                                        .putLong(sequence)
-                                        .putLong(date)
-                                        .put(id, offset, length)
-                                        .array()));
+        long addIds(MessageIdTable ids) {
+            long next = request.from();
+            while (next != 0 && hasSpace()) {
+                next = ids.forEach(
+                        next,
+                        IDS_AT_ONCE,
+                        (sequence, date, id, offset, length) -> add(Bytes.wrap(new byte[2 * Long.BYTES + length])
+                                .putLong(sequence)
+                                .putLong(date)
+                                .put(id, offset, length)
+                                .array()));
             }
-            return number < ids.nextNumber() ? ids.sequenceOf(number - 1) : request.to();
+            return next != 0 ? next - 1 : request.to();
         }
 
         /** Adds the gaps, and the records if they are requested. */

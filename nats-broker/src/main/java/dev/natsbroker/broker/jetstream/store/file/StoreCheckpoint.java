@@ -2,11 +2,12 @@ package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFullException;
+import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.NewFile;
+import dev.natsbroker.broker.jetstream.store.file.ids.IdCheckpoint;
 import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
-import dev.natsbroker.broker.jetstream.store.file.metadata.IdFiles;
 import dev.natsbroker.broker.jetstream.store.file.segment.SegmentCheckpoint;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreFailedException;
@@ -37,7 +38,10 @@ final class StoreCheckpoint {
     final SegmentCheckpoint segments = new SegmentCheckpoint();
     final List<NewFile> consumerFiles = new ArrayList<>();
 
-    List<IdFiles.NewPart> idParts = List.of();
+    IdCheckpoint ids = new IdCheckpoint();
+
+    /** Write the manifests of the indexes on disk. */
+    final List<SideBySide.Work> indexes = new ArrayList<>();
 
     @Nullable
     NewFile noteFile;
@@ -91,11 +95,11 @@ final class StoreCheckpoint {
             throw full;
         }
         boolean hasNewSegmentFiles = segments.write(disk);
-        for (IdFiles.NewPart part : idParts) {
-            FileFrame.replace(disk, part.path(), part.encode());
-        }
-        if (hasNewSegmentFiles || !idParts.isEmpty()) {
+        if (ids.writeParts(disk, context.asset()) || hasNewSegmentFiles) {
             disk.syncDirectory(context.files().messages());
+        }
+        for (SideBySide.Work index : indexes) {
+            index.run();
         }
         if (noteFile != null) {
             FileFrame.replace(disk, noteFile.path(), noteFile.bytes());

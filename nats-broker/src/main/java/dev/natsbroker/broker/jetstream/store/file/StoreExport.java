@@ -4,7 +4,6 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.disk.SideBySide;
-import dev.natsbroker.broker.jetstream.store.DedupeTable;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
 import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
@@ -12,8 +11,9 @@ import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.Inventory;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFile;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
+import dev.natsbroker.broker.jetstream.store.file.ids.IdPart;
+import dev.natsbroker.broker.jetstream.store.file.lsm.MapSnapshot;
 import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
-import dev.natsbroker.broker.jetstream.store.file.metadata.IdFiles;
 import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
 import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
 import dev.natsbroker.broker.jetstream.store.file.segment.MessageTotals;
@@ -22,6 +22,7 @@ import dev.natsbroker.broker.jetstream.store.file.segment.Segments;
 import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Copies a store that no longer changes into a second store, for another log on the same disk. Final segments are hard-linked instead of
@@ -40,11 +41,12 @@ import java.util.function.Supplier;
 public final class StoreExport {
     private static final int COPY_BYTES = 1 << 20;
 
-    private record SmallFile(Function<StreamFiles, Path> path, Supplier<byte[]> bytes) {}
+    private record SmallFile(Function<StreamFiles, Path> path, IdPart.Source bytes) {}
 
     private final StoreContext context;
     private final Executor background;
     private final Segments segments;
+    private final SubjectCatalog subjects;
     private final SegmentWriter writer;
     private final MessageTotals totals;
     private final StoreProgress progress;
@@ -56,11 +58,13 @@ public final class StoreExport {
 
     private final List<SegmentEntry> entries = new ArrayList<>();
     private final List<SmallFile> smallFiles = new ArrayList<>();
+    private final List<Function<Path, SideBySide.Work>> indexes = new ArrayList<>();
 
     StoreExport(
             StoreContext context,
             Executor background,
             Segments segments,
+            SubjectCatalog subjects,
             SegmentWriter writer,
             MessageTotals totals,
             StoreProgress progress,
@@ -72,6 +76,7 @@ public final class StoreExport {
         this.context = context;
         this.background = background;
         this.segments = segments;
+        this.subjects = subjects;
         this.writer = writer;
         this.totals = totals;
         this.progress = progress;
@@ -104,6 +109,8 @@ public final class StoreExport {
         smallFiles.add(new SmallFile(StreamFiles::metaCopy, streamFile::encode));
         smallFiles.add(new SmallFile(StreamFiles::checkpoint, () -> checkpoint.encode(asset)));
         captureLost(asset);
+        captureIndex(subjects.snapshot(segments::summaries), asset, number);
+        captureIndex(extras.ids().exportIndex(), asset, number);
         return new Inventory(number, captureConsumers(asset), captureIds(asset, number), captureNote(asset), extent());
     }
 
@@ -127,20 +134,18 @@ public final class StoreExport {
         return ids;
     }
 
+    private void captureIndex(@Nullable MapSnapshot index, long asset, long number) {
+        if (index != null) {
+            indexes.add(directory -> () -> index.export(directory, asset, number));
+        }
+    }
+
     private List<String> captureIds(long asset, long number) {
         List<String> names = new ArrayList<>();
-        DedupeTable table = extras.ids().table();
-        for (long next = table.firstNumber() / IdFiles.PART; next * IdFiles.PART < table.nextNumber(); next++) {
-            long part = next;
-            IdFiles.NewPart ids = new IdFiles.NewPart(
-                    context.files().ids(part, number),
-                    asset,
-                    table.entries(part * IdFiles.PART, (part + 1) * IdFiles.PART));
-            if (ids.entries().count() > 0) {
-                smallFiles.add(new SmallFile(files -> files.ids(part, number), ids::encode));
-                names.add(String.valueOf(ids.path().getFileName()));
-            }
-        }
+        extras.ids().export(asset, totals.messages()).forEach((part, content) -> {
+            smallFiles.add(new SmallFile(files -> files.ids(part, number), content));
+            names.add(String.valueOf(context.files().ids(part, number).getFileName()));
+        });
         return names;
     }
 
@@ -177,10 +182,11 @@ public final class StoreExport {
         entries.forEach(segment -> works.add(() -> write(segment, files)));
         smallFiles.forEach(small -> works.add(() -> {
             try (DiskFile file = disk.open(small.path.apply(files))) {
-                file.write(ByteBuffer.wrap(small.bytes.get()), 0);
+                file.write(ByteBuffer.wrap(small.bytes.bytes()), 0);
                 file.force();
             }
         }));
+        indexes.forEach(index -> works.add(index.apply(directory)));
         SideBySide.run(background, works);
         files.sync(disk);
     }

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
 import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
 import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
 import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
+import dev.natsbroker.broker.jetstream.store.file.segment.MessageTotals;
 import dev.natsbroker.broker.jetstream.store.file.segment.StoreRecovery;
 import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Fills the parts of a store from its files when it is opened. Used by one thread, once. */
 record StoreLoading(
         StoreContext context,
+        MessageTotals totals,
         StoreProgress progress,
         DamageLog damage,
         MissingData missing,
@@ -58,7 +60,7 @@ record StoreLoading(
         }
         recovery.load(checkpoint, found);
 
-        extras.load(found, checkpoint != null);
+        extras.load(found, checkpoint, totals.last());
         if (checkpoint != null) {
             replay.startAt(checkpoint.position());
             consumers.nextId(checkpoint.nextConsumer());
@@ -84,7 +86,7 @@ record StoreLoading(
             inventoryCheck.begin(expected, hasCheckpoint);
         }
         if (missing.lacks(RepairPart.IDS, 1) || expected == null) {
-            extras.ids().table().forgetAll();
+            extras.ids().forgetAll();
             missing.add(RepairPart.IDS, 1, MissingData.ALL);
         }
         if (target != null) {

@@ -1,22 +1,27 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
-import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.PayloadCompression;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
+import dev.natsbroker.broker.jetstream.store.file.ids.StoredIds;
+import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexes;
 import dev.natsbroker.broker.jetstream.store.file.metadata.ConsumerStates;
 import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
 import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
 import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
+import dev.natsbroker.broker.jetstream.store.file.segment.ChainSearch;
+import dev.natsbroker.broker.jetstream.store.file.segment.FilterScan;
 import dev.natsbroker.broker.jetstream.store.file.segment.LoggedChanges;
 import dev.natsbroker.broker.jetstream.store.file.segment.LoggedPurges;
 import dev.natsbroker.broker.jetstream.store.file.segment.MessageChanges;
+import dev.natsbroker.broker.jetstream.store.file.segment.MessageLocator;
 import dev.natsbroker.broker.jetstream.store.file.segment.MessageReading;
 import dev.natsbroker.broker.jetstream.store.file.segment.MessageRemoval;
 import dev.natsbroker.broker.jetstream.store.file.segment.MessageTotals;
 import dev.natsbroker.broker.jetstream.store.file.segment.SegmentCapture;
 import dev.natsbroker.broker.jetstream.store.file.segment.SegmentLosses;
+import dev.natsbroker.broker.jetstream.store.file.segment.SegmentMessages;
 import dev.natsbroker.broker.jetstream.store.file.segment.SegmentPatches;
 import dev.natsbroker.broker.jetstream.store.file.segment.SegmentReader;
 import dev.natsbroker.broker.jetstream.store.file.segment.SegmentSuffix;
@@ -30,15 +35,16 @@ import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** Wires the parts of a {@link FileStreamStore}, its only user. Each part owns its state and gets its collaborators by name. */
 final class StoreParts {
-    /** The hash seed is random, so that no client can choose subjects that collide. No stored data depends on it. */
-    final SubjectTable table = new SubjectTable(ThreadLocalRandom.current().nextLong());
+    /** Completes when an index of the store moves to disk. */
+    final CompletableFuture<Void> large = new CompletableFuture<>();
 
     final PayloadCompression compression = new PayloadCompression();
     final MissingData missing = new MissingData();
@@ -51,6 +57,7 @@ final class StoreParts {
     final JournalEntries entries;
     final Segments segments;
     final MessageTotals totals;
+    final SubjectCatalog subjects;
     final SegmentWriter writer;
     final StoreLifecycle lifecycle;
     final SubjectSearch search;
@@ -85,25 +92,43 @@ final class StoreParts {
         rest = new SegmentSuffix(context, !journalIsWhole);
         health = new StoreHealth(context);
         entries = new JournalEntries(context, progress);
-        segments = new Segments(context, health, damage, table, options.indexBytesMax());
+        segments = new Segments(context, health, damage, options.indexBytesMax());
         totals = new MessageTotals(segments);
+        DiskIndexes indexes = new DiskIndexes(shared.disk(), shared.memory(), background, () -> large.complete(null));
+        ChainSearch chains = new ChainSearch(segments);
+        FilterScan scan = new FilterScan(segments);
+        subjects =
+                new SubjectCatalog(context, health, progress, damage, new SegmentMessages(segments, chains), indexes);
+        StoredIds ids = new StoredIds(context, health, progress, damage, indexes);
+        MessageLocator locator = new MessageLocator(context, segments);
         Tail tail = new Tail(options.tailBytes());
-        reader = new SegmentReader(new RecordCodec(), segments, context.asset(), tail);
+        reader = new SegmentReader(new RecordCodec(), segments, locator, context.asset(), tail);
         writer = new SegmentWriter(context, options.segmentBytes(), health, segments, tail, reader, totals, progress);
-        lifecycle = new StoreLifecycle(context, background, health, segments, reader, writer, compression);
-        search = new SubjectSearch(table, segments, totals);
-        removal = new MessageRemoval(context, table, segments, writer, totals, progress, damage, search);
-        changes = new MessageChanges(table, segments, writer, totals, progress, damage, search, removal);
-        reading = new MessageReading(table, segments, reader, compression, totals, missing, removal);
+        lifecycle = new StoreLifecycle(
+                context, background, health, segments, subjects, ids, scan, reader, writer, compression);
+        search = new SubjectSearch(subjects, segments, totals, chains, scan);
+        removal = new MessageRemoval(context, subjects, segments, writer, totals, progress, damage, locator);
+        changes = new MessageChanges(subjects, segments, writer, totals, progress, damage, search, removal);
+        reading = new MessageReading(locator, segments, reader, compression, totals, missing, removal);
         logged = new LoggedChanges(
                 context, health, entries, segments, writer, compression, totals, progress, changes, removal);
-        purges = new LoggedPurges(health, entries, table, segments, writer, totals, progress, search, changes);
+        purges = new LoggedPurges(health, entries, subjects, segments, writer, totals, progress, search, changes);
         consumers = new Consumers(context, health, entries, progress, damage, missing, states);
-        extras = new StreamExtras(context, health, entries, progress, damage, missing);
+        extras = new StreamExtras(context, health, entries, progress, damage, missing, ids);
         segmentCapture = new SegmentCapture(
                 context, options.compactionsMax(), segments, reader, writer, totals, progress, damage, removal);
         CheckpointCapture checkpoints = new CheckpointCapture(
-                context, health, totals, progress, damage, missing, segmentCapture, description, consumers, extras);
+                context,
+                health,
+                totals,
+                progress,
+                damage,
+                missing,
+                segmentCapture,
+                subjects,
+                description,
+                consumers,
+                extras);
         held = new HeldEntries(progress, missing);
         replay = new StreamReplay(totals, progress, damage, changes, description, consumers, extras, held, rest);
         asset = new StoreAsset(context, health, progress, consumers, segmentCapture, checkpoints, replay);
@@ -119,9 +144,19 @@ final class StoreParts {
     StoreLoading loading() {
         SegmentLosses losses = new SegmentLosses(context, segments, totals, progress, damage, missing);
         StoreRecovery recovery =
-                new StoreRecovery(context, segments, writer, totals, progress, damage, losses, rest, table);
+                new StoreRecovery(context, segments, writer, totals, progress, damage, losses, rest, subjects);
         return new StoreLoading(
-                context, progress, damage, missing, recovery, replay, inventoryCheck(), description, consumers, extras);
+                context,
+                totals,
+                progress,
+                damage,
+                missing,
+                recovery,
+                replay,
+                inventoryCheck(),
+                description,
+                consumers,
+                extras);
     }
 
     InventoryCheck inventoryCheck() {
@@ -133,6 +168,7 @@ final class StoreParts {
                 context,
                 background,
                 segments,
+                subjects,
                 writer,
                 totals,
                 progress,
@@ -147,7 +183,7 @@ final class StoreParts {
         RepairSource source =
                 new RepairSource(segments, totals, damage, missing, reading, description, consumers, extras);
         SegmentPatches patches =
-                new SegmentPatches(context, table, segments, reader, writer, totals, progress, missing, removal);
+                new SegmentPatches(context, subjects, segments, reader, writer, totals, progress, missing, removal);
         MessageRepair messageRepair =
                 new MessageRepair(segments, writer, totals, damage, missing, changes, removal, patches);
         return new StoreRepair(

@@ -188,10 +188,18 @@ public final class StoreRepair {
 
     private void takeIds(long from, RepairPage page) {
         if (page.unknown.count() == 0 && missing.of(RepairPart.IDS).next(1) == from) {
+            forgetIdsIfAllAreMissing();
             int at = 2 * Long.BYTES;
             page.items.forEach(item -> extras.ids()
                     .replay(item, at, item.length - at, Bytes.getLong(item, 0), Bytes.getLong(item, Long.BYTES)));
             missing.remove(RepairPart.IDS, from, page.end());
+        }
+    }
+
+    /** A store that finds a damaged file of ids while it is open keeps the others until now. */
+    private void forgetIdsIfAllAreMissing() {
+        if (missing.lacks(RepairPart.IDS, 1)) {
+            extras.ids().forgetAll();
         }
     }
 
@@ -204,6 +212,7 @@ public final class StoreRepair {
                 .anyMatch(part -> part != RepairPart.DELETIONS && missing.lacks(part));
         messageRepair.giveUp(1, MissingData.ALL);
         if (missing.lacks(RepairPart.IDS)) {
+            forgetIdsIfAllAreMissing();
             extras.ids().readAgain();
         }
         for (RepairPart part : RepairPart.values()) {

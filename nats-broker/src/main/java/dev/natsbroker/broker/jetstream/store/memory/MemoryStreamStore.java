@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store.memory;
 
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
+import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.Purge;
 import dev.natsbroker.broker.jetstream.store.RangeVisitor;
@@ -9,6 +10,7 @@ import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.store.SubjectListing;
 import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.SubjectTotals;
 import java.util.Arrays;
@@ -306,8 +308,8 @@ public final class MemoryStreamStore implements StreamStore {
     }
 
     @Override
-    public int subjects(SubjectFilter filter, int from, int work, SubjectTotals totals) {
-        return subjects.forEach(filter, from, work, totals);
+    public SubjectListing listSubjects(SubjectFilter filter) {
+        return subjects.list(filter);
     }
 
     @Override
@@ -342,7 +344,7 @@ public final class MemoryStreamStore implements StreamStore {
     }
 
     @Override
-    public DedupeTable ids() {
+    public MessageIdTable ids() {
         return ids;
     }
 

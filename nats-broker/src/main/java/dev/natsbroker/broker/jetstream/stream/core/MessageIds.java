@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
+import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
@@ -19,10 +20,13 @@ import org.jspecify.annotations.Nullable;
 public final class MessageIds {
     private static final long LEAST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** More persisted ids than this are not copied into memory when the ids are read from the messages. */
+    private static final int KEPT_MAX = 1 << 20;
+
     private final StreamContext context;
     private final StreamStore store;
     private final MessageTimes times;
-    private final DedupeTable table;
+    private final MessageIdTable table;
     private long windowNanos;
     private byte[] last = new byte[64];
     private int lastLength;
@@ -42,7 +46,7 @@ public final class MessageIds {
     }
 
     /** How many ids are remembered. */
-    public int size() {
+    public long size() {
         return table.size();
     }
 
@@ -129,13 +133,13 @@ public final class MessageIds {
     public void recover() {
         if (isOn() && !store.hasAllIds()) {
             readMessages();
+            store.markAllIdsRead();
         }
         release();
         StoredMessage message = new StoredMessage();
         lastLength = 0;
         if (table.lastSequence() == store.lastSequence()) {
-            table.entries(table.nextNumber() - 1, table.nextNumber())
-                    .forEach((sequence, date, ids, offset, length) -> last(ids, offset, length));
+            table.forEach(store.lastSequence(), 1, (sequence, date, ids, offset, length) -> last(ids, offset, length));
         } else if (store.read(store.lastSequence(), message)) {
             byte[] id = idOf(message);
             last(id, 0, id.length);
@@ -148,24 +152,33 @@ public final class MessageIds {
         return headers.copy(PublishHeader.MSG_ID);
     }
 
-    /** Adds the ids of stored messages to the persisted ones, for a store that predates persisted ids or was restored. */
+    /** Adds the ids of stored messages to the persisted ones, for a store that predates persisted ids, was restored, or is damaged. */
     private void readMessages() {
-        // Collected separately: a read may fail, which must not lose the persisted ids.
-        DedupeTable all = new DedupeTable(ThreadLocalRandom.current().nextLong());
-        long from = store.firstAtOrAfter(times.date(times.now() - windowNanos));
-        long[] next = {Math.max(1, from)};
-        table.entries(table.firstNumber(), table.nextNumber()).forEach((sequence, date, ids, offset, length) -> {
-            readMessages(next[0], sequence - 1, all);
-            all.put(ids, offset, length, sequence, date);
-            next[0] = Math.max(next[0], sequence + 1);
-        });
-        readMessages(next[0], store.lastSequence(), all);
+        long[] next = {Math.max(1, store.firstAtOrAfter(times.date(times.now() - windowNanos)))};
+        DedupeTable kept = new DedupeTable(ThreadLocalRandom.current().nextLong());
+        if (table.size() <= KEPT_MAX) {
+            copy(table, kept);
+        }
         table.forgetAll();
-        all.entries(all.firstNumber(), all.nextNumber())
-                .forEach((sequence, date, ids, offset, length) -> table.put(ids, offset, length, sequence, date));
+        try {
+            kept.forEach(0, KEPT_MAX, (sequence, date, ids, offset, length) -> {
+                readMessages(next[0], sequence - 1);
+                table.put(ids, offset, length, sequence, date);
+                next[0] = Math.max(next[0], sequence + 1);
+            });
+            readMessages(next[0], store.lastSequence());
+        } catch (RuntimeException e) { // a read that fails must not lose the persisted ids
+            table.forgetAll();
+            copy(kept, table);
+            throw e;
+        }
     }
 
-    private void readMessages(long from, long to, DedupeTable into) {
+    private static void copy(MessageIdTable from, MessageIdTable to) {
+        from.forEach(0, KEPT_MAX, (sequence, date, ids, offset, length) -> to.put(ids, offset, length, sequence, date));
+    }
+
+    private void readMessages(long from, long to) {
         StoredMessage message = new StoredMessage();
         long end = to + 1;
         for (long sequence = store.nextMatching(SubjectFilter.ALL, from);
@@ -173,7 +186,7 @@ public final class MessageIds {
                 sequence = store.nextMatching(SubjectFilter.ALL, sequence + 1)) {
             if (store.read(sequence, message)) {
                 byte[] id = idOf(message);
-                into.put(id, 0, id.length, sequence, message.timeNanos());
+                table.put(id, 0, id.length, sequence, message.timeNanos());
             }
         }
     }

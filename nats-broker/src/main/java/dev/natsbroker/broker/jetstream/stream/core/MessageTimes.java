@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
-import dev.natsbroker.broker.jetstream.store.DedupeTable;
+import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ClockWatch;
@@ -113,7 +113,7 @@ public final class MessageTimes {
     }
 
     private void step(long sequence, long latest) {
-        DedupeTable ids = store.ids(); // an id may outlive its message, and expires by the same clock
+        MessageIdTable ids = store.ids(); // an id may outlive its message, and expires by the same clock
         long firstId = ids.size() == 0 ? Long.MAX_VALUE : ids.firstSequence();
         steps.forgetBelow(Math.min(store.firstSequence(), firstId));
         steps.add(sequence, difference, latest);

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.stream.read;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.store.SubjectListing;
 import dev.natsbroker.broker.jetstream.stream.core.IncrementalTasks;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import java.util.ArrayDeque;
@@ -38,8 +39,7 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
     private long[] tried = {};
 
     private final long bound;
-    /** Where the scan of subjects continues. */
-    private int subject;
+    private SubjectListing subjects;
 
     private boolean isFound;
     private boolean isSorted;
@@ -55,6 +55,7 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
         this.upTo = upTo(end);
         this.bound = Math.min(upTo, end);
         this.filter = SubjectFilter.of(request.multiLast());
+        this.subjects = store.listSubjects(filter);
         this.isFound = upTo == 0;
     }
 
@@ -72,7 +73,7 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
         if (work == 0) {
             return;
         }
-        subject = store.subjects(filter, subject, work, (name, offset, length, messages, first, latest) -> {
+        isFound = !subjects.next(work, (name, offset, length, messages, first, latest) -> {
             if (latest <= bound) {
                 add(latest);
             } else if (first <= bound) {
@@ -80,7 +81,6 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
             }
             return !isTooMany;
         });
-        isFound = subject == 0;
     }
 
     private void add(long sequence) {
@@ -147,6 +147,7 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
         System.arraycopy(sequences, 0, all, tried.length, next);
         Arrays.sort(all);
         tried = all;
+        subjects = store.listSubjects(filter);
         count = 0;
         next = 0;
         isSorted = false;

@@ -4,22 +4,30 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
 import dev.natsbroker.broker.jetstream.store.DurableState;
+import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
+import dev.natsbroker.broker.jetstream.store.file.lsm.IndexMemory;
 import dev.natsbroker.broker.jetstream.store.file.segment.ReadCache;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.concurrent.Executor;
 
 /** A stream on a simulated disk with a recording journal. */
 final class FileStoreRig {
     static final Path DIRECTORY = Path.of("/store/streams/orders").toAbsolutePath();
-    static final FileStoreOptions SMALL = new FileStoreOptions(2048, 512, 8 << 20, 2);
+    static final FileStoreOptions SMALL = new FileStoreOptions(2048, 512, 8 << 20, 2, DiskIndexOptions.DEFAULT);
     static final long ASSET = 7;
     static final byte[] META = "{\"name\":\"ORDERS\"}".getBytes(StandardCharsets.UTF_8);
 
     SimulatedDisk disk;
     FileStoreOptions options = SMALL;
+    Executor background = Runnable::run;
+
+    /** The budget of the store that was opened last. */
+    IndexMemory memory = new IndexMemory(options.diskIndexes());
+
     final RecordingLog log = new RecordingLog();
 
     FileStoreRig(long seed) {
@@ -34,7 +42,18 @@ final class FileStoreRig {
     }
 
     FileStoreContext context() {
-        return new FileStoreContext((Disk) disk, log, Runnable::run, options);
+        memory = new IndexMemory(options.diskIndexes());
+        return new FileStoreContext((Disk) disk, log, background, options, memory);
+    }
+
+    FileStoreRig with(DiskIndexOptions indexes) {
+        options = new FileStoreOptions(
+                options.segmentBytes(),
+                options.tailBytes(),
+                options.indexBytesMax(),
+                options.compactionsMax(),
+                indexes);
+        return this;
     }
 
     FileStreamStore create() {

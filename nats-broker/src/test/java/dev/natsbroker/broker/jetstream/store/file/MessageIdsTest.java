@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
-import dev.natsbroker.broker.jetstream.store.file.metadata.IdFiles;
+import dev.natsbroker.broker.jetstream.store.file.ids.IdPart;
+import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The ids of messages outlive the messages, their files and the process. */
 class MessageIdsTest {
+    private static final int PART = DiskIndexOptions.DEFAULT.idsPerPart();
+
     private final FileStoreRig rig = new FileStoreRig(5);
     private FileStreamStore store = rig.create();
 
@@ -36,11 +39,14 @@ class MessageIdsTest {
     }
 
     private static List<String> ids(FileStreamStore of) {
-        DedupeTable table = of.ids();
+
         List<String> found = new ArrayList<>();
-        table.entries(table.firstNumber(), table.nextNumber())
-                .forEach((sequence, date, ids, offset, length) ->
-                        found.add(sequence + "@" + date + " " + new String(ids, offset, length, UTF_8)));
+        of.ids()
+                .forEach(
+                        0,
+                        Integer.MAX_VALUE,
+                        (sequence, date, ids, offset, length) ->
+                                found.add(sequence + "@" + date + " " + new String(ids, offset, length, UTF_8)));
         return found;
     }
 
@@ -88,7 +94,7 @@ class MessageIdsTest {
 
     @Test
     void shouldLetGoOfFilesThatNobodyNeeds() {
-        int many = IdFiles.PART + IdFiles.PART / 2;
+        int many = PART + PART / 2;
         for (int i = 0; i < many; i++) {
             append("id" + i);
         }
@@ -100,7 +106,7 @@ class MessageIdsTest {
 
         store = rig.crashAndOpen();
         assertThat(ids(store)).hasSize(many + 1).endsWith((many + 1) + "@" + (many + 1) * 10 + " last");
-        for (int i = 0; i <= IdFiles.PART; i++) {
+        for (int i = 0; i <= PART; i++) {
             store.ids().removeFirst();
         }
         append("more");
@@ -117,8 +123,7 @@ class MessageIdsTest {
         append("a");
         rig.checkpoint(store);
         Path folder = FileStoreRig.DIRECTORY.resolve("msgs");
-        byte[] stale =
-                new IdFiles.NewPart(folder, FileStoreRig.ASSET, tableOf("b", 2).entries(0, 9)).encode();
+        byte[] stale = IdPart.encode(FileStoreRig.ASSET, tableOf("b", 2).entries(0, 9));
         FileFrame.replace(rig.disk, folder.resolve("0.2.ids"), stale); // the checkpoint after it was not finished
         rig.disk.syncDirectory(folder);
 

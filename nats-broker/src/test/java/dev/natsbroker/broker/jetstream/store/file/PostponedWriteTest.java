@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ class PostponedWriteTest {
 
     @BeforeEach
     void create() {
-        rig.options = new FileStoreOptions(16 * TAIL_BYTES, TAIL_BYTES, 8 << 20, 2);
+        rig.options = new FileStoreOptions(16 * TAIL_BYTES, TAIL_BYTES, 8 << 20, 2, DiskIndexOptions.DEFAULT);
         store = rig.create();
         store.share(tails);
     }

@@ -31,6 +31,7 @@ public record FileFrame(byte kind, long asset, byte[] bytes) {
     public static final byte NOTE = 6;
     public static final byte LOST = 7;
     public static final byte DELETIONS = 8;
+    public static final byte MANIFEST = 9;
 
     /** Where the body starts. */
     public static final int BODY = 20;

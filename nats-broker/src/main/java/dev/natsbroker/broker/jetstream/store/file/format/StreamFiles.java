@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *                msgs/FIRST.GENERATION.seg       the same after a compaction
  *                msgs/FIRST[.GENERATION].idx     index of a sealed segment; derived
  *                msgs/PART.CHECKPOINT.ids        message ids, which may outlive their messages
+ *                subjects/, ids/                 the indexes of a large stream; derived
  *                clock                           a note of the stream on its clock and its sources
  *                lost                            sequences that could not be read, if there are any
  *                imported                        segments may have the asset id of an earlier store of the stream
@@ -82,6 +83,16 @@ public record StreamFiles(Path directory) {
 
     public Path consumers() {
         return directory.resolve("consumers");
+    }
+
+    /** The directory of the subject index, which only a large stream has. */
+    public Path subjectRuns() {
+        return directory.resolve("subjects");
+    }
+
+    /** The directory of the index of message ids, which only a large stream has. */
+    public Path idRuns() {
+        return directory.resolve("ids");
     }
 
     public Path consumer(String name) {

@@ -2,12 +2,14 @@ package dev.natsbroker.broker.jetstream.store.file.metadata;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
+import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
 import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.FoundFiles;
 import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.NewFile;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
+import dev.natsbroker.broker.jetstream.store.file.ids.StoredIds;
 import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
@@ -21,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The message ids and the note of a stream. Their changes are logged like all others. Owned by the stream's lane. */
 public final class StreamExtras {
-    private final IdFiles ids;
+    private final StoredIds ids;
     private final StoreContext context;
     private final StoreHealth health;
     private final JournalEntries entries;
@@ -37,27 +39,21 @@ public final class StreamExtras {
             JournalEntries entries,
             StoreProgress progress,
             DamageLog damage,
-            MissingData missing) {
+            MissingData missing,
+            StoredIds ids) {
         this.context = context;
         this.health = health;
         this.entries = entries;
         this.progress = progress;
         this.damage = damage;
         this.missing = missing;
-        this.ids = new IdFiles(context.files(), context.asset(), damage);
+        this.ids = ids;
     }
 
-    /**
-     * Loads the state of the last checkpoint.
-     *
-     * @param checkpointed whether that checkpoint is known; otherwise the newest files are used
-     */
-    public void load(FoundFiles found, boolean checkpointed) throws IOException {
+    /** Loads the state of the last checkpoint; see {@link StoredIds#load}. */
+    public void load(FoundFiles found, @Nullable CheckpointFile checkpoint, long lastSequence) throws IOException {
         Disk disk = context.disk();
-        long highest = ids.load(disk, found.messages(), checkpointed ? progress.checkpointNumber() : Long.MAX_VALUE);
-        if (!checkpointed) {
-            progress.continueAfter(highest); // the next checkpoint needs a higher number
-        }
+        ids.load(found, checkpoint, lastSequence);
         Path path = context.files().note();
         if (found.own().contains(path)) {
             try {
@@ -123,7 +119,7 @@ public final class StreamExtras {
         noteDirty = true;
     }
 
-    public IdFiles ids() {
+    public StoredIds ids() {
         return ids;
     }
 }

@@ -1,12 +1,13 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
-import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Collects the results of a {@link SegmentScan}. Used by one thread, for one scan. */
 final class ContentsCollector implements SegmentScan.Visitor {
@@ -30,10 +31,8 @@ final class ContentsCollector implements SegmentScan.Visitor {
     }
 
     private final long first;
-    /** Assigns each subject its local number. */
-    private final SubjectTable numbers = new SubjectTable(0);
 
-    private final SegmentIndex index = new SegmentIndex(64, 4);
+    private final SegmentIndex index = new SegmentIndex();
     private final SequenceRanges deletes = new SequenceRanges();
     private final List<Damage> damage = new ArrayList<>();
     private long last;
@@ -56,9 +55,7 @@ final class ContentsCollector implements SegmentScan.Visitor {
         }
         damage.replaceAll(each -> each.upTo(sequence - 1));
         index.addAbsent((int) (sequence - first));
-        int subjectLength = RecordCodec.subjectLength(bytes, at);
-        int number = numbers.add(bytes, at + RecordCodec.HEADER, subjectLength, sequence);
-        index.add(offset, number, RecordCodec.sizeOf(bytes, at));
+        index.add(offset, bytes, at);
         last = sequence;
         lastTime = RecordCodec.time(bytes, at);
     }
@@ -122,15 +119,9 @@ final class ContentsCollector implements SegmentScan.Visitor {
     }
 
     SegmentContents contents(int generation, int length) {
-        int[] starts = new int[index.subjects + 1];
-        for (int i = 0; i < index.subjects; i++) {
-            starts[i + 1] = starts[i] + numbers.length(index.ids[i]);
-        }
-        byte[] subjects = new byte[starts[index.subjects]];
-        for (int i = 0; i < index.subjects; i++) {
-            int id = index.ids[i];
-            System.arraycopy(numbers.array(id), numbers.offset(id), subjects, starts[i], numbers.length(id));
-        }
+        SubjectNames names = index.names;
+        int[] starts = IntStream.rangeClosed(0, names.size()).map(names::offset).toArray();
+        byte[] subjects = Arrays.copyOf(names.bytes(), starts[names.size()]);
         return new SegmentContents(
                 first,
                 generation,

@@ -113,6 +113,17 @@ final class Deletions {
         return sum;
     }
 
+    /** The bits, 64 in a word; not to be changed. */
+    long[] words() {
+        return bits;
+    }
+
+    /** Takes over the {@link #words} of an earlier instance. */
+    void restore(long[] words) {
+        bits = words;
+        count = Arrays.stream(words).mapToInt(Long::bitCount).sum();
+    }
+
     Deletions copy() {
         Deletions copy = new Deletions();
         copy.bits = bits.clone();

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
 import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
  */
 final class IndexFile {
     private static final int FIXED = 48;
+    private static final int RANGES_AT = 32;
 
     private IndexFile() {}
 
@@ -58,6 +61,13 @@ final class IndexFile {
         body.get(subjects);
         return new SegmentContents(
                 first, generation, length, last, lastTime, deletes, entries, offsets, locals, sizes, subjects, starts);
+    }
+
+    /** Where the offsets of an index file begin. Not verified, because the checksum covers the whole file; -1 if it is too short. */
+    static long offsetsAt(DiskFile file) throws IOException {
+        ByteBuffer ranges = Bytes.wrap(new byte[Integer.BYTES]);
+        boolean isRead = file.read(ranges, FileFrame.BODY + RANGES_AT) == Integer.BYTES;
+        return isRead ? FileFrame.BODY + FIXED + 16 * Integer.toUnsignedLong(ranges.getInt(0)) : -1;
     }
 
     private static int[] ints(ByteBuffer body, int count) {

@@ -114,7 +114,7 @@ public final class LoggedChanges {
             return false;
         }
         health.ensureAlive();
-        segments.indexForChange(segment);
+        removal.prepare(segment, sequence);
         entries.remove(sequence, erase);
         progress.markDirty();
         try {

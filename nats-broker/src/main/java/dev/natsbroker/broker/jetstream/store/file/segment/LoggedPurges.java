@@ -2,10 +2,10 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.jetstream.store.Purge;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record LoggedPurges(
         StoreHealth health,
         JournalEntries entries,
-        SubjectTable table,
+        SubjectCatalog subjects,
         Segments segments,
         SegmentWriter writer,
         MessageTotals totals,
@@ -65,7 +65,7 @@ public record LoggedPurges(
             MessagePurge purge = applied;
             int left = work;
             if (purge == null) {
-                left = passKept(table.prepare(filter, work));
+                left = passKept(subjects.prepare(filter, work));
                 if (left == 0 && jump > 0) {
                     left = Math.min(1, passKept(Integer.MAX_VALUE)); // what is stored next must come after the purge
                 }
@@ -104,18 +104,18 @@ public record LoggedPurges(
             }
             Segment segment = segments.get(number);
             SegmentIndex index = segments.indexForChange(segment);
-            boolean[] matching = segment.messages == 0 ? null : search.matchingIn(filter, index);
+            FilterScan matching = segment.messages == 0 ? null : search.scanOf(filter, index);
             int end = (int) (Math.min(below - 1, segment.last) - segment.first);
             below = segment.first;
             for (int i = matching == null ? -1 : segment.deleted.previousClear(end);
                     i >= 0 && matching != null;
                     i = segment.deleted.previousClear(i - 1)) {
-                if (matching[index.locals[i]] && --toKeep == 0) {
+                if (matching.matches(index.locals[i]) && --toKeep == 0) {
                     below = segment.first + i;
                     break;
                 }
             }
-            return (end + index.subjects) / FEW_KEPT + 1;
+            return (end + index.names.size()) / FEW_KEPT + 1;
         }
 
         private boolean isAnythingThere() {

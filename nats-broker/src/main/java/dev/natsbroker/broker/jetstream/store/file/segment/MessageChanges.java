@@ -2,13 +2,13 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
 import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -17,7 +17,7 @@ import java.util.Objects;
  * by the stream's lane.
  */
 public record MessageChanges(
-        SubjectTable table,
+        SubjectCatalog subjects,
         Segments segments,
         SegmentWriter writer,
         MessageTotals totals,
@@ -33,9 +33,9 @@ public record MessageChanges(
         SegmentIndex index = segments.indexForChange(segment);
         long sequence = RecordCodec.sequence(buffer, at);
         fillGap(segment, index, sequence - 1);
-        int id = table.add(buffer, at + RecordCodec.HEADER, RecordCodec.subjectLength(buffer, at), sequence);
+
         int size = RecordCodec.sizeOf(buffer, at);
-        index.add(writer.fileOffset(at), id, size);
+        index.add(writer.fileOffset(at), buffer, at);
         segment.last = sequence;
         segment.messages++;
         segment.bytes += size;
@@ -45,6 +45,7 @@ public record MessageChanges(
         writer.appended(length);
         totals.appended(sequence, segment.lastTime, size);
         progress.markDirty();
+        subjects.append(buffer, at + RecordCodec.HEADER, RecordCodec.subjectLength(buffer, at), sequence);
     }
 
     private Segment newest() {

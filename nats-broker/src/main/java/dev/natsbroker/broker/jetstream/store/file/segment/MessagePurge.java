@@ -3,7 +3,6 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Removes all messages that match a filter and are below a sequence, oldest first. It may run in steps with other changes in between, which
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MessagePurge implements IncrementalTask {
     /** Examining this many messages costs as much as removing one. */
-    private static final int LOOKS = 16;
+    private static final int LOOKS = 8;
 
     private final Segments segments;
     private final MessageTotals totals;
@@ -26,10 +25,6 @@ final class MessagePurge implements IncrementalTask {
     private long at;
 
     private long removed;
-    /** The segment of {@link #matching}. */
-    private @Nullable SegmentIndex known;
-    /** Which subjects of a segment match; null if none does. */
-    private boolean @Nullable [] matching;
 
     MessagePurge(
             Segments segments,
@@ -71,7 +66,13 @@ final class MessagePurge implements IncrementalTask {
     private int takeAll(int work) {
         int left = work;
         long start = totals.first();
-        long next = start;
+        if (removed == 0 && removal.prefersAtOnce(search.count(filter, below))) {
+            long before = totals.messages();
+            removal.clearAtOnce(below);
+            removed = before - totals.messages();
+            at = below;
+        }
+        long next = segments.nextLive(start);
         while (next != 0 && next < below && left > 0) {
             Segment segment = segments.live(next);
             if (segment == null) {
@@ -139,14 +140,9 @@ final class MessagePurge implements IncrementalTask {
     private long takeFrom(Segment segment, long looks) {
         SegmentIndex index = segments.indexForChange(segment);
         long left = looks;
-        if (known != index) {
-            known = index;
-            matching = search.matchingIn(filter, index);
-            left -= index.subjects;
-        }
-        boolean[] wanted = matching;
+        FilterScan wanted = search.scanOf(filter, index);
         if (wanted == null) {
-            return Math.max(1, left);
+            return Math.max(1, left - index.names.size());
         }
         int end = (int) (Math.min(below, segment.last + 1) - segment.first);
         int start = (int) (Math.max(at, segment.first) - segment.first);
@@ -156,7 +152,7 @@ final class MessagePurge implements IncrementalTask {
                 return 0;
             }
             left--;
-            if (wanted[index.locals[i]]) {
+            if (wanted.matches(index.locals[i])) {
                 removal.take(segment, segment.first + i);
                 removed++;
                 left -= LOOKS;

@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.PayloadCompression;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the messages of a stream, and reports those that are damaged. Owned by the stream's lane. */
 public final class MessageReading {
-    private final SubjectTable table;
+    private final MessageLocator locator;
     private final Segments segments;
     private final SegmentReader reader;
     private final PayloadCompression compression;
@@ -26,14 +25,14 @@ public final class MessageReading {
     private long firstTime;
 
     public MessageReading(
-            SubjectTable table,
+            MessageLocator locator,
             Segments segments,
             SegmentReader reader,
             PayloadCompression compression,
             MessageTotals totals,
             MissingData missing,
             MessageRemoval removal) {
-        this.table = table;
+        this.locator = locator;
         this.segments = segments;
         this.reader = reader;
         this.compression = compression;
@@ -80,8 +79,7 @@ public final class MessageReading {
         if (index == null || local == SegmentIndex.NONE) {
             return read(sequence, into);
         }
-        int id = index.ids[local];
-        into.point(table.array(id), sequence, 0, table.offset(id), table.length(id), 0, 0);
+        into.point(index.names.bytes(), sequence, 0, index.names.offset(local), index.names.length(local), 0, 0);
         return true;
     }
 
@@ -94,8 +92,21 @@ public final class MessageReading {
         return Arrays.copyOfRange(reader.buffer, at, at + RecordCodec.length(reader.buffer, at));
     }
 
+    /** Reads a message without loading the index of its segment; false if that is loaded, or has to be. */
+    private boolean tryPointRead(Segment segment, long sequence, StoredMessage into) {
+        int offset = locator.probableOffset(segment, sequence);
+        try {
+            return offset != MessageLocator.NONE && reader.find(segment, offset, sequence) && show(sequence, into);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     private boolean tryRead(long sequence, StoredMessage into) {
         Segment segment = segments.live(sequence);
+        if (segment != null && segment.index == null && tryPointRead(segment, sequence, into)) {
+            return true;
+        }
         SegmentIndex index = segment == null ? null : segments.indexOf(segment);
         if (segment == null || index == null) {
             return false;

@@ -3,11 +3,11 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
-import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -19,53 +19,60 @@ import org.jspecify.annotations.Nullable;
 
 /** Removes messages from the indexes and totals of a store. Owned by the stream's lane. */
 public final class MessageRemoval {
+    private static final int AT_ONCE_MIN = 1 << 16;
+    private static final int KEPT_AT_ONCE_MAX = 1 << 18;
+
     /** A message in a file whose bytes are to be overwritten. */
     record Erasure(Segment segment, long sequence) {}
 
     private final StoreContext context;
-    private final SubjectTable table;
+    private final SubjectCatalog subjects;
     private final Segments segments;
     private final SegmentWriter writer;
     private final MessageTotals totals;
     private final StoreProgress progress;
     private final DamageLog damage;
-    private final SubjectSearch search;
+    private final MessageLocator locator;
     private List<Erasure> erasures = new ArrayList<>();
     private @Nullable RemovalListener listener;
     private byte[] subject = new byte[64];
 
     public MessageRemoval(
             StoreContext context,
-            SubjectTable table,
+            SubjectCatalog subjects,
             Segments segments,
             SegmentWriter writer,
             MessageTotals totals,
             StoreProgress progress,
             DamageLog damage,
-            SubjectSearch search) {
+            MessageLocator locator) {
         this.context = context;
-        this.table = table;
+        this.subjects = subjects;
         this.segments = segments;
         this.writer = writer;
         this.totals = totals;
         this.progress = progress;
         this.damage = damage;
-        this.search = search;
+        this.locator = locator;
     }
 
     public void listener(RemovalListener removalListener) {
         listener = removalListener;
     }
 
-    /** Removes a live message of a segment whose index can be read. */
+    /** Makes sure that a live message can be removed, before that is logged. The store fails otherwise. */
+    void prepare(Segment segment, long sequence) {
+        locator.locateForChange(segment, sequence);
+    }
+
+    /** Removes a live message. */
     void remove(Segment segment, long sequence, boolean erase) {
-        SegmentIndex index = segments.indexForChange(segment);
-        int entry = (int) (sequence - segment.first);
+        locator.locateForChange(segment, sequence);
         if (erase) {
-            erase(segment, sequence, index.offsets[entry]);
+            erase(segment, sequence, locator.offset);
         }
         writer.deleted(sequence, sequence);
-        leave(segment, index, entry);
+        leave(segment, sequence);
     }
 
     /** Handles a message that turned out to be unreadable: it is dropped without persisting a deletion. A replica keeps its entry, for the repair. */
@@ -84,7 +91,8 @@ public final class MessageRemoval {
 
     /** Removes a live message without recording it as deleted. */
     void forget(Segment segment, long sequence) {
-        leave(segment, segments.indexForChange(segment), (int) (sequence - segment.first));
+        locator.locateForChange(segment, sequence);
+        leave(segment, sequence);
     }
 
     /** Removes a live message of any segment without recording it as deleted. */
@@ -92,16 +100,14 @@ public final class MessageRemoval {
         forget(Objects.requireNonNull(segments.live(sequence)), sequence);
     }
 
-    private void leave(Segment segment, SegmentIndex index, int entry) {
-        int id = index.ids[index.locals[entry]];
-        int length = table.length(id);
+    /** Removes the message that the locator describes, and notifies the listener. */
+    private void leave(Segment segment, long sequence) {
+        int length = locator.subjectLength;
         if (listener != null) {
             subject = length > subject.length ? new byte[length] : subject;
-            System.arraycopy(table.array(id), table.offset(id), subject, 0, length);
+            System.arraycopy(locator.subject, locator.subjectOffset, subject, 0, length);
         }
-        long sequence = segment.first + entry;
-        subtract(segment, index, entry);
-        forget(id, sequence);
+        subtract(segment, sequence);
         if (sequence == totals.first()) {
             totals.findFirstAfter(sequence);
         }
@@ -110,26 +116,11 @@ public final class MessageRemoval {
         }
     }
 
-    private void subtract(Segment segment, SegmentIndex index, int entry) {
-        int size = index.sizes[entry];
-        segment.remove(entry, size);
-        totals.removed(size);
-    }
-
-    private void forget(int id, long sequence) {
-
-        boolean wasLast = table.last(id) == sequence;
-        if (table.removeOne(id)) {
-            return;
-        }
-        if (wasLast) {
-            table.last(id, search.lastOf(id, sequence - 1));
-        }
-        if (table.count(id) == 1) {
-            table.first(id, table.last(id));
-        } else if (table.first(id) == sequence) {
-            table.first(id, sequence + 1);
-        }
+    /** Subtracts the message that the locator describes from all totals. */
+    private void subtract(Segment segment, long sequence) {
+        segment.remove((int) (sequence - segment.first), locator.size);
+        totals.removed(1, locator.size);
+        subjects.remove(locator.subject, locator.subjectOffset, locator.subjectLength, sequence);
     }
 
     private void erase(Segment segment, long sequence, int offset) {
@@ -182,14 +173,35 @@ public final class MessageRemoval {
         int endEntry = (int) (end - segment.first);
         int entry = (int) (from - segment.first);
         for (int i = 0; i < most && entry < endEntry; i++) {
-            int id = index.ids[index.locals[entry]];
-            subtract(segment, index, entry);
-            if (!table.removeOne(id) && table.count(id) == 1) {
-                table.first(id, table.last(id));
-            }
+            locator.take(index, entry);
+            subtract(segment, segment.first + entry);
             entry = segment.deleted.nextClear(entry + 1);
         }
         return segment.first + entry;
+    }
+
+    /** Whether {@link #clearAtOnce} is much faster than {@link #clear} for a purge that leaves this many messages. */
+    boolean prefersAtOnce(long kept) {
+        return subjects.isOnDisk() && kept <= KEPT_AT_ONCE_MAX && totals.messages() > Math.max(AT_ONCE_MIN, 4 * kept);
+    }
+
+    /** Removes all messages before {@code end} by whole segments, and derives the subjects from the rest. {@link #cleared} must follow. */
+    void clearAtOnce(long end) {
+        for (Segment segment : segments.all()) {
+            if (segment.last < end) {
+                totals.removed(segment.messages, segment.bytes);
+                segment.removeAll();
+            } else if (segment.first < end && segment.messages > 0) {
+                int[] sizes = segments.indexForChange(segment).sizes;
+                for (int i = segment.deleted.nextClear(0);
+                        segment.first + i < end;
+                        i = segment.deleted.nextClear(i + 1)) {
+                    totals.removed(1, sizes[i]);
+                    segment.remove(i, sizes[i]);
+                }
+            }
+        }
+        subjects.rebuild();
     }
 
     /** Ends a series of {@link #clear}: records the range as deleted, and finds the oldest message that is left. */
@@ -200,11 +212,8 @@ public final class MessageRemoval {
 
     /** Removes a live message that belongs to a purge, which is reported to the listener as a whole. */
     void take(Segment segment, long sequence) {
-        SegmentIndex index = segments.indexForChange(segment);
-        int entry = (int) (sequence - segment.first);
-        int id = index.ids[index.locals[entry]];
-        subtract(segment, index, entry);
-        forget(id, sequence);
+        locator.locateForChange(segment, sequence);
+        subtract(segment, sequence);
         writer.deleted(sequence, sequence);
         if (sequence == totals.first()) {
             totals.findFirstAfter(sequence);

@@ -54,9 +54,9 @@ public final class MessageTotals {
         first = messages == 0 ? last + 1 : first;
     }
 
-    /** Subtracts a message. If it was the oldest, {@link #findFirstAfter} has to follow; a purge calls that once for many. */
-    void removed(int size) {
-        messages--;
+    /** Subtracts messages. If the oldest is among them, {@link #findFirstAfter} has to follow; a purge calls that once for many. */
+    void removed(long count, long size) {
+        messages -= count;
         bytes -= size;
     }
 

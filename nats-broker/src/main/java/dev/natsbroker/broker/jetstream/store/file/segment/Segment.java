@@ -58,8 +58,11 @@ final class Segment {
 
     @Nullable
     SegmentIndex index;
-    /** The stream-level subject ids of a segment with few subjects, so that it can be skipped without loading its index. */
-    int @Nullable [] subjects;
+    /** The hashes of the subjects of a segment that has few, so that it can be skipped without loading its index. */
+    int @Nullable [] subjectHashes;
+
+    /** The number of messages that were located without its index since that was last loaded. */
+    int pointReads;
 
     @Nullable
     DiskFile file;
@@ -76,6 +79,30 @@ final class Segment {
         return (int) (last - first + 1);
     }
 
+    /** The entry of a sequence that is not after this segment; the first if the sequence is before it. */
+    int entryAtOrAfter(long sequence) {
+        return (int) (Math.max(sequence, first) - first);
+    }
+
+    /** The entry of a sequence that is not before this segment; the last if the sequence is after it. */
+    int entryAtOrBefore(long sequence) {
+        return (int) (Math.min(sequence, last) - first);
+    }
+
+    /** False if it is known, without loading the index, that no subject has this hash. */
+    boolean mayHave(int subjectHash) {
+        int[] hashes = subjectHashes;
+        if (hashes == null || index != null) {
+            return true;
+        }
+        for (int hash : hashes) {
+            if (hash == subjectHash) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Its entry in a checkpoint file. */
     SegmentEntry entry(boolean hasIndexFile) {
         return new SegmentEntry(first, last, lastTime, generation, written, sealed, hasIndexFile);
@@ -87,13 +114,13 @@ final class Segment {
 
     /** The first live sequence at or after {@code from}, or 0. */
     long nextLive(long from) {
-        long sequence = first + deleted.nextClear((int) (Math.max(from, first) - first));
+        long sequence = first + deleted.nextClear(entryAtOrAfter(from));
         return sequence <= last ? sequence : 0;
     }
 
     /** The last live sequence at or before {@code upTo}, or 0. */
     long previousLive(long upTo) {
-        int entry = deleted.previousClear((int) (Math.min(upTo, last) - first));
+        int entry = deleted.previousClear(entryAtOrBefore(upTo));
         return entry < 0 ? 0 : first + entry;
     }
 
@@ -114,6 +141,13 @@ final class Segment {
         deleted.clear(entry);
         messages++;
         bytes += size;
+    }
+
+    /** Records that all messages were removed. */
+    void removeAll() {
+        deleted.set(0, entries() - 1);
+        messages = 0;
+        bytes = 0;
     }
 
     /** Records that a message was removed. */

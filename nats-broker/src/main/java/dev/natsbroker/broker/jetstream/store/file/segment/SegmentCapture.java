@@ -76,6 +76,11 @@ public final class SegmentCapture {
         captureCompactions(work);
     }
 
+    /** See {@link Segments#summaries}. */
+    public byte[] summaries() {
+        return segments.summaries();
+    }
+
     /** Returns and clears the files that the checkpoint deletes. */
     public List<Path> takeObsolete() {
         List<Path> taken = obsolete;
@@ -161,7 +166,7 @@ public final class SegmentCapture {
             if (segment.awaitsCheckpoint) {
                 work.unindexed.add(segment);
             } else if (segment.sealed && !segment.indexed && segment.index != null && segment.listed != null) {
-                SegmentContents contents = segments.contents(segment, segment.index, segment.listed);
+                SegmentContents contents = SegmentContents.of(segment, segment.index, segment.listed);
                 work.indexFiles.add(new NewFile(
                         context.files().index(segment.first, segment.generation),
                         IndexFile.encode(context.asset(), contents)));

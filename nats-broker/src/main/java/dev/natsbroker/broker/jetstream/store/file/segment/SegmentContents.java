@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
-import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
 
 /**
@@ -47,19 +46,16 @@ record SegmentContents(
                 first, generation, length, sequence, time, deletes, entries, offsets, locals, sizes, subjects, starts);
     }
 
-    /** The contents of a segment whose index is loaded. */
-    static SegmentContents of(Segment segment, SegmentIndex index, SubjectTable table, SequenceRanges deletes) {
-        int[] starts = new int[index.subjects + 1];
-        for (int i = 0; i < index.subjects; i++) {
-            starts[i + 1] = starts[i] + subjectLength(index.ids[i], table);
+    /** The contents of a segment whose index is loaded. A subject that has no message left needs no name, and an erased one must have none. */
+    static SegmentContents of(Segment segment, SegmentIndex index, SequenceRanges deletes) {
+        SubjectNames names = index.names;
+        int[] starts = new int[names.size() + 1];
+        for (int i = 0; i < names.size(); i++) {
+            starts[i + 1] = starts[i] + (index.hasLive(i, segment.deleted) ? names.length(i) : 0);
         }
-        byte[] subjects = new byte[starts[index.subjects]];
-        for (int i = 0; i < index.subjects; i++) {
-            int length = starts[i + 1] - starts[i];
-            if (length > 0) {
-                int id = index.ids[i];
-                System.arraycopy(table.array(id), table.offset(id), subjects, starts[i], length);
-            }
+        byte[] subjects = new byte[starts[names.size()]];
+        for (int i = 0; i < names.size(); i++) {
+            System.arraycopy(names.bytes(), names.offset(i), subjects, starts[i], starts[i + 1] - starts[i]);
         }
         return new SegmentContents(
                 segment.first,
@@ -86,17 +82,8 @@ record SegmentContents(
         return false;
     }
 
-    /** A subject that has no message left needs no name. */
-    private static int subjectLength(int id, SubjectTable table) {
-        return id != SubjectTable.NONE && table.isLive(id) ? table.length(id) : 0;
-    }
-
-    /** Builds the index with the current ids of {@code table}. */
-    SegmentIndex index(SubjectTable table) {
-        SegmentIndex index = new SegmentIndex(entries, subjectCount());
-        for (int i = 0; i < subjectCount(); i++) {
-            index.addSubject(table.find(subjects, starts[i], starts[i + 1] - starts[i]));
-        }
+    SegmentIndex index() {
+        SegmentIndex index = new SegmentIndex(entries, new SubjectNames(subjects, starts));
         for (int i = 0; i < entries; i++) {
             if (offsets[i] < 0) {
                 index.addAbsent(i + 1);
@@ -108,7 +95,7 @@ record SegmentContents(
         return index;
     }
 
-    /** While a segment is being opened, counts its live messages in the segment and in the stream's subject table. */
+    /** While a segment is being opened, counts its live messages in the segment and in the stream's subjects. */
     void count(Segment segment, TableLoader loader) {
         loader.begin(subjectCount());
         for (int i = 0; i < entries; i++) {

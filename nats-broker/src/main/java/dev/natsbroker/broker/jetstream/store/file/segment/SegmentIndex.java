@@ -1,19 +1,19 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
-import dev.natsbroker.broker.jetstream.store.SubjectTable;
+import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import java.util.Arrays;
 
 /**
  * The offsets and subjects of one segment's messages: 16 bytes per message. Owned by the stream's lane.
  *
- * <p>The entry of a sequence has the number (sequence − the segment's first). Subjects have local numbers, 0 to {@link #subjects} − 1 in order
- * of appearance; {@code ids} maps them to the stream's {@link SubjectTable}. The entries of a subject form a chain that starts in
- * {@code firsts} and continues in {@code nexts}. Deleted entries stay in the chain, so a traversal must check the segment's deletions.
+ * <p>The entry of a sequence has the number (sequence − the segment's first), and a subject has the local number from {@link #names}. The entries of a
+ * subject form a chain that starts in {@code firsts} and continues in {@code nexts}. Deleted entries stay in the chain, so a traversal must check the
+ * segment's deletions.
  */
 final class SegmentIndex {
     static final int NONE = -1;
     private static final int MESSAGE_COST = 16;
-    private static final int SUBJECT_COST = 32;
+    private static final int SUBJECT_COST = 12;
     /** The memory charged for the segment's open file, which limits the number of open files. */
     private static final int FILE_COST = 256 << 10;
 
@@ -23,42 +23,51 @@ final class SegmentIndex {
     int[] nexts;
     int entries;
 
-    /** The stream-level id of each subject; {@link SubjectTable#NONE} for one that had no message left when this was loaded. */
-    int[] ids;
+    final SubjectNames names;
 
     int[] firsts;
     int[] lasts;
     int[] counts;
-    int subjects;
-
-    /** Open addressing: id + 1 alternates with the local number. */
-    private int[] slots;
 
     /** Where the last walk of a chain ended. */
     private int cursorLocal = NONE;
 
     private int cursorEntry;
 
-    SegmentIndex(int entryCapacity, int subjectCapacity) {
+    SegmentIndex() {
+        this(64, new SubjectNames());
+    }
+
+    SegmentIndex(int entryCapacity, SubjectNames names) {
+        this.names = names;
         offsets = new int[entryCapacity];
         locals = new int[entryCapacity];
         sizes = new int[entryCapacity];
         nexts = new int[entryCapacity];
-        ids = new int[subjectCapacity];
-        firsts = new int[subjectCapacity];
-        lasts = new int[subjectCapacity];
-        counts = new int[subjectCapacity];
-        slots = new int[slotsFor(Math.max(4, subjectCapacity))];
+
+        firsts = new int[names.size()];
+        lasts = new int[names.size()];
+        counts = new int[names.size()];
     }
 
     /** The approximate memory usage in bytes. */
     long cost() {
-        return (long) offsets.length * MESSAGE_COST + (long) ids.length * SUBJECT_COST + FILE_COST;
+        return (long) offsets.length * MESSAGE_COST + (long) firsts.length * SUBJECT_COST + names.cost() + FILE_COST;
     }
 
-    /** Adds the next message. */
-    void add(int offset, int id, int size) {
-        addLocal(offset, size, localOf(id));
+    /** Adds the next message, whose record is at {@code at} of the bytes and at {@code offset} of the file. */
+    void add(int offset, byte[] bytes, int at) {
+        int local = names.intern(bytes, at + RecordCodec.HEADER, RecordCodec.subjectLength(bytes, at));
+        if (local == firsts.length) {
+            resizeSubjects(Math.max(4, local * 2));
+        }
+        addLocal(offset, RecordCodec.sizeOf(bytes, at), local);
+    }
+
+    private void resizeSubjects(int capacity) {
+        firsts = Arrays.copyOf(firsts, capacity);
+        lasts = Arrays.copyOf(lasts, capacity);
+        counts = Arrays.copyOf(counts, capacity);
     }
 
     /** Adds the next message by the local number of its subject. */
@@ -95,70 +104,6 @@ final class SegmentIndex {
             sizes = Arrays.copyOf(sizes, capacity);
             nexts = Arrays.copyOf(nexts, capacity);
         }
-    }
-
-    private int localOf(int id) {
-        int local = find(id);
-        return local == NONE ? addSubject(id) : local;
-    }
-
-    /** Adds a subject; {@code id} may be {@link SubjectTable#NONE}. */
-    int addSubject(int id) {
-        if (subjects == ids.length) {
-            int capacity = Math.max(4, subjects * 2);
-            ids = Arrays.copyOf(ids, capacity);
-            firsts = Arrays.copyOf(firsts, capacity);
-            lasts = Arrays.copyOf(lasts, capacity);
-            counts = Arrays.copyOf(counts, capacity);
-        }
-        int local = subjects++;
-        ids[local] = id;
-        if (id != SubjectTable.NONE) {
-            if (subjects * 4 > slots.length) {
-                rehash(subjects * 2);
-            } else {
-                insert(id, local);
-            }
-        }
-        return local;
-    }
-
-    private void rehash(int capacity) {
-        slots = new int[slotsFor(capacity)];
-        for (int local = 0; local < subjects; local++) {
-            if (ids[local] != SubjectTable.NONE) {
-                insert(ids[local], local);
-            }
-        }
-    }
-
-    /** The table length: two ints per slot, and at least twice as many slots as subjects. */
-    private static int slotsFor(int subjects) {
-        return Integer.highestOneBit(subjects * 4 - 1) * 2;
-    }
-
-    private void insert(int id, int local) {
-        int at = slot(id);
-        while (slots[at] != 0) {
-            at = at + 2 & slots.length - 1;
-        }
-        slots[at] = id + 1;
-        slots[at + 1] = local;
-    }
-
-    /** A subject's number in this segment, or {@link #NONE}. */
-    int find(int id) {
-        for (int at = slot(id); slots[at] != 0; at = at + 2 & slots.length - 1) {
-            if (slots[at] == id + 1) {
-                return slots[at + 1];
-            }
-        }
-        return NONE;
-    }
-
-    private int slot(int id) {
-        int h = id * 0x9E3779B1;
-        return (h ^ h >>> 15) << 1 & slots.length - 1;
     }
 
     /** The first entry of a subject that is not below {@code from} nor deleted, or {@link #NONE}. */
@@ -231,8 +176,29 @@ final class SegmentIndex {
         return NONE;
     }
 
+    /** How many entries of a subject between two entries (inclusive) are not deleted. */
+    int count(int local, int from, int to, Deletions deleted) {
+        if (deleted.count() == 0 && from <= firsts[local] && to >= lasts[local]) {
+            return counts[local];
+        }
+        int count = 0;
+        for (int entry = next(local, from, deleted);
+                entry != NONE && entry <= to;
+                entry = firstLive(nexts[entry], deleted)) {
+            count++;
+        }
+        return count;
+    }
+
+    /** Whether a subject has an entry that is not deleted. */
+    boolean hasLive(int local, Deletions deleted) {
+        return counts[local] > 0 && firstLive(firsts[local], deleted) != NONE;
+    }
+
     /** Releases the spare capacity of a sealed segment. */
     void trim() {
+        names.trim();
+        resizeSubjects(names.size());
         offsets = Arrays.copyOf(offsets, entries);
         locals = Arrays.copyOf(locals, entries);
         sizes = Arrays.copyOf(sizes, entries);

@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
-import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
 import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
@@ -13,6 +12,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceSet;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SegmentPatches(
         StoreContext context,
-        SubjectTable table,
+        SubjectCatalog subjects,
         Segments segments,
         SegmentReader reader,
         SegmentWriter writer,
@@ -192,8 +192,8 @@ public record SegmentPatches(
             segment.damaged = false;
             segment.needless = false;
             segment.listed = contents.deletes();
+            segments.attach(segment, contents.index());
             records.forEach(record -> count(segment, record));
-            segments.attach(segment, contents.index(table));
             totals.findFirst();
         }
 
@@ -213,9 +213,10 @@ public record SegmentPatches(
             long sequence = RecordCodec.sequence(record, 0);
             if (!segment.isLive(sequence) && missing.lacks(RepairPart.MESSAGES, sequence)) {
                 int size = RecordCodec.sizeOf(record, 0);
-                table.addAnywhere(record, RecordCodec.HEADER, RecordCodec.subjectLength(record, 0), sequence);
+
                 segment.restore((int) (sequence - first), size);
                 totals.restored(1, size);
+                subjects.insert(record, RecordCodec.HEADER, RecordCodec.subjectLength(record, 0), sequence);
             } else if (!segment.isLive(sequence)) {
                 writer.deleted(sequence, sequence);
                 if (missing.erases()) {

@@ -32,6 +32,7 @@ public final class SegmentReader {
 
     private final RecordCodec codec;
     private final Segments segments;
+    private final MessageLocator locator;
     private final long asset;
     private final Tail tail;
     private final Window[] windows = new Window[WINDOWS];
@@ -44,7 +45,8 @@ public final class SegmentReader {
 
     int at;
 
-    public SegmentReader(RecordCodec codec, Segments segments, long asset, Tail tail) {
+    public SegmentReader(RecordCodec codec, Segments segments, MessageLocator locator, long asset, Tail tail) {
+        this.locator = locator;
         this.codec = codec;
         this.segments = segments;
         this.asset = asset;
@@ -171,6 +173,7 @@ public final class SegmentReader {
 
     /** Invalidates the buffered data of a segment whose file has changed. */
     void forget(Segment segment) {
+        locator.forget(segment);
         if (recent.segment == segment) {
             recent.segment = null;
         }
@@ -181,8 +184,9 @@ public final class SegmentReader {
         }
     }
 
-    /** Releases all buffers. */
+    /** Releases all buffers, and the files of point reads. */
     public void release() {
+        locator.release();
         buffer = new byte[0];
         recent.segment = null;
         recent.buffer = new byte[0];

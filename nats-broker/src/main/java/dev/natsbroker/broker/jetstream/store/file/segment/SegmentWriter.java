@@ -256,7 +256,7 @@ public final class SegmentWriter {
     private void begin(long firstSequence, int generation) {
         listed = new SequenceRanges();
         Segment segment = new Segment(firstSequence, generation);
-        segment.index = new SegmentIndex(64, 4);
+        segment.index = new SegmentIndex();
         tail.startAt(0, 0);
         tail.ensure(SegmentHeader.SIZE);
         new SegmentHeader(context.asset(), firstSequence, generation, 0).put(tail.buffer, 0);

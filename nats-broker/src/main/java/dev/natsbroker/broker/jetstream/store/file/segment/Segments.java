@@ -1,11 +1,9 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.disk.DiskFile;
-import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
 import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
-import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
 import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
@@ -23,7 +21,6 @@ public final class Segments {
     private final StoreContext context;
     private final StoreHealth health;
     private final DamageLog damage;
-    private final SubjectTable table;
 
     private final long indexBytesMax;
     private final List<Segment> list = new ArrayList<>();
@@ -31,12 +28,11 @@ public final class Segments {
     private long clock;
     private int latest;
 
-    public Segments(
-            StoreContext context, StoreHealth health, DamageLog damage, SubjectTable table, long indexBytesMax) {
+    public Segments(StoreContext context, StoreHealth health, DamageLog damage, long indexBytesMax) {
         this.context = context;
         this.health = health;
         this.damage = damage;
-        this.table = table;
+
         this.indexBytesMax = indexBytesMax;
     }
 
@@ -81,7 +77,7 @@ public final class Segments {
         segment.lastTime = contents.lastTime();
         segment.length = contents.length();
         segment.written = contents.length();
-        segment.subjects = null;
+        segment.subjectHashes = null;
         segment.countStored(contents);
     }
 
@@ -147,7 +143,8 @@ public final class Segments {
     private SegmentIndex index(Segment segment) throws IOException {
         SegmentIndex index = segment.index;
         if (index == null) {
-            index = load(segment).index(table);
+            index = load(segment).index();
+            segment.pointReads = 0;
             segment.used = ++clock;
             attach(segment, index);
         }
@@ -175,8 +172,8 @@ public final class Segments {
     }
 
     private static void remember(Segment segment, SegmentIndex index) {
-        if (index.subjects <= RESIDENT_SUBJECTS) {
-            segment.subjects = java.util.Arrays.copyOf(index.ids, index.subjects);
+        if (index.names.size() <= RESIDENT_SUBJECTS) {
+            segment.subjectHashes = index.names.hashes();
         }
     }
 
@@ -185,7 +182,7 @@ public final class Segments {
             try {
                 SegmentContents contents = IndexFile.read(
                         context.disk(), context.files().index(segment.first, segment.generation), context.asset());
-                if (contents.fits(segment)) {
+                if (contents.fits(segment) && !contents.lacksNames(segment.deleted)) {
                     return contents;
                 }
             } catch (DamagedFileException | java.nio.file.NoSuchFileException e) {
@@ -235,6 +232,13 @@ public final class Segments {
             loadedBytes -= segment.index.cost();
         }
         segment.index = null;
+    }
+
+    /** Closes the file of a segment that was read without its index. */
+    void closeIfUnused(Segment segment) {
+        if (segment.index == null && !segment.pinned) {
+            closeFile(segment);
+        }
     }
 
     private void closeFile(Segment segment) {
@@ -299,11 +303,6 @@ public final class Segments {
         return index;
     }
 
-    /** The contents for the index file of a sealed segment. */
-    SegmentContents contents(Segment segment, SegmentIndex index, SequenceRanges deletes) {
-        return SegmentContents.of(segment, index, table, deletes);
-    }
-
     /** The first live sequence at or after {@code from}, or 0. */
     public long nextLive(long from) {
         for (int i = numberOf(from); i < list.size(); i++) {
@@ -354,6 +353,11 @@ public final class Segments {
     public SegmentEntry newestEntry() {
         Segment newest = newest();
         return newest == null ? new SegmentEntry(0, 0, 0, 0, 0, false, false) : newest.entry(newest.indexed);
+    }
+
+    /** The summaries of all segments; none if one is damaged, because its missing messages would look deleted. */
+    public byte[] summaries() {
+        return list.stream().anyMatch(each -> each.damaged) ? new byte[0] : SegmentSummary.encode(list);
     }
 
     /** The segments for an export. Only those whose files are final count as indexed. */

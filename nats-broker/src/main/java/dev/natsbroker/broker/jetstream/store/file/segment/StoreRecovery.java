@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
-import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
 import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
@@ -17,12 +16,14 @@ import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles.SegmentName
 import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,7 @@ public final class StoreRecovery {
     private final SegmentLosses losses;
     private final SegmentSuffix rest;
     private final Disk disk;
-    private final SubjectTable table;
+    private final SubjectCatalog subjects;
     private final TableLoader loader;
 
     /** All segments that should be there, oldest first. */
@@ -64,7 +65,7 @@ public final class StoreRecovery {
             DamageLog damage,
             SegmentLosses losses,
             SegmentSuffix rest,
-            SubjectTable table) {
+            SubjectCatalog subjects) {
         this.context = context;
         this.segments = segments;
         this.writer = writer;
@@ -74,8 +75,8 @@ public final class StoreRecovery {
         this.losses = losses;
         this.rest = rest;
         this.disk = context.disk();
-        this.table = table;
-        this.loader = new TableLoader(table);
+        this.subjects = subjects;
+        this.loader = new TableLoader(subjects);
     }
 
     /** Loads the segments that {@code checkpoint} references, or all if there is none. */
@@ -89,11 +90,18 @@ public final class StoreRecovery {
             totals.advanceTo(checkpoint.last(), checkpoint.lastTime());
             progress.continueAfter(checkpoint.number());
         }
-        entries.forEach(entry -> expected.add(expect(entry)));
+        Map<Long, SegmentSummary> summaries = SegmentSummary.decode(subjects.open(found, checkpoint));
+        entries.forEach(entry -> expected.add(expect(entry, summaries.get(entry.first()))));
         for (int i = entries.size() - 1; i >= 0; i--) {
-            load(entries.get(i), i);
+            SegmentSummary summary = i == entries.size() - 1
+                    ? null
+                    : summaries.get(entries.get(i).first());
+            if (summary == null || !loadSummary(expected.get(i), entries.get(i), summary)) {
+                load(entries.get(i), i);
+            }
         }
         finish();
+        subjects.endLoading();
     }
 
     /** See {@link OrphanFiles#cutAfter}. */
@@ -127,13 +135,42 @@ public final class StoreRecovery {
         return entries;
     }
 
-    private static Segment expect(SegmentEntry entry) {
+    /** The deletions of a summary are applied even if it is not used: the segments that list them may not be read. */
+    private static Segment expect(SegmentEntry entry, @Nullable SegmentSummary summary) {
         Segment segment = new Segment(entry.first(), entry.generation());
         segment.sealed = entry.sealed();
         segment.length = entry.length();
         segment.written = entry.length();
         segment.indexed = entry.indexed();
+        if (summary != null) {
+            segment.deleted.restore(summary.deleted());
+        }
         return segment;
+    }
+
+    /** Loads a sealed segment without reading its index; returns false if anything about it is unexpected. */
+    private boolean loadSummary(Segment segment, SegmentEntry entry, SegmentSummary summary) throws IOException {
+        Path path = segments.path(segment);
+        if (!segment.indexed
+                || !summary.fits(segment, entry.last())
+                || damage.sequences().count() > 0) {
+            return false;
+        }
+        try (DiskFile file = disk.openExisting(path)) {
+            SegmentHeader header = SegmentHeader.read(file, path);
+            if (header == null || !context.owns(header.asset()) || file.size() < segment.written) {
+                return false;
+            }
+            segment.compactedAt = header.compactedAt();
+        } catch (NoSuchFileException | DamagedFileException e) {
+            return false;
+        }
+        segment.last = entry.last();
+        segment.lastTime = entry.lastTime();
+        summary.count(segment);
+        totals.restored(segment.messages, segment.bytes);
+        segments.addOldest(segment);
+        return true;
     }
 
     private void load(SegmentEntry entry, int number) throws IOException {
@@ -169,7 +206,7 @@ public final class StoreRecovery {
         }
         if (newest || !segment.indexed) {
             segment.listed = contents.deletes();
-            segments.attach(segment, contents.index(table));
+            segments.attach(segment, contents.index());
         }
     }
 

@@ -1,380 +1,169 @@
 package dev.natsbroker.broker.jetstream.store.file.segment;
 
-import dev.natsbroker.broker.jetstream.store.MatchedSubjects;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.store.SubjectTable;
 import dev.natsbroker.broker.jetstream.store.SubjectTotals;
-import java.util.Arrays;
+import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
+import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds messages by subject. Segments without a matching subject are skipped. In the others, the chains of the matching subjects are followed
- * if they are few; otherwise the entries are scanned. Owned by the stream's lane.
- *
- * <p>The first sequence of a subject in the {@link SubjectTable} is a lower bound: when the first message of a subject is removed, the next
- * one is looked up lazily.
+ * Finds messages by subject: from the entries of the matching subjects if they are few ({@link ChainSearch}), and otherwise by examining the messages
+ * ({@link FilterScan}). Owned by the stream's lane.
  */
 public final class SubjectSearch {
-    /** The number of subjects that counts as few. */
-    private static final int FEW = 8;
-    /** The number of entries scanned before all subjects are matched against a new filter. */
+
+    /** The number of messages that are examined before the subjects of a filter are looked up, if that is costly. */
     private static final int NEAR = 512;
 
-    private final SubjectTable table;
+    private final SubjectCatalog subjects;
     private final Segments segments;
     private final MessageTotals totals;
-    private final int[] few = new int[FEW];
-    /** Which subjects of a segment match, for a scan. */
-    private boolean[] matching = {};
+    private final ChainSearch chains;
+    private final FilterScan scan;
 
-    private @Nullable SegmentIndex matchedIndex;
-    private @Nullable SubjectFilter matchedFilter;
-    private long matchedGeneration;
-    private int matchedSubjects;
-    private int matchedCount;
-
-    public SubjectSearch(SubjectTable table, Segments segments, MessageTotals totals) {
-        this.table = table;
+    public SubjectSearch(
+            SubjectCatalog subjects, Segments segments, MessageTotals totals, ChainSearch chains, FilterScan scan) {
+        this.subjects = subjects;
         this.segments = segments;
         this.totals = totals;
+        this.chains = chains;
+        this.scan = scan;
     }
 
     public long next(SubjectFilter filter, long fromSequence) {
         long from = Math.max(fromSequence, Math.max(1, totals.first()));
-        if (totals.messages() == 0 || from > totals.last()) {
+        long last = totals.last();
+        if (totals.messages() == 0 || from > last) {
             return 0;
         }
         if (filter.isAll()) {
             return segments.nextLive(from);
         }
-        if (isNew(filter)) {
-            long near = near(filter, from, 1);
-            if (near != 0) {
+        if (scansNearFirst(filter, from)) {
+            long near = scan.first(filter, from, from + Math.min(NEAR, last - from));
+            if (near != 0 || last - from <= NEAR) {
                 return near;
             }
         }
-        int count = fewIds(filter);
-        return count >= 0 ? nextOfFew(count, from) : nextOfMany(filter, from);
-    }
-
-    /** Whether a query would first have to evaluate many subjects, of which a one-off filter needs only a few. */
-    private boolean isNew(SubjectFilter filter) {
-        return !filter.isLiteral() && table.matched(filter).unresolved() > NEAR;
-    }
-
-    /** The first match among the entries near a sequence, searching upward (1) or downward (-1), or 0. */
-    private long near(SubjectFilter filter, long start, int direction) {
-        int number = segments.numberOf(start);
-        Segment segment = number == segments.size() ? null : segments.get(number);
-        SegmentIndex index = segment == null || segment.first > start ? null : segments.indexOf(segment);
-        if (segment == null || index == null) {
-            return 0;
-        }
-        MatchedSubjects matched = table.matched(filter);
-        int entry = (int) (start - segment.first);
-        for (int i = 0; i < NEAR && entry >= 0 && entry < segment.entries(); i++) {
-            if (!segment.deleted.isSet(entry) && matched.matches(index.ids[index.locals[entry]])) {
-                return segment.first + entry;
-            }
-            entry += direction;
-        }
-        return 0;
-    }
-
-    /** Puts the matching ids into {@link #few} and returns their number, -1 if too many. */
-    private int fewIds(SubjectFilter filter) {
-        MatchedSubjects matched = table.matched(filter);
-        int count = 0;
-        for (int id = matched.next(0); id != SubjectTable.NONE; id = matched.next(id + 1)) {
-            if (count == FEW) {
-                return -1;
-            }
-            few[count++] = id;
-        }
-        return count;
-    }
-
-    private long nextOfFew(int count, long from) {
-        long start = Long.MAX_VALUE;
-        long end = 0;
-        for (int i = 0; i < count; i++) {
-            start = Math.min(start, table.first(few[i]));
-            end = Math.max(end, table.last(few[i]));
-        }
-        long at = Math.max(from, start);
-        for (int n = segments.numberOf(at); n < segments.size(); n++) {
-            Segment segment = segments.get(n);
-            if (segment.first > end) {
-                return 0;
-            }
-            long found = segment.messages == 0 || passesOver(segment, count) ? 0 : nextOfFew(segment, count, at);
-            if (found != 0) {
-                return found;
-            }
-        }
-        return 0;
-    }
-
-    private boolean passesOver(Segment segment, int count) {
-        int[] ids = segment.subjects;
-        if (ids == null || segment.index != null) {
-            return false;
-        }
-        for (int id : ids) {
-            for (int i = 0; i < count; i++) {
-                if (few[i] == id) {
-                    return false;
-                }
-            }
-        }
-        return true;
-    }
-
-    private long nextOfFew(Segment segment, int count, long from) {
-        SegmentIndex index = segments.indexOf(segment);
-        if (index == null) {
-            return 0;
-        }
-        int start = (int) (Math.max(from, segment.first) - segment.first);
-        int best = Integer.MAX_VALUE;
-        for (int i = 0; i < count; i++) {
-            if (table.last(few[i]) < segment.first || table.first(few[i]) > segment.last) {
-                continue;
-            }
-            int local = index.find(few[i]);
-            int entry = local == SegmentIndex.NONE ? SegmentIndex.NONE : index.next(local, start, segment.deleted);
-            best = entry == SegmentIndex.NONE ? best : Math.min(best, entry);
-        }
-        return best == Integer.MAX_VALUE ? 0 : segment.first + best;
-    }
-
-    /** Whether so few subjects match that {@link #next} finds each message directly. */
-    boolean isFew(SubjectFilter filter) {
-        return fewIds(filter) >= 0;
-    }
-
-    /** Which subjects of a segment match, by their local numbers; valid until the next search. Null if none does. */
-    boolean @Nullable [] matchingIn(SubjectFilter filter, SegmentIndex index) {
-        return match(filter, index) == 0 ? null : Arrays.copyOf(matching, index.subjects);
-    }
-
-    private long nextOfMany(SubjectFilter filter, long from) {
-        for (int n = segments.numberOf(from); n < segments.size(); n++) {
-            Segment segment = segments.get(n);
-            SegmentIndex index = segment.messages == 0 ? null : segments.indexOf(segment);
-            if (index == null || match(filter, index) == 0) {
-                continue;
-            }
-            int start = (int) (Math.max(from, segment.first) - segment.first);
-            for (int i = segment.deleted.nextClear(start);
-                    i < segment.entries();
-                    i = segment.deleted.nextClear(i + 1)) {
-                if (matching[index.locals[i]]) {
-                    return segment.first + i;
-                }
-            }
-        }
-        return 0;
-    }
-
-    /** Determines which subjects of a segment match; returns how many. */
-    private int match(SubjectFilter filter, SegmentIndex index) {
-        boolean known = matchedIndex == index && matchedFilter == filter && matchedGeneration == table.generation();
-        int from = known ? matchedSubjects : 0;
-        if (!known) {
-            matchedCount = 0;
-        }
-        if (matching.length < index.subjects) {
-            matching = Arrays.copyOf(matching, Math.max(index.subjects, matching.length * 2));
-        }
-        MatchedSubjects matched = table.matched(filter);
-        for (int local = from; local < index.subjects; local++) {
-            int id = index.ids[local];
-            matching[local] = id != SubjectTable.NONE && table.isLive(id) && matched.matches(id);
-            matchedCount += matching[local] ? 1 : 0;
-        }
-        matchedIndex = index;
-        matchedFilter = filter;
-        matchedGeneration = table.generation();
-        matchedSubjects = index.subjects;
-        return matchedCount;
+        return areFew(filter, from, last) ? chains.first() : scan.first(filter, from, last);
     }
 
     public long previous(SubjectFilter filter, long upToSequence) {
         long upTo = Math.min(upToSequence, totals.last());
-        if (totals.messages() == 0 || upTo < totals.first()) {
+        long first = totals.first();
+        if (totals.messages() == 0 || upTo < first) {
             return 0;
         }
         if (filter.isAll()) {
             return segments.previousLive(upTo);
         }
-        if (isNew(filter)) {
-            long near = near(filter, upTo, -1);
-            if (near != 0) {
+        if (scansNearFirst(filter, upTo)) {
+            long near = scan.last(filter, upTo - NEAR, upTo);
+            if (near != 0 || upTo - first <= NEAR) {
                 return near;
             }
         }
-        int count = fewIds(filter);
-        for (int n = Math.min(segments.numberOf(upTo), segments.size() - 1); n >= 0; n--) {
-            Segment segment = segments.get(n);
-            if (segment.messages == 0 || segment.first > upTo || count >= 0 && passesOver(segment, count)) {
-                continue;
-            }
-            long found = count >= 0 ? previousOfFew(segment, count, upTo) : previousOfMany(filter, segment, upTo);
-            if (found != 0) {
-                return found;
-            }
-        }
-        return 0;
+        return areFew(filter, first, upTo) ? chains.last() : scan.last(filter, first, upTo);
     }
 
-    private long previousOfFew(Segment segment, int count, long upTo) {
-        SegmentIndex index = segments.indexOf(segment);
-        int best = SegmentIndex.NONE;
-        if (index != null) {
-            int end = (int) (Math.min(upTo, segment.last) - segment.first);
-            for (int i = 0; i < count; i++) {
-                int local = index.find(few[i]);
-                best = local == SegmentIndex.NONE ? best : Math.max(best, index.previous(local, end, segment.deleted));
-            }
+    /** With subjects on disk, loading a segment's index costs more than looking them up. */
+    private boolean scansNearFirst(SubjectFilter filter, long sequence) {
+        if (!subjects.costsMoreThan(filter, NEAR)) {
+            return false;
         }
-        return best == SegmentIndex.NONE ? 0 : segment.first + best;
+        int number = segments.numberOf(sequence);
+        return !subjects.isOnDisk() || number == segments.size() || segments.get(number).index != null;
     }
 
-    private long previousOfMany(SubjectFilter filter, Segment segment, long upTo) {
-        SegmentIndex index = segments.indexOf(segment);
-        if (index == null || match(filter, index) == 0) {
-            return 0;
-        }
-        int end = (int) (Math.min(upTo, segment.last) - segment.first);
-        for (int i = segment.deleted.previousClear(end); i >= 0; i = segment.deleted.previousClear(i - 1)) {
-            if (matching[index.locals[i]]) {
-                return segment.first + i;
-            }
-        }
-        return 0;
+    private boolean areFew(SubjectFilter filter, long from, long to) {
+        return subjects.visitFew(filter, chains.between(from, to)) && chains.isFew();
+    }
+
+    /** Whether so few subjects match that {@link #next} finds each message directly. */
+    boolean isFew(SubjectFilter filter) {
+        return areFew(filter, totals.first(), totals.last());
+    }
+
+    /** The scan for a caller that examines the messages of a segment itself, valid until the next search; null if none of them matches. */
+    @Nullable
+    FilterScan scanOf(SubjectFilter filter, SegmentIndex index) {
+        return scan.enter(filter, index) ? scan : null;
     }
 
     public long count(SubjectFilter filter, long fromSequence) {
         if (fromSequence > totals.last() || totals.messages() == 0) {
             return 0;
         }
-        boolean everything = fromSequence <= totals.first();
+        long from = Math.max(fromSequence, totals.first());
         if (filter.isAll()) {
-            return everything ? totals.messages() : countAll(fromSequence);
+            return from == totals.first() ? totals.messages() : countAll(from);
         }
-        MatchedSubjects matched = table.matched(filter);
-        long total = matched.messages();
-        if (everything || total == 0) {
-            return total;
+        int number = segments.numberOf(from);
+        if (from > totals.first() && number >= segments.size() - 2) {
+            return countBetween(filter, from, totals.last());
         }
-        int number = segments.numberOf(fromSequence);
-        boolean nearEnd = number >= segments.size() / 2;
-        return nearEnd
-                ? countBetween(filter, fromSequence, totals.last())
-                : total - countBetween(filter, totals.first(), fromSequence - 1);
+        Tally tally = new Tally(from);
+        subjects.list(filter).forEach(tally);
+        if (tally.isExact || from == totals.first()) {
+            return tally.notBefore;
+        }
+        return number >= segments.size() / 2
+                ? countBetween(filter, from, totals.last())
+                : tally.all - countBetween(filter, totals.first(), from - 1);
+    }
+
+    /** Adds up the messages of subjects. That gives the number from a sequence on, unless a subject has messages on both sides of it. */
+    private static final class Tally implements SubjectTotals {
+        private final long from;
+        private long all;
+        private long notBefore;
+        private boolean isExact = true;
+
+        Tally(long from) {
+            this.from = from;
+        }
+
+        @Override
+        public boolean subject(byte[] subject, int offset, int length, long count, long first, long last) {
+            all += count;
+            notBefore += last >= from ? count : 0;
+            isExact &= first >= from || last < from;
+            return true;
+        }
     }
 
     private long countAll(long from) {
-        int number = segments.numberOf(from);
         long sum = 0;
-        for (int n = number; n < segments.size(); n++) {
+        for (int n = segments.numberOf(from); n < segments.size(); n++) {
             Segment segment = segments.get(n);
-            if (segment.first >= from) {
-                sum += segment.messages;
-            } else {
-                int start = (int) (from - segment.first);
-                sum += segment.messages - (start - segment.deleted.countBelow(start));
-            }
+            int start = segment.entryAtOrAfter(from);
+            sum += segment.messages - (start - segment.deleted.countBelow(start));
         }
         return sum;
     }
 
     private long countBetween(SubjectFilter filter, long from, long to) {
-        long sum = 0;
-        for (int n = segments.numberOf(from); n < segments.size(); n++) {
-            Segment segment = segments.get(n);
-            if (segment.first > to) {
-                break;
-            }
-            SegmentIndex index = segment.messages == 0 ? null : segments.indexOf(segment);
-            if (index != null && match(filter, index) > 0) {
-                sum += countIn(segment, index, from, to);
-            }
-        }
-        return sum;
-    }
-
-    private long countIn(Segment segment, SegmentIndex index, long from, long to) {
-        long sum = 0;
-        if (segment.deleted.count() == 0 && from <= segment.first && to >= segment.last) {
-            for (int local = 0; local < index.subjects; local++) {
-                sum += matching[local] ? index.counts[local] : 0;
-            }
-            return sum;
-        }
-        int end = (int) (Math.min(to, segment.last) - segment.first);
-        int start = (int) (Math.max(from, segment.first) - segment.first);
-        for (int i = segment.deleted.nextClear(start); i <= end; i = segment.deleted.nextClear(i + 1)) {
-            sum += matching[index.locals[i]] ? 1 : 0;
-        }
-        return sum;
-    }
-
-    /** The first sequence of a subject that has messages. */
-    private long firstOf(int id) {
-        long known = table.first(id);
-        Segment segment = segments.live(known);
-        SegmentIndex index = segment == null ? null : segments.indexOf(segment);
-        if (segment != null && index != null) {
-            int local = index.locals[(int) (known - segment.first)];
-            if (index.ids[local] == id) {
-                return known;
-            }
-        }
-        few[0] = id;
-        long found = nextOfFew(1, known);
-        table.first(id, found);
-        return found;
-    }
-
-    /** The last sequence at or before {@code upTo} of a subject, or 0. */
-    long lastOf(int id, long upTo) {
-        few[0] = id;
-        for (int n = Math.min(segments.numberOf(upTo), segments.size() - 1); n >= 0; n--) {
-            Segment segment = segments.get(n);
-            if (segment.messages > 0 && segment.first <= upTo && !passesOver(segment, 1)) {
-                long found = previousOfFew(segment, 1, upTo);
-                if (found != 0) {
-                    return found;
-                }
-            }
-        }
-        return 0;
+        return areFew(filter, from, to) ? chains.count() : scan.count(filter, from, to);
     }
 
     /** The first sequence of a subject, or 0. */
     public long firstOf(byte[] subject, int offset, int length) {
-        int id = table.find(subject, offset, length);
-        return id == SubjectTable.NONE ? 0 : firstOf(id);
-    }
-
-    /** The last sequence of a subject, or 0. */
-    public long lastOf(byte[] subject, int offset, int length) {
-        int id = table.find(subject, offset, length);
-        return id == SubjectTable.NONE ? 0 : table.last(id);
-    }
-
-    public long countOf(byte[] subject, int offset, int length) {
-        int id = table.find(subject, offset, length);
-        return id == SubjectTable.NONE ? 0 : table.count(id);
+        SubjectEntry entry = subjects.find(subject, offset, length);
+        if (!entry.hasUnlisted()) {
+            return entry.first();
+        }
+        chains.between(entry.first(), entry.last()).subject(subject, offset, length, entry);
+        long first = chains.first();
+        if (first > entry.first()) {
+            subjects.raiseFirst(subject, offset, length, first);
+        }
+        return first;
     }
 
     /** Visits the matching subjects with their exact first sequences. */
     public void subjects(SubjectFilter filter, SubjectTotals visitor) {
-        table.forEach(
-                filter,
-                (subject, offset, length, count, first, last) -> visitor.subject(
+        subjects.list(filter)
+                .forEach((subject, offset, length, count, first, last) -> visitor.subject(
                         subject, offset, length, count, count == 1 ? last : firstOf(subject, offset, length), last));
     }
 }

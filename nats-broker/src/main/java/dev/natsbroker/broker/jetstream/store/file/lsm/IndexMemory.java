@@ -1,0 +1,79 @@
+package dev.natsbroker.broker.jetstream.store.file.lsm;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The memory that the subjects and message ids of all file streams share. One half caches pages of sorted runs. The other half is for the tables
+ * of small streams, and for the memtables of large ones. Thread-safe.
+ */
+public final class IndexMemory {
+
+    /** One stream's table may take this fraction (one nth) of the budget. */
+    private static final int TABLE_SHARE = 8;
+
+    private static final int MEMTABLE_SHARE = 32;
+
+    /** Less than this fraction is not worth a file, even if the budget is exceeded. */
+    private static final int LEAST_SHARE = 256;
+
+    private final DiskIndexOptions options;
+    private final PageCache pages;
+    private final AtomicLong usedBytes = new AtomicLong();
+
+    public IndexMemory(DiskIndexOptions options) {
+        this.options = options;
+        this.pages = new PageCache(options.memoryBytes() / 2);
+    }
+
+    public DiskIndexOptions options() {
+        return options;
+    }
+
+    /** The bytes of all tables, memtables and cached pages. */
+    public long usedBytes() {
+        return usedBytes.get() + pages.usedBytes();
+    }
+
+    PageCache pages() {
+        return pages;
+    }
+
+    /** The share of a table that holds all subjects or all ids of a stream. */
+    Share newTableShare() {
+        return new Share(options.memoryBytes() / TABLE_SHARE);
+    }
+
+    Share newMemtableShare() {
+        return new Share(options.memoryBytes() / MEMTABLE_SHARE);
+    }
+
+    /** What one table uses of the budget. Owned by the stream's lane. */
+    final class Share {
+
+        /** Smaller changes are not reported, so that lanes rarely write to the shared counter. */
+        private static final int STEP = 16 << 10;
+
+        private final long limit;
+        private long reported;
+
+        private Share(long limit) {
+            this.limit = limit;
+        }
+
+        /** Records the table's size, and returns whether it may stay in memory. */
+        boolean allows(long bytes) {
+            if (Math.abs(bytes - reported) >= STEP) {
+                usedBytes.addAndGet(bytes - reported);
+                reported = bytes;
+            }
+            long budget = options.memoryBytes();
+            return bytes <= budget / LEAST_SHARE || bytes <= limit && usedBytes.get() <= budget / 2;
+        }
+
+        /** Records that the table is gone. */
+        void release() {
+            usedBytes.addAndGet(-reported);
+            reported = 0;
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package dev.natsbroker.broker.jetstream.store.file.lsm;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the pages that sorted runs keep in memory. A run has a slot for each page, so that a hit needs neither a lookup nor a lock; this class
+ * only clears the slots again, oldest first. Thread-safe: pages never change, so any lane may clear the slot of another.
+ */
+final class PageCache {
+
+    /** A full cache admits one in this many pages. Hot pages get in soon, and uniformly random reads create little garbage. */
+    private static final int ADMISSION = 8;
+
+    private record Cached(Object run, byte[] @Nullable [] slots, int slot, int bytes) {}
+
+    private final long bytesMax;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final ArrayDeque<Cached> cached = new ArrayDeque<>();
+    private long bytes;
+    private int misses;
+
+    PageCache(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /** Offers a page that was just read; a copy of it may be put into the slot. */
+    void offer(Object run, byte[] @Nullable [] slots, int slot, byte[] page, int length) {
+        lock.lock();
+        try {
+            if (length <= bytesMax && (bytes + length <= bytesMax || ++misses % ADMISSION == 0)) {
+                evictDownTo(bytesMax - length);
+                slots[slot] = Arrays.copyOf(page, length);
+                cached.add(new Cached(run, slots, slot, length));
+                bytes += length;
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void evictDownTo(long wanted) {
+        while (bytes > wanted) {
+            evict(cached.remove());
+        }
+    }
+
+    private void evict(Cached page) {
+        page.slots()[page.slot()] = null;
+        bytes -= page.bytes();
+    }
+
+    /** Evicts the pages of a run. */
+    void forget(Object run) {
+        lock.lock();
+        try {
+            cached.stream().filter(page -> page.run() == run).forEach(this::evict);
+            cached.removeIf(page -> page.run() == run);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    long usedBytes() {
+        lock.lock();
+        try {
+            return bytes;
+        } finally {
+            lock.unlock();
+        }
+    }
+}
