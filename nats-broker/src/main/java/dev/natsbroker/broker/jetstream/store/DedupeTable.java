@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
 public final class DedupeTable implements MessageIdTable {
     private static final int ENTRY_BYTES = 48;
     private static final int FIRST_SLOTS = 128;
+    private static final int SHRINK_ABOVE = 1 << 16;
     private static final int CHUNK_BITS = 8;
     private static final int CHUNK = 1 << CHUNK_BITS;
-    /** The number of entries migrated from the old table to the larger one with each new entry. */
+    /** The number of entries migrated from the old table to the resized one with each new entry. */
     private static final int MOVES = 8;
 
     /** Longer ids are stored as their digest, after two bytes with which no id can begin. */
@@ -246,8 +247,10 @@ public final class DedupeTable implements MessageIdTable {
             // Its slot value would look free, so this number gets a placeholder entry.
             enter(id, offset, 0, 0, sequence, dateNanos);
         }
-        if ((tail - head) * 2 >= slots.length) {
-            grow();
+        if (size() * 2 >= slots.length) {
+            resize(slots.length * 2);
+        } else if (slots.length > SHRINK_ABOVE && size() * 16 < slots.length && old.length == 0) {
+            resize(slots.length / 4);
         }
         move(MOVES);
         int hash = Subjects.hash(id, offset, length, seed);
@@ -362,15 +365,15 @@ public final class DedupeTable implements MessageIdTable {
         return chunk.ends[at(number)] - start == length && Subjects.equal(chunk.ids, start, id, offset, length);
     }
 
-    private void grow() {
+    private void resize(int capacity) {
         move(Integer.MAX_VALUE);
         old = slots;
-        slots = new long[old.length * 2];
+        slots = new long[capacity];
         moved = head;
         movedEnd = tail;
     }
 
-    /** Moves entries from the smaller table to the larger one. */
+    /** Moves entries from the old table to the resized one. */
     private void move(int count) {
         if (old.length == 0) {
             return;

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,19 @@ class DedupeTableTest {
         }
         byte[] bytes = bytes("--" + id + "-");
         return table.find(bytes, 2, bytes.length - 3);
+    }
+
+    @Test
+    void shouldFindIdsWhileItShrinks() {
+        DedupeTable table = new DedupeTable(1);
+        IntStream.rangeClosed(1, 100_000).forEach(sequence -> put(table, "id" + sequence, sequence, 0));
+        IntStream.range(0, 99_000).forEach(removed -> table.removeFirst());
+
+        for (int sequence = 100_001; sequence <= 101_000; sequence++) {
+            put(table, "id" + sequence, sequence, 0);
+            assertThat(List.of(find(table, "id99000", 0), find(table, "id99999", 0), find(table, "id" + sequence, 0)))
+                    .containsExactly(0L, 99_999L, (long) sequence);
+        }
     }
 
     private static void put(DedupeTable table, String id, long sequence, long now) {

@@ -93,6 +93,7 @@ final class StoreParts {
         health = new StoreHealth(context);
         entries = new JournalEntries(context, progress);
         segments = new Segments(context, health, damage, options.indexBytesMax());
+        large.thenRun(segments::markLarge);
         totals = new MessageTotals(segments);
         DiskIndexes indexes = new DiskIndexes(shared.disk(), shared.memory(), background, () -> large.complete(null));
         ChainSearch chains = new ChainSearch(segments);

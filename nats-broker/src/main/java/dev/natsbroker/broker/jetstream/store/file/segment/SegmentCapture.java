@@ -243,6 +243,7 @@ public final class SegmentCapture {
             segment.listed = null;
         });
         work.unforced.keySet().forEach(segment -> segment.pinned = false);
+        work.indexed.forEach(segments::indexWritten);
         work.erasures.keySet().forEach(reader::forget);
         work.compactions.forEach(this::install);
     }

@@ -27,6 +27,7 @@ public final class Segments {
     private long loadedBytes;
     private long clock;
     private int latest;
+    private boolean isLarge;
 
     public Segments(StoreContext context, StoreHealth health, DamageLog damage, long indexBytesMax) {
         this.context = context;
@@ -168,6 +169,18 @@ public final class Segments {
         if (index != null) {
             index.trim();
             attach(segment, index);
+        }
+    }
+
+    /** From now on, only the indexes of segments that are read stay in memory. */
+    public void markLarge() {
+        isLarge = true;
+    }
+
+    /** Called when a sealed segment has got its index file. */
+    void indexWritten(Segment segment) {
+        if (isLarge && isEvictable(segment)) {
+            release(segment);
         }
     }
 
