@@ -18,14 +18,14 @@ import java.util.function.Consumer;
  * <ol>
  *   <li>the lane captures the work of all dirty assets;
  *   <li>the journal is synced up to there, so that no asset is ever ahead of it on the disk;
- *   <li>the sync thread does the work in steps, between which syncs of the journal run, and writes the marker;
+ *   <li>the sync thread or a helper does the work in steps, while syncs of the journal continue, and writes the marker;
  *   <li>the lane passes the {@link Result} to {@code onEnded}, unless the journal has failed.
  * </ol>
  *
  * <p>Owned by the lane; only {@link #step} and what it calls run on the sync thread, on the work that was handed to it.
  */
 final class Checkpointer {
-    /** Limited so that a sync of the journal is not delayed for long. */
+    /** Limited so that other background work is not delayed for long. */
     private static final int AT_THE_SAME_TIME = 32;
 
     private final JournalSetup setup;
@@ -145,7 +145,7 @@ final class Checkpointer {
             return false;
         }
         awaitsForce = false;
-        setup.sync().executeLater(this::step);
+        setup.sync().executeAside(this::step);
         return true;
     }
 
@@ -164,7 +164,7 @@ final class Checkpointer {
             wasConverted = converted;
             replacesJournal = true;
             awaitsForce = false;
-            setup.sync().executeLater(this::step);
+            setup.sync().executeAside(this::step);
         }
     }
 
@@ -237,7 +237,7 @@ final class Checkpointer {
         try {
             if (nextWork < works.size()) {
                 writeNext();
-                setup.sync().executeLater(this::step);
+                setup.sync().executeAside(this::step);
             } else if (foundNoSpace || leavesOut) {
                 setup.lane().execute(() -> end(false));
             } else {

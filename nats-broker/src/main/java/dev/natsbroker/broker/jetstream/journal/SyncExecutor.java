@@ -3,9 +3,9 @@ package dev.natsbroker.broker.jetstream.journal;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Runs blocking disk I/O, one task at a time; shared by the journals on a disk. Tests substitute a manually stepped executor. Thread-safe. */
+/** Runs blocking disk I/O; shared by the journals on a disk. Tests substitute a manually stepped executor. Thread-safe. */
 public interface SyncExecutor extends Executor {
-    /** Runs a sync that responses wait for, in submission order. */
+    /** Runs a sync that responses wait for. A journal has one at a time; those of different journals may run in parallel. */
     @Override
     void execute(Runnable force);
 
@@ -14,6 +14,11 @@ public interface SyncExecutor extends Executor {
      * zeros are written), and at most one runs between two syncs.
      */
     void executeLater(Runnable work);
+
+    /** Like {@link #executeLater}, for work that touches no journal file: syncs may run meanwhile. */
+    default void executeAside(Runnable work) {
+        executeLater(work);
+    }
 
     /** The executor that runs parts of a checkpoint in parallel; null to run them one by one. */
     default @Nullable Executor helpers() {

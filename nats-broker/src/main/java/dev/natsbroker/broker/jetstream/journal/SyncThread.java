@@ -1,16 +1,21 @@
 package dev.natsbroker.broker.jetstream.journal;
 
+import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.runtime.ThreadEnd;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread that performs a store's blocking disk I/O. Shared by all lanes: fsyncs of several threads on one disk would only queue up in the
- * kernel. It sleeps when there is nothing to do.
+ * The thread that performs a store's blocking disk I/O. Shared by all lanes: their syncs are collected and run in parallel, so that the
+ * file system commits them together. A checkpoint runs on a helper, so that no response waits for it. It sleeps when there is nothing to do.
  *
  * <p>Thread-safe. A task reports its own failures to its lane; an exception that still escapes goes to the thread's uncaught exception
  * handler, and the thread continues.
@@ -23,12 +28,15 @@ public final class SyncThread implements SyncExecutor, AutoCloseable {
     private final @Nullable Executor helpers;
     private volatile boolean closing;
 
+    /** Whether a helper runs a piece of work; the next one waits for that. */
+    private volatile boolean isHelperBusy;
+
     /** Starts the thread, without helpers. */
     public SyncThread(String name) {
         this(name, null);
     }
 
-    /** Starts the thread; {@code helpers} take part in checkpoints of many streams. */
+    /** Starts the thread; {@code helpers} run checkpoints, and the syncs of further lanes. */
     public SyncThread(String name, @Nullable Executor helpers) {
         this.helpers = helpers;
         thread = new Thread(this::run, name);
@@ -49,6 +57,25 @@ public final class SyncThread implements SyncExecutor, AutoCloseable {
     }
 
     @Override
+    public void executeAside(Runnable work) {
+        executeLater(helpers == null ? work : () -> handOver(helpers, work));
+    }
+
+    private void handOver(Executor helper, Runnable work) {
+        isHelperBusy = true;
+        Runnable task = () -> {
+            runSafely(work);
+            isHelperBusy = false;
+            wake();
+        };
+        try {
+            helper.execute(task);
+        } catch (RejectedExecutionException e) {
+            task.run();
+        }
+    }
+
+    @Override
     public @Nullable Executor helpers() {
         return helpers;
     }
@@ -61,20 +88,38 @@ public final class SyncThread implements SyncExecutor, AutoCloseable {
 
     private void run() {
         while (true) {
-            boolean worked = runAll(forces);
-            worked |= runOne(works);
+            boolean worked = runForces();
+            worked |= !isHelperBusy && runOne(works);
             if (!worked && !sleep()) {
                 return;
             }
         }
     }
 
-    private boolean runAll(Queue<Runnable> queue) {
+    private boolean runForces() {
         boolean any = false;
-        while (runOne(queue)) {
+        for (Runnable first = forces.poll(); first != null; first = forces.poll()) {
+            if (helpers == null || forces.isEmpty()) {
+                runSafely(first);
+            } else {
+                runWithOthers(helpers, first);
+            }
             any = true;
         }
         return any;
+    }
+
+    private void runWithOthers(Executor others, Runnable first) {
+        List<SideBySide.Work> all = new ArrayList<>();
+        for (Runnable next = first; next != null; next = forces.poll()) {
+            Runnable force = next;
+            all.add(() -> runSafely(force));
+        }
+        try {
+            SideBySide.run(others, all);
+        } catch (IOException e) {
+            throw new AssertionError("A sync reports its own failures", e);
+        }
     }
 
     private boolean runOne(Queue<Runnable> queue) {
@@ -82,20 +127,24 @@ public final class SyncThread implements SyncExecutor, AutoCloseable {
         if (task == null) {
             return false;
         }
+        runSafely(task);
+        return true;
+    }
+
+    private void runSafely(Runnable task) {
         try {
             task.run();
         } catch (Throwable e) {
             thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
         }
-        return true;
     }
 
     /** Waits for a task; false if the thread has to terminate. */
     private boolean sleep() {
         asleep.set(true);
         // Checked after the flag is set, so that a task added in between is either seen here or wakes the thread.
-        while (asleep.get() && forces.isEmpty() && works.isEmpty()) {
-            if (closing) {
+        while (asleep.get() && forces.isEmpty() && (isHelperBusy || works.isEmpty())) {
+            if (closing && !isHelperBusy && works.isEmpty()) {
                 return false;
             }
             LockSupport.park(this);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -34,6 +35,40 @@ class SyncThreadTest {
             ready.countDown();
         }
         assertThat(order).containsExactly("force 1", "force 2", "work 1", "work 2", "work 3");
+    }
+
+    @Test
+    void shouldSyncWhileACheckpointRunsAndKeepTheOrderOfWorks() {
+        List<String> order = new CopyOnWriteArrayList<>();
+        CountDownLatch forced = new CountDownLatch(1);
+        try (SyncThread sync = new SyncThread("sync", task -> new Thread(task).start())) {
+            sync.executeAside(() -> {
+                sync.execute(() -> {
+                    order.add("force");
+                    forced.countDown();
+                });
+                await(forced);
+                order.add("checkpoint");
+            });
+            sync.executeLater(() -> order.add("work"));
+        }
+        assertThat(order).containsExactly("force", "checkpoint", "work");
+    }
+
+    @Test
+    void shouldSyncTheJournalsOfSeveralLanesInParallel() {
+        CountDownLatch begun = new CountDownLatch(3);
+        try (SyncThread sync = new SyncThread("sync", task -> new Thread(task).start())) {
+            sync.executeLater(() -> {
+                for (int lane = 0; lane < 3; lane++) {
+                    sync.execute(() -> {
+                        begun.countDown();
+                        await(begun);
+                    });
+                }
+            });
+        }
+        assertThat(begun.getCount()).isZero();
     }
 
     @Test
