@@ -182,7 +182,7 @@ final class SpilledIds {
         try {
             entries.forEach((sequence, date, ids, offset, length) -> index(sequence, ids, offset, length));
         } catch (UncheckedIOException e) {
-            rebuild(e.getCause());
+            rebuild(Objects.requireNonNull(e.getCause()));
             failOn(() ->
                     entries.forEach((sequence, date, ids, offset, length) -> index(sequence, ids, offset, length)));
         }
@@ -226,7 +226,7 @@ final class SpilledIds {
         try {
             work.run();
         } catch (UncheckedIOException e) {
-            throw health.failWith(e.getCause());
+            throw health.failWith(Objects.requireNonNull(e.getCause()));
         }
     }
 

@@ -44,7 +44,6 @@ public final class StoredIds implements MessageIdTable {
     /** A stream with this many messages and no ids keeps an empty file, so that its start need not search the messages for ids. */
     private static final int MARKED_MESSAGES = 1 << 16;
 
-    private final StoreContext context;
     private final StoreHealth health;
     private final StoreProgress progress;
     private final DamageLog damage;
@@ -67,7 +66,7 @@ public final class StoredIds implements MessageIdTable {
 
     public StoredIds(
             StoreContext context, StoreHealth health, StoreProgress progress, DamageLog damage, DiskIndexes indexes) {
-        this.context = context;
+
         this.health = health;
         this.progress = progress;
         this.damage = damage;
