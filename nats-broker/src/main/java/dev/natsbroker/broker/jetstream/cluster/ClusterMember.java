@@ -67,7 +67,8 @@ public final class ClusterMember implements MetaGroup.Listener {
                 group,
                 cluster.livePeers(),
                 cluster.hosting().setup().clock(),
-                cluster.engine().options().uniqueTag());
+                cluster.engine().options().uniqueTag(),
+                cluster.hosting().laneCount());
         this.metaRescue = new MetaRescue(cluster, identity, group, heartbeat);
         this.metaMembership = metaRescue.membership();
         this.metaWatch = new MetaLeaderWatch(cluster, metaMembership);

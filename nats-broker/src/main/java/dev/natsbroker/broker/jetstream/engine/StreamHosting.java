@@ -77,6 +77,10 @@ public final class StreamHosting {
                 new LogScheduler(lane, window, Objects.requireNonNull(backlogs.get(lane))));
     }
 
+    public int laneCount() {
+        return lanes.size();
+    }
+
     /** The context for a store that writes to {@code log}. */
     public FileStoreContext fileContext(CommandLog log) {
         return stores.fileContext(log);

@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param livePeers the servers that are online
  * @param clock the broker's clock
  * @param uniqueTag the prefix of the tag that the servers of a stream must not share, or null
+ * @param lanes the number of lanes of this server, which stands for all
  */
 public record MetaContext(
         Catalog catalog,
         MetaGroup group,
         LivePeers livePeers,
         BrokerClock clock,
-        @Nullable String uniqueTag) {
+        @Nullable String uniqueTag,
+        int lanes) {
 
     /** A placer for a new stream, in {@code cluster} if it fits there. */
     StreamPlacer placer(String account, StreamConfig config, String cluster) {
@@ -31,7 +33,7 @@ public record MetaContext(
     }
 
     private StreamPlacer placer(String account, StreamConfig config, PlacementRequest request) {
-        return new StreamPlacer(catalog, livePeers, uniqueTag, account, config, request);
+        return new StreamPlacer(catalog, livePeers, uniqueTag, lanes, account, config, request);
     }
 
     /** A placer for another assignment in the stream's cluster: messages go to another cluster only on an explicit move request. */

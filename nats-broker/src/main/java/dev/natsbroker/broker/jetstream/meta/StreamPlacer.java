@@ -24,13 +24,14 @@ import org.jspecify.annotations.Nullable;
 /** Finds the assignment for one stream: first its servers, then one of the few groups that they share. Used once, on the control lane. */
 final class StreamPlacer {
 
-    /** A server with this many groups gets no more if the stream fits into an existing one. */
+    /** A server with this many groups, or one for each lane, gets no more if the stream fits into an existing one. */
     private static final int GROUPS_OF_SERVER = 12;
 
     private static final String EXCLUDED = "!jetstream";
 
     private final Catalog catalog;
     private final LivePeers livePeers;
+    private final int lanes;
     private final StreamConfig config;
     private final PlacementRequest request;
     private final ServerLoads loads;
@@ -44,11 +45,13 @@ final class StreamPlacer {
             Catalog catalog,
             LivePeers livePeers,
             @Nullable String uniqueTag,
+            int lanes,
             String account,
             StreamConfig config,
             PlacementRequest request) {
         this.catalog = catalog;
         this.livePeers = livePeers;
+        this.lanes = lanes;
         this.config = config;
         this.request = request;
         this.loads = catalog.loadsWithout(new StreamKey(account, config.name()));
@@ -181,17 +184,21 @@ final class StreamPlacer {
                 change.revision(), group.id(), group.servers().stream().sorted().toList());
     }
 
-    /** A set of servers shares as many groups as it has servers, so that each can lead one. */
+    /** A set of servers shares as many groups as it has servers, so that each can lead one; or as it has lanes, because a group uses one. */
     private GroupRecord groupOf(List<ServerRecord> chosen, CatalogChange change) {
         Map<String, String> stores = new LinkedHashMap<>();
         chosen.forEach(server -> stores.put(server.name(), server.profile().store()));
-        boolean isCrowded = stores.keySet().stream().anyMatch(server -> groupsOf(server) >= GROUPS_OF_SERVER);
+        boolean isCrowded =
+                stores.keySet().stream().anyMatch(server -> groupsOf(server) >= Math.max(GROUPS_OF_SERVER, lanes));
         List<GroupRecord> usable = catalog.groups().values().stream()
                 .filter(group -> group.servers().equals(stores.keySet()) || isCrowded && isAsGood(group, chosen.get(0)))
                 .filter(this::isAlive)
                 .sorted(Comparator.comparing(loads::streamsIn))
                 .toList();
-        if (!usable.isEmpty() && (isCrowded || usable.size() >= chosen.size() || loads.streamsIn(usable.get(0)) == 0)) {
+        if (!usable.isEmpty()
+                && (isCrowded
+                        || usable.size() >= Math.max(chosen.size(), lanes)
+                        || loads.streamsIn(usable.get(0)) == 0)) {
             return usable.get(0);
         }
         String firstLeader = Collections.min(

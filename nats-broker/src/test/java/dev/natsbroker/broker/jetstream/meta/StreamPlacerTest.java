@@ -25,6 +25,8 @@ class StreamPlacerTest {
     private final Catalog catalog = new Catalog();
     private final LivePeers livePeers = new LivePeers(new StoppedPace());
 
+    private int lanes = 1;
+
     private void add(String name, boolean isOnline, String... tags) {
         ServerProfile profile = new ServerProfile("store", "C", List.of(tags), 1_000, 1_000);
         CatalogChange change = CatalogChange.empty(catalog.revision() + 1);
@@ -56,6 +58,7 @@ class StreamPlacerTest {
                         catalog,
                         livePeers,
                         uniqueTag,
+                        lanes,
                         "A",
                         config,
                         new PlacementRequest("C", true, List.of(), Set.of()))
@@ -63,6 +66,16 @@ class StreamPlacerTest {
         change.streams().add(new StreamRecord("A", Instant.EPOCH, config, assignment, null));
         catalog.apply(change);
         return assignment.servers();
+    }
+
+    @Test
+    void shouldGiveServersWithManyLanesAGroupForEach() {
+        List.of("a", "b", "c").forEach(name -> add(name, true));
+        lanes = 16;
+
+        IntStream.range(0, 40).forEach(stream -> place(3, 0, null));
+
+        assertThat(catalog.groups()).hasSize(16);
     }
 
     @Test
