@@ -13,17 +13,24 @@ import java.util.function.Consumer;
  * request gets its response in the iteration that read it.
  */
 final class HostedLane extends Lane {
+    /** After this much work, the host polls its sockets before the next batch. */
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
     private final LaneHost host;
+    private final BrokerClock clock;
     private final AtomicBoolean awake = new AtomicBoolean();
     private final Runnable batch = this::runBatch;
     /** Whether the host's thread is in a task of this lane; accessed by that thread only. */
     private boolean running;
+    /** The time of the batches since the lane last yielded; accessed by the host's thread only. */
+    private long busyNanos;
 
     private volatile boolean closed;
 
     HostedLane(LaneHost host, String name, BrokerClock clock, Consumer<Throwable> onFailure) {
         super(name, clock, onFailure);
         this.host = host;
+        this.clock = clock;
     }
 
     @Override
@@ -38,8 +45,14 @@ final class HostedLane extends Lane {
     }
 
     private void runBatch() {
+        if (busyNanos >= TURN_NANOS) {
+            scheduleBatch();
+            return;
+        }
         awake.set(false);
+        long begun = clock.nanoTime();
         run(this::runTasks);
+        busyNanos += clock.nanoTime() - begun;
         if (isMailboxEmpty()) {
             return;
         }
@@ -54,11 +67,16 @@ final class HostedLane extends Lane {
     @Override
     void wakeLater() {
         if (!awake.getAndSet(true)) {
-            try {
-                host.schedule(batch, 0, TimeUnit.NANOSECONDS);
-            } catch (RejectedExecutionException e) {
-                closed = true; // the host has shut down: the mailbox will never be drained
-            }
+            scheduleBatch();
+        }
+    }
+
+    private void scheduleBatch() {
+        busyNanos = 0;
+        try {
+            host.schedule(batch, 0, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            closed = true; // the host has shut down: the mailbox will never be drained
         }
     }
 

@@ -43,6 +43,9 @@ public final class Timers {
     /** Below this number of canceled timers, purging the heap is not worthwhile. */
     private static final int CANCELLED_MIN = 256;
 
+    /** After this many timers, the thread handles its other work before the next ones. */
+    private static final int TURN = 256;
+
     private static final long DATE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final BrokerClock clock;
@@ -104,11 +107,12 @@ public final class Timers {
         runDue();
     }
 
-    /** Runs the tasks that are due. */
+    /** Runs one turn of the tasks that are due. */
     private void runDue() {
         pendingWakeup = null;
-        for (Timer next = queue.peek(); next != null; next = queue.peek()) {
-            if (next.deadlineNanos - clock.nanoTime() > 0) {
+        for (int done = 0; done < TURN; done++) {
+            Timer next = queue.peek();
+            if (next == null || next.deadlineNanos - clock.nanoTime() > 0) {
                 break;
             }
             queue.poll();

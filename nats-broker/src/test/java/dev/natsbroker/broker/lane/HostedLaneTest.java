@@ -73,6 +73,24 @@ class HostedLaneTest {
     private final List<String> done = new ArrayList<>();
 
     @Test
+    void shouldLetItsHostPollAfterTwoMillisecondsOfWork() {
+        // given
+        List<Integer> polls = new ArrayList<>();
+
+        // when: each task takes a millisecond, and is a batch of its own
+        for (int i = 0; i < 5; i++) {
+            lane.execute(() -> {
+                polls.add(loop.scheduled);
+                clock.advance(Duration.ofMillis(1));
+            });
+            loop.run();
+        }
+
+        // then
+        assertThat(polls).containsExactly(0, 0, 1, 1, 2);
+    }
+
+    @Test
     void shouldRunWhatOthersSendBetweenTheTasksOfItsHost() {
         // given
         lane.execute(() -> lane.atBatchEnd(() -> done.add("end")));

@@ -16,6 +16,7 @@ class TimersTest {
     /** Runs what is to run at once on the test's thread; delayed wake-ups never come, the clock is moved by hand. */
     static final class SameThread implements Timers.Wakeup {
         private final List<Future<?>> wakeups = new ArrayList<>();
+        private Runnable lastScheduled = () -> {};
 
         @Override
         public void execute(Runnable task) {
@@ -26,6 +27,7 @@ class TimersTest {
         public Future<?> schedule(Runnable task, long delay, TimeUnit unit) {
             Future<?> wakeup = new CompletableFuture<>();
             wakeups.add(wakeup);
+            lastScheduled = task;
             return wakeup;
         }
     }
@@ -36,6 +38,21 @@ class TimersTest {
 
     private Timers.Timer after(Duration delay, String name) {
         return timers.after(delay.toNanos(), () -> ran.add(name));
+    }
+
+    @Test
+    void shouldRunManyDueTasksInTurns() {
+        SameThread thread = new SameThread();
+        Timers many = new Timers(clock, thread);
+        for (int i = 0; i < 300; i++) {
+            many.after(1, () -> ran.add("due"));
+        }
+
+        clock.advance(Duration.ofSeconds(1));
+        assertThat(ran).hasSize(256);
+
+        thread.lastScheduled.run();
+        assertThat(ran).hasSize(300);
     }
 
     @Test
