@@ -18,6 +18,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -88,11 +89,9 @@ final class SourceLink extends OriginLink {
         recreated = false;
     }
 
-    /** Whether a header of an old server, without filter, can belong to this source. */
-    boolean isOf(SourceHeader stored) {
-        return stored.index().isEmpty()
-                ? header.strip().equals(stored.stream()) || source.name().equals(stored.stream())
-                : index.equals(stored.index());
+    /** The names of this source in the headers of old servers, which have no filter. */
+    List<String> oldNames() {
+        return List.of(header.strip(), source.name());
     }
 
     @Override

@@ -8,7 +8,11 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Recovers the positions of a stream's sources by reading backward from its end until a message of each source is found. Reads only subjects
@@ -19,18 +23,32 @@ final class SourceScan {
 
     private final StreamContext context;
     private final ReadableStore store;
-    private final List<SourceLink> wanted;
+    /** The sources without a position, by their index. */
+    private final Map<String, SourceLink> wanted = new LinkedHashMap<>();
+
+    /** The sources by the names in headers of old servers. */
+    private final Map<String, List<SourceLink>> byOldName = new HashMap<>();
+
     private final Runnable onEnd;
     private final StoredMessage message = new StoredMessage();
     private final PublishHeaders headers = new PublishHeaders();
     private SubjectFilter filter = SubjectFilter.ALL;
+    /** The number of sources that the filter was built for. */
+    private int filteredSources;
+
     private boolean cancelled;
 
     SourceScan(StreamContext context, List<SourceLink> links, Runnable onEnd) {
         this.context = context;
         this.store = context.store();
-        this.wanted = new ArrayList<>(links);
         this.onEnd = onEnd;
+        for (SourceLink link : links) {
+            wanted.put(link.index(), link);
+            link.oldNames()
+                    .forEach(name -> byOldName
+                            .computeIfAbsent(name, each -> new ArrayList<>(1))
+                            .add(link));
+        }
     }
 
     void cancel() {
@@ -70,22 +88,32 @@ final class SourceScan {
             return;
         }
         SourceHeader found = SourceHeader.parse(headers.text(PublishHeader.STREAM_SOURCE));
-        boolean any = found != null
-                && wanted.removeIf(link -> {
-                    boolean is = link.isOf(found);
-                    if (is) {
-                        link.resume(found);
-                    }
-                    return is;
-                });
-        if (any) {
-            narrow();
+        if (found == null) {
+            return;
+        }
+        if (found.index().isEmpty()) {
+            List<SourceLink> links = Objects.requireNonNullElse(byOldName.remove(found.stream()), List.of());
+            links.forEach(link -> resume(link.index(), found));
+        } else {
+            resume(found.index(), found);
+        }
+    }
+
+    private void resume(String index, SourceHeader found) {
+        SourceLink link = wanted.remove(index);
+        if (link != null) {
+            link.resume(found);
+            // Building the filter visits every wanted source, so it waits until an eighth of them has been found.
+            if (wanted.size() < filteredSources - filteredSources / 8) {
+                narrow();
+            }
         }
     }
 
     private void narrow() {
+        filteredSources = wanted.size();
         List<String> subjects = new ArrayList<>();
-        for (SourceLink link : wanted) {
+        for (SourceLink link : wanted.values()) {
             subjects.addAll(subjectsOf(link.source));
         }
         // A subject transform makes the subjects unpredictable.

@@ -26,6 +26,7 @@ public final class StreamOrigins {
     private final Map<String, SourceLink> sources = new LinkedHashMap<>();
     private final List<SourceScan> scans = new ArrayList<>();
     private final SourcePositions places;
+    private final SourceStarts starts;
     private @Nullable MirrorLink mirror;
 
     /** Creates the origins of a stream; {@code onMirrorCaughtUp} runs when a mirror is close enough to its origin to serve its direct gets. */
@@ -37,6 +38,7 @@ public final class StreamOrigins {
         this.usage = usage;
         this.onMirrorCaughtUp = onMirrorCaughtUp;
         this.places = new SourcePositions(context, sources.values());
+        this.starts = new SourceStarts(context.services().lane().timers());
     }
 
     /** Connects to the origins of the configuration. */
@@ -75,7 +77,8 @@ public final class StreamOrigins {
         if (!added.isEmpty()) {
             places.restore(added);
             places.moved();
-            SourceScan scan = new SourceScan(context, added, () -> added.forEach(SourceLink::connectSoon));
+            SourceScan scan =
+                    new SourceScan(context, added, () -> added.forEach(link -> starts.add(link::connectSoon)));
             scans.add(scan);
             scan.start();
         }
@@ -125,6 +128,7 @@ public final class StreamOrigins {
         places.saveIfDue();
         scans.forEach(SourceScan::cancel);
         scans.clear();
+        starts.cancel();
         MirrorLink link = mirror;
         if (link != null) {
             link.stop(deleted);
