@@ -289,6 +289,7 @@ public final class Consumer implements StreamListener {
 
     @Override
     public void stored(long sequence) {
+        context.cursor.stored(sequence);
         pendingCount.stored(sequence);
     }
 
@@ -389,6 +390,7 @@ public final class Consumer implements StreamListener {
                 newConfig.toBuilder().pauseUntil(old.pauseUntil()).build();
         SubjectFilter oldFilter = context.filter();
         if (context.config(config)) {
+            context.cursor.filterChanged();
             pendingCount.recount();
             context.stream.removeListener(this);
             listen();

@@ -17,6 +17,8 @@ final class Cursor {
     private long position = 1;
     private long[] list = NO_LIST;
     private int listAt;
+    /** Whether nothing matches from the position on. Only an indexed consumer can know: it is told when that ends. */
+    private boolean isDrained;
 
     Cursor(ConsumerContext context) {
         this.context = context;
@@ -30,6 +32,7 @@ final class Cursor {
 
     /** Continues at {@code sequence}, discarding any list. */
     void moveTo(long sequence) {
+        isDrained = false;
         position = sequence;
         list = NO_LIST;
         listAt = 0;
@@ -37,6 +40,7 @@ final class Cursor {
 
     /** Delivers the ascending sequences of {@code wanted}, then continues at {@code then}. */
     void moveTo(long[] wanted, long then) {
+        isDrained = false;
         list = wanted;
         listAt = 0;
         position = wanted.length > 0 ? wanted[0] : then;
@@ -85,6 +89,33 @@ final class Cursor {
             }
             pass(listed);
         }
+        skipUnmatched();
+        long next = search(upTo, into);
+        isDrained = context.isIndexed && position > store.lastSequence();
+        return next;
+    }
+
+    /** Passes the messages of other subjects that were stored since the consumer has run out of its own. */
+    void skipUnmatched() {
+        if (isDrained) {
+            position = Math.max(position, store.lastSequence() + 1);
+        }
+    }
+
+    /** A matching message was appended: a drained consumer need not search for it. */
+    void stored(long sequence) {
+        if (isDrained) {
+            isDrained = false;
+            position = Math.max(position, sequence);
+        }
+    }
+
+    /** The filter has changed, so that other messages may match. */
+    void filterChanged() {
+        isDrained = false;
+    }
+
+    private long search(long upTo, StoredMessage into) {
         SubjectFilter filter = context.filter();
         while (position <= upTo) {
             if (filter.isAll() && store.read(position, into)) {

@@ -145,6 +145,7 @@ final class PushDelivery {
         long idle = now - lastSentNanos;
         if (idle >= interval) {
             if (isOpen()) {
+                context.cursor.skipUnmatched();
                 statuses.heartbeat(
                         target,
                         context.state.deliveredConsumer(),
