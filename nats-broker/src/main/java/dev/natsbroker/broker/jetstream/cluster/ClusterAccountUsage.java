@@ -71,7 +71,7 @@ final class ClusterAccountUsage {
 
     /** A consumer belongs to the tier of its own replicas, which may be fewer than those of its stream. */
     private static void countConsumers(StreamEntry entry, StreamConsumers consumers, Map<Integer, Usage> byReplicas) {
-        for (ConsumerEntry consumer : consumers.snapshot()) {
+        for (ConsumerEntry consumer : consumers.all()) {
             if (!consumer.config().direct()) {
                 int replicas = consumer.config().replicasIn(entry.config());
                 byReplicas.merge(replicas, new Usage(entry.account().name(), replicas, 0, 0, 1), Usage::plus);

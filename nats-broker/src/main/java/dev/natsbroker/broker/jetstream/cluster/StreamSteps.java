@@ -154,7 +154,7 @@ final class StreamSteps {
             ClusterParts.Advisories advisories = cluster.parts().advisories();
             advisories.publishWithSystem(key.account(), ClusterAdvisory.leaderElected(key.name(), null, servers));
             consumers
-                    .snapshot()
+                    .all()
                     .forEach(each -> advisories.publishWithSystem(
                             key.account(), ClusterAdvisory.leaderElected(key.name(), each.name(), servers)));
         }

@@ -41,6 +41,7 @@ public final class StreamConsumers {
     private final Nuid nuid;
     private final AdvisoryPublisher advisories;
     private final Map<String, ConsumerEntry> consumers = new ConcurrentSkipListMap<>(Utf8Order.INSTANCE);
+    private int visible;
     private boolean deleted;
     private boolean hasResigned;
     /** The log position after the last consumer was created or deleted. */
@@ -63,21 +64,14 @@ public final class StreamConsumers {
         return stream;
     }
 
-    /** A snapshot of the consumers, sorted by name. Callable from any thread. */
-    public List<ConsumerEntry> snapshot() {
-        return List.copyOf(consumers.values());
-    }
-
-    /** The consumers sorted by name. */
+    /** A view of the consumers, sorted by name. Callable from any thread. */
     public Collection<ConsumerEntry> all() {
         return consumers.values();
     }
 
     /** The number of consumers visible to clients. */
     public int count() {
-        return (int) consumers.values().stream()
-                .filter(consumer -> !consumer.config().direct())
-                .count();
+        return visible;
     }
 
     /** The consumer with this name; fails if there is none. */
@@ -89,7 +83,7 @@ public final class StreamConsumers {
         return consumer;
     }
 
-    /** The consumer with this name, or null. */
+    /** The consumer with this name, or null. Callable from any thread. */
     public @Nullable ConsumerEntry find(String name) {
         return consumers.get(name);
     }
@@ -101,10 +95,13 @@ public final class StreamConsumers {
 
     /** Takes over recovered consumers; before the stream is used. */
     void adopt(List<ConsumerEntry> recovered) {
-        for (ConsumerEntry consumer : recovered) {
-            consumers.put(consumer.name(), consumer);
-            entry.account().resources().addConsumer();
-        }
+        recovered.forEach(this::register);
+    }
+
+    private void register(ConsumerEntry consumer) {
+        consumers.put(consumer.name(), consumer);
+        visible += consumer.config().direct() ? 0 : 1;
+        entry.account().resources().addConsumer();
     }
 
     /** Creates a consumer that continues from its archived state. */
@@ -123,8 +120,7 @@ public final class StreamConsumers {
                 .context()
                 .consumers()
                 .resume(stream, kept.definition(), kept.state(), kept.store(), () -> idle(name));
-        consumers.put(name, consumer);
-        entry.account().resources().addConsumer();
+        register(consumer);
         consumer.followReplicasOf(stream.config()); // the stream may have been scaled while it did not run
     }
 
@@ -207,7 +203,7 @@ public final class StreamConsumers {
     }
 
     private ConsumerEntry add(String wantedName, ConsumerConfig config) {
-        Collection<ConsumerConfig> others = configs();
+        Collection<ConsumerConfig> others = configsBut(null);
         ConsumerChecks.requirePlace(config, others, stream.config(), entry.account());
         WorkQueueRules.checkNew(config, stream.config(), others);
         ConsumerChecks.requireValidLength(config);
@@ -216,8 +212,7 @@ public final class StreamConsumers {
                 .context()
                 .consumers()
                 .create(stream, config, name, stream.services().clock().now(), () -> idle(name));
-        entry.account().resources().addConsumer();
-        consumers.put(name, consumer);
+        register(consumer);
         changed = Math.max(changed, consumer.position());
         return consumer;
     }
@@ -230,33 +225,31 @@ public final class StreamConsumers {
         return name;
     }
 
-    /** A view, because most checks of a new consumer need only the number of the others. */
-    private Collection<ConsumerConfig> configs() {
+    /** A view, because most checks of a consumer need only the number of the others. */
+    private Collection<ConsumerConfig> configsBut(@Nullable ConsumerEntry one) {
         return new AbstractCollection<>() {
             @Override
             public Iterator<ConsumerConfig> iterator() {
-                return consumers.values().stream().map(ConsumerEntry::config).iterator();
+                return consumers.values().stream()
+                        .filter(consumer -> consumer != one)
+                        .map(ConsumerEntry::config)
+                        .iterator();
             }
 
             @Override
             public int size() {
-                return consumers.size();
+                return consumers.size() - (one == null ? 0 : 1);
             }
         };
-    }
-
-    private List<ConsumerConfig> configsBut(ConsumerEntry one) {
-        return consumers.values().stream()
-                .filter(consumer -> consumer != one)
-                .map(ConsumerEntry::config)
-                .toList();
     }
 
     private ConsumerEntry update(ConsumerEntry consumer, ConsumerConfig requested) {
         ConsumerConfig config = ConsumerUpdateRules.forUpdate(consumer.config(), requested, this::hasInterest);
         if (!config.equals(consumer.config())) {
             WorkQueueRules.checkUpdate(config, stream.config(), configsBut(consumer));
+            boolean wasDirect = consumer.config().direct();
             consumer.update(config);
+            visible += Boolean.compare(wasDirect, consumer.config().direct());
         }
         if (SourcingConsumers.startsAgain(config)) {
             consumer.reset(0);
@@ -292,6 +285,7 @@ public final class StreamConsumers {
             return;
         }
         changed = Math.max(changed, consumer.position());
+        visible -= consumer.config().direct() ? 0 : 1;
         entry.account().resources().removeConsumer();
     }
 
@@ -303,6 +297,7 @@ public final class StreamConsumers {
             stream.usage().release();
             consumers.values().forEach(each -> entry.account().resources().removeConsumer());
             consumers.clear();
+            visible = 0;
         }
     }
 

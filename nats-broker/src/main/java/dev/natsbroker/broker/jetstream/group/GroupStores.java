@@ -414,6 +414,11 @@ final class GroupStores implements BlockLog.Listener {
 
     /** Only that stream stops, unless it has logged a partial change: then none of the batched entries may be committed. */
     @Override
+    public boolean mayHaveOldServer() {
+        return host.servers().stream().anyMatch(context.livePeers()::mayCopyFilesOnly);
+    }
+
+    @Override
     public void damaged(long asset, boolean isInGroup) {
         if (isInGroup) {
             log.abandon();

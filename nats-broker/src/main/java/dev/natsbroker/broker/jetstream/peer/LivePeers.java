@@ -94,6 +94,11 @@ public final class LivePeers {
         return heard != null && heard.heartbeat.replicas() == null;
     }
 
+    /** Like {@link #copiesFilesOnly}, but also true for a server that has not been heard since this one started. */
+    public boolean mayCopyFilesOnly(String server) {
+        return !servers.containsKey(server) || copiesFilesOnly(server);
+    }
+
     /** The server that serves a group, or null. */
     public @Nullable String leaderOf(long group) {
         String leader = null;

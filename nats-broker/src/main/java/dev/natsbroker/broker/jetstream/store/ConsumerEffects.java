@@ -43,14 +43,21 @@ final class ConsumerEffects {
     static final int RUN_MAX = 1 << 16;
 
     private static final int RECORD_LENGTH_MAX = 24;
+    private static final int FIRST_CAPACITY = 64;
+    private static final byte[] NO_BYTES = {};
 
-    private byte[] bytes = new byte[256];
+    private Runnable onFirstRecord = () -> {};
+    private byte[] bytes = NO_BYTES;
     private int length;
     private long time;
     private int runKind;
     private long runFirst;
     private long runCount;
     private boolean runMayFall;
+
+    void onFirstRecord(Runnable listener) {
+        onFirstRecord = listener;
+    }
 
     boolean isEmpty() {
         return length == 0 && runKind == 0;
@@ -85,7 +92,7 @@ final class ConsumerEffects {
             runFirst--;
             runCount++;
         } else {
-            endRun();
+            beforeRecord();
             runKind = kind;
             runFirst = sequence;
             runCount = 1;
@@ -142,10 +149,17 @@ final class ConsumerEffects {
         }
     }
 
-    private void begin(int kind) {
+    private void beforeRecord() {
+        if (isEmpty()) {
+            onFirstRecord.run();
+        }
         endRun();
+    }
+
+    private void begin(int kind) {
+        beforeRecord();
         if (bytes.length - length < RECORD_LENGTH_MAX) {
-            bytes = Arrays.copyOf(bytes, bytes.length * 2);
+            bytes = Arrays.copyOf(bytes, Math.max(FIRST_CAPACITY, bytes.length * 2));
         }
         bytes[length++] = (byte) kind;
     }

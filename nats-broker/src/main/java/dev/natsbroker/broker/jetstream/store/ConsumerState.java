@@ -168,6 +168,11 @@ public final class ConsumerState implements DurableState {
     }
 
     @Override
+    public void onUnlogged(Runnable listener) {
+        effects.onFirstRecord(listener);
+    }
+
+    @Override
     public boolean log(ConsumerStore store) {
         if (effects.isEmpty()) {
             return false;

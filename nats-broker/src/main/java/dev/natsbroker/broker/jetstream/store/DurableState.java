@@ -35,4 +35,7 @@ public interface DurableState {
      * @throws IllegalArgumentException if the bytes are not a valid effect
      */
     void apply(byte[] effect, int offset, int length);
+
+    /** Sets the listener to run whenever {@link #log} gets something to log, so that a checkpoint need not ask every state. */
+    default void onUnlogged(Runnable listener) {}
 }

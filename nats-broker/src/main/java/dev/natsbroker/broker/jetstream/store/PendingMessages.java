@@ -25,6 +25,9 @@ public final class PendingMessages {
     /** A table that has grown beyond this shrinks once it is empty. */
     private static final int KEPT_CAPACITY_MAX = 1 << 16;
 
+    private static final long[] NO_LONGS = {};
+    private static final int[] NO_INTS = {};
+
     private long[] sequences;
     private long[] consumerSequences;
     private long[] times;
@@ -53,23 +56,23 @@ public final class PendingMessages {
 
     private int[] tails = {NONE, NONE};
 
-    /** Creates an empty table. */
+    /** Creates an empty table. It allocates with its first entry: many consumers never have one. */
     public PendingMessages() {
-        allocate(FIRST_CAPACITY);
+        release();
     }
 
-    private void allocate(int capacity) {
-        sequences = new long[capacity];
-        consumerSequences = new long[capacity];
-        times = new long[capacity];
-        dues = new long[capacity];
-        deliveries = new int[capacity];
-        orderPrevious = new int[capacity];
-        orderNext = new int[capacity];
-        placePrevious = new int[capacity];
-        placeNext = new int[capacity];
-        places = new int[capacity];
-        slots = new int[capacity * 2];
+    private void release() {
+        sequences = NO_LONGS;
+        consumerSequences = NO_LONGS;
+        times = NO_LONGS;
+        dues = NO_LONGS;
+        deliveries = NO_INTS;
+        orderPrevious = NO_INTS;
+        orderNext = NO_INTS;
+        placePrevious = NO_INTS;
+        placeNext = NO_INTS;
+        places = NO_INTS;
+        slots = NO_INTS;
     }
 
     /** The number of pending messages. */
@@ -94,6 +97,9 @@ public final class PendingMessages {
 
     /** The entry of a stream sequence, or {@link #NONE}. */
     public int find(long sequence) {
+        if (size == 0) {
+            return NONE;
+        }
         int mask = slots.length - 1;
         for (int slot = home(sequence); ; slot = (slot + 1) & mask) {
             int entry = slots[slot] - 1;
@@ -324,7 +330,7 @@ public final class PendingMessages {
 
     void clear() {
         if (sequences.length > KEPT_CAPACITY_MAX) {
-            allocate(FIRST_CAPACITY);
+            release();
         } else {
             Arrays.fill(slots, 0);
             Arrays.fill(deliveries, 0, limit, 0);
@@ -437,7 +443,7 @@ public final class PendingMessages {
     }
 
     private void grow() {
-        int capacity = sequences.length * 2;
+        int capacity = Math.max(FIRST_CAPACITY, sequences.length * 2);
         sequences = Arrays.copyOf(sequences, capacity);
         consumerSequences = Arrays.copyOf(consumerSequences, capacity);
         times = Arrays.copyOf(times, capacity);

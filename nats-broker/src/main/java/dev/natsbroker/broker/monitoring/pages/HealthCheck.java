@@ -164,10 +164,7 @@ public final class HealthCheck {
             return new Healthz.Problem("STREAM", asset.account(), asset.stream(), "", error);
         }
         StreamConsumers consumers = stream.consumers();
-        boolean isThere = asset.consumer().isEmpty()
-                || consumers != null
-                        && consumers.snapshot().stream()
-                                .anyMatch(consumer -> consumer.name().equals(asset.consumer()));
+        boolean isThere = asset.consumer().isEmpty() || consumers != null && consumers.find(asset.consumer()) != null;
         return isThere ? null : missingConsumer(asset);
     }
 

@@ -90,7 +90,7 @@ class FailedJournalTest {
         server.start();
         StreamEntry stream = server.served().snapshot().get(0);
         ConsumerEntry consumer =
-                Objects.requireNonNull(stream.consumers()).snapshot().get(0);
+                Objects.requireNonNull(stream.consumers()).all().iterator().next();
         return ConsumerView.of(consumer);
     }
 

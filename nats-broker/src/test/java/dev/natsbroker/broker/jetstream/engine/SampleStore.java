@@ -164,7 +164,7 @@ final class SampleStore {
         Map<String, ConsumerView> all = new TreeMap<>();
         for (StreamEntry entry : life.served().snapshot()) {
             Objects.requireNonNull(entry.consumers())
-                    .snapshot()
+                    .all()
                     .forEach(each -> all.put(entry.name() + " " + each.name(), ConsumerView.of(each)));
         }
         return all;

@@ -228,7 +228,7 @@ final class StreamModel {
     }
 
     void lookAtConsumers(StreamEntry found) {
-        for (ConsumerEntry consumer : Objects.requireNonNull(found.consumers()).snapshot()) {
+        for (ConsumerEntry consumer : Objects.requireNonNull(found.consumers()).all()) {
             ConsumerModel model = consumers.get(consumer.name());
             if (model != null && model.phase != Phase.GONE) {
                 model.look(consumer);
@@ -301,7 +301,7 @@ final class StreamModel {
         unsureUpTo = Math.min(unsureUpTo, found.last());
         hasLostMessages |= found.messages().isEmpty() && found.last() > 0; // also those of a refused batch
         Map<String, ConsumerEntry> there = new TreeMap<>();
-        Objects.requireNonNull(present.consumers()).snapshot().stream()
+        Objects.requireNonNull(present.consumers()).all().stream()
                 .filter(each -> !each.name().startsWith("JS_")) // of copies
                 .forEach(each -> there.put(each.name(), each));
         for (ConsumerModel model : List.copyOf(consumers.values())) {

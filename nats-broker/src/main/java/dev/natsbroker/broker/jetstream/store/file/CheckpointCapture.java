@@ -3,7 +3,6 @@ package dev.natsbroker.broker.jetstream.store.file;
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
-import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
 import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.NewFile;
 import dev.natsbroker.broker.jetstream.store.file.lsm.MapSnapshot;
@@ -19,8 +18,6 @@ import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -81,7 +78,7 @@ record CheckpointCapture(
             throw health.failWith(e);
         }
         segmentCapture.capture(work.segments);
-        captureConsumers(work, position);
+        work.consumers = consumers.capture(position);
         captureIndexes(work, position);
         work.noteFile = extras.captureNote();
         if (damage.isDirty()) {
@@ -96,7 +93,8 @@ record CheckpointCapture(
                 consumers.nextId(),
                 segmentCapture.entries(work.segments),
                 missing.encode());
-        work.checkpointFile = new NewFile(context.files().checkpoint(), manifest.encode(context.asset()));
+        work.checkpointFile =
+                new NewFile(context.files().checkpoint(), manifest.encode(context.asset(), work.consumers.hasPacks()));
     }
 
     private void captureIndexes(StoreCheckpoint work, long position) {
@@ -108,19 +106,6 @@ record CheckpointCapture(
             work.indexes.add(() -> index.write(context.asset(), number, position));
         }
         subjects.supersede(number, work.obsolete);
-    }
-
-    private void captureConsumers(StoreCheckpoint work, long position) {
-        work.dirtyConsumers = consumers.takeDirty();
-        for (Consumers.Entry entry : work.dirtyConsumers) {
-            ConsumerFile file = entry.checkpoint(position);
-            work.consumerFiles.add(new NewFile(context.files().consumer(file.name()), file.encode(context.asset())));
-        }
-        work.deletedConsumers = consumers.takeDeleted();
-        work.deletedConsumers.forEach(name -> {
-            Path state = context.files().consumer(name);
-            work.obsoleteConsumers.addAll(List.of(state, context.files().consumerCopy(state)));
-        });
     }
 
     /** The checkpoint was not written: the next one has to capture the same changes. */
@@ -135,7 +120,7 @@ record CheckpointCapture(
             damage.giveBack();
         }
         description.giveBack(work.streamFiles);
-        consumers.giveBack(work.dirtyConsumers, work.deletedConsumers);
+        consumers.giveBack(work.consumers);
         progress.markDirty();
     }
 }

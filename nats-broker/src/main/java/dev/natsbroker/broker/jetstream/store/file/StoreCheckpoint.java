@@ -7,7 +7,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.NewFile;
 import dev.natsbroker.broker.jetstream.store.file.ids.IdCheckpoint;
-import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
+import dev.natsbroker.broker.jetstream.store.file.metadata.ConsumerCheckpoint;
 import dev.natsbroker.broker.jetstream.store.file.segment.SegmentCheckpoint;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreFailedException;
@@ -36,7 +36,7 @@ final class StoreCheckpoint {
     private final StoreHealth health;
 
     final SegmentCheckpoint segments = new SegmentCheckpoint();
-    final List<NewFile> consumerFiles = new ArrayList<>();
+    ConsumerCheckpoint consumers = new ConsumerCheckpoint();
 
     IdCheckpoint ids = new IdCheckpoint();
 
@@ -55,9 +55,6 @@ final class StoreCheckpoint {
     NewFile checkpointFile;
 
     final List<Path> obsolete = new ArrayList<>();
-    final List<Path> obsoleteConsumers = new ArrayList<>();
-    List<Consumers.Entry> dirtyConsumers = List.of();
-    List<String> deletedConsumers = List.of();
 
     @Nullable
     DiskFullException full;
@@ -115,31 +112,16 @@ final class StoreCheckpoint {
             FileFrame.replace(disk, checkpointFile.path(), checkpointFile.bytes());
         }
         disk.syncDirectory(context.files().directory());
-        writeConsumers(disk);
+        // After the stream, so that no consumer is ever ahead of messages that a power loss could undo.
+        consumers.write(context);
         cleanUp(disk);
-    }
-
-    /** Written after the stream, so that no consumer is ever ahead of messages that a power loss could undo. */
-    private void writeConsumers(Disk disk) throws IOException {
-        for (NewFile file : consumerFiles) {
-            FileFrame.replace(disk, file.path(), file.bytes());
-            FileFrame.writeCopy(disk, context.files().consumerCopy(file.path()), file.bytes());
-        }
-        if (!consumerFiles.isEmpty()) {
-            disk.syncDirectory(context.files().consumers());
-        }
     }
 
     private void cleanUp(Disk disk) throws IOException {
         for (Path path : obsolete) {
             disk.delete(path);
         }
-        for (Path path : obsoleteConsumers) {
-            disk.delete(path);
-        }
-        if (!obsoleteConsumers.isEmpty()) {
-            disk.syncDirectory(context.files().consumers());
-        }
+        consumers.deleteObsolete(disk, context.files());
         segments.rewrite(disk, context.files());
     }
 }

@@ -6,9 +6,10 @@ import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.disk.SideBySide;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
-import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
+import dev.natsbroker.broker.jetstream.store.file.format.ConsumerPack;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.Inventory;
+import dev.natsbroker.broker.jetstream.store.file.format.StateFile;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFile;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
 import dev.natsbroker.broker.jetstream.store.file.ids.IdPart;
@@ -105,13 +106,16 @@ public final class StoreExport {
         StreamFile streamFile = new StreamFile(asset, 0, description.get().name(), meta);
         CheckpointFile checkpoint = new CheckpointFile(
                 number, 0, totals.last(), totals.lastTime(), consumers.nextId(), entries, new byte[0]);
+        List<StateFile> consumerFiles = consumers.export();
+        boolean hasPacks = consumerFiles.stream().anyMatch(ConsumerPack.class::isInstance);
         smallFiles.add(new SmallFile(StreamFiles::meta, streamFile::encode));
         smallFiles.add(new SmallFile(StreamFiles::metaCopy, streamFile::encode));
-        smallFiles.add(new SmallFile(StreamFiles::checkpoint, () -> checkpoint.encode(asset)));
+        smallFiles.add(new SmallFile(StreamFiles::checkpoint, () -> checkpoint.encode(asset, hasPacks)));
         captureLost(asset);
         captureIndex(subjects.snapshot(segments::summaries), asset, number);
         captureIndex(extras.ids().exportIndex(), asset, number);
-        return new Inventory(number, captureConsumers(asset), captureIds(asset, number), captureNote(asset), extent());
+        consumerFiles.forEach(file -> captureConsumers(file, asset));
+        return new Inventory(number, consumers.ids(), captureIds(asset, number), captureNote(asset), extent());
     }
 
     private void captureLost(long asset) {
@@ -122,16 +126,9 @@ public final class StoreExport {
         }
     }
 
-    private List<Integer> captureConsumers(long asset) {
-        List<Integer> ids = new ArrayList<>();
-        for (Consumers.Entry entry : consumers.between(1, Integer.MAX_VALUE)) {
-            ConsumerFile file = entry.transfer();
-            byte[] bytes = file.encode(asset);
-            smallFiles.add(new SmallFile(files -> files.consumer(file.name()), () -> bytes));
-            smallFiles.add(new SmallFile(files -> files.consumerCopy(files.consumer(file.name())), () -> bytes));
-            ids.add(file.id());
-        }
-        return ids;
+    private void captureConsumers(StateFile file, long asset) {
+        smallFiles.add(new SmallFile(file::path, () -> file.encode(asset)));
+        smallFiles.add(new SmallFile(files -> files.consumerCopy(file.path(files)), () -> file.encode(asset)));
     }
 
     private void captureIndex(@Nullable MapSnapshot index, long asset, long number) {

@@ -42,8 +42,14 @@ public record CheckpointFile(
             long first, long last, long lastTime, int generation, int length, boolean sealed, boolean indexed) {}
 
     public byte[] encode(long asset) {
-        byte[] bytes =
-                FileFrame.allocate(FileFrame.CHECKPOINT, asset, FIXED + SEGMENT * segments.size() + missing.length);
+        return encode(asset, false);
+    }
+
+    /** @param hasPacks whether the stream has a {@link ConsumerPack} */
+    public byte[] encode(long asset, boolean hasPacks) {
+        int version = hasPacks ? FileFrame.VERSION_WITH_PACKS : FileFrame.VERSION;
+        byte[] bytes = FileFrame.allocate(
+                FileFrame.CHECKPOINT, version, asset, FIXED + SEGMENT * segments.size() + missing.length);
         ByteBuffer body = new FileFrame(FileFrame.CHECKPOINT, asset, bytes).body();
         body.putLong(number).putLong(position).putLong(last).putLong(lastTime);
         body.putInt(nextConsumer).putInt(segments.size());

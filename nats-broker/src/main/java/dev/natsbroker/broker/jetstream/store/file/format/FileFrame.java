@@ -32,13 +32,16 @@ public record FileFrame(byte kind, long asset, byte[] bytes) {
     public static final byte LOST = 7;
     public static final byte DELETIONS = 8;
     public static final byte MANIFEST = 9;
+    static final byte CONSUMER_PACK = 16;
 
     /** Where the body starts. */
     public static final int BODY = 20;
 
     public static final int TRAILER = 4;
-    /** The version that this code writes, and the only one that it reads. */
+    /** The version of all files but the one below. */
     static final int VERSION = 1;
+    /** The version of a checkpoint beside packs of consumers, so that releases that would overlook them refuse the stream. */
+    static final int VERSION_WITH_PACKS = 2;
 
     private static final int MAGIC = 0x5453424E; // "NBST"
     private static final int VERSION_AT = 4;
@@ -49,9 +52,13 @@ public record FileFrame(byte kind, long asset, byte[] bytes) {
 
     /** Allocates a frame for a body of {@code bodyLength} bytes, to be filled and then {@linkplain #seal sealed}. */
     public static byte[] allocate(byte kind, long asset, int bodyLength) {
+        return allocate(kind, VERSION, asset, bodyLength);
+    }
+
+    static byte[] allocate(byte kind, int version, long asset, int bodyLength) {
         byte[] bytes = new byte[BODY + bodyLength + TRAILER];
         Bytes.putInt(bytes, 0, MAGIC);
-        Bytes.putShort(bytes, VERSION_AT, VERSION);
+        Bytes.putShort(bytes, VERSION_AT, version);
         bytes[KIND_AT] = kind;
         Bytes.putLong(bytes, ASSET_AT, asset);
         Bytes.putInt(bytes, LENGTH_AT, bodyLength);
@@ -95,8 +102,9 @@ public record FileFrame(byte kind, long asset, byte[] bytes) {
             throw new DamagedFileException(path + " is damaged: its checksum does not match");
         }
         int version = Bytes.getShort(bytes, VERSION_AT);
-        if (version != VERSION) {
-            throw UnreadableStoreException.version(path, "file", version, VERSION);
+        int newest = kind == CHECKPOINT ? VERSION_WITH_PACKS : VERSION;
+        if (version < VERSION || version > newest) {
+            throw UnreadableStoreException.version(path, "file", version, newest);
         }
         if (bytes[KIND_AT] != kind || Bytes.getInt(bytes, LENGTH_AT) != bytes.length - BODY - TRAILER) {
             throw new DamagedFileException(path + " is another kind of file, or its length does not match its header");

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *                deletions.copy                  backup of the deletions that the newest segment lists
  *                consumers/NAME.state            a consumer: configuration and snapshot
  *                consumers/NAME.copy             its backup
+ *                consumers/NUMBER.pack           up to 128 consumers of a stream that has many
+ *                consumers/NUMBER.packcopy       its backup
  *   streams/.deleted-ID                          a deleted stream that is being removed
  * </pre>
  *
@@ -37,6 +39,8 @@ public record StreamFiles(Path directory) {
     private static final String TRASH = ".deleted-";
     private static final String STATE = ".state";
     private static final String COPY = ".copy";
+    private static final String PACK = ".pack";
+    private static final String PACK_COPY = ".packcopy";
     private static final String REST = ".rest";
     private static final int SEQUENCE_DIGITS = 20;
 
@@ -99,18 +103,30 @@ public record StreamFiles(Path directory) {
         return consumers().resolve(StoreNames.encode(name) + STATE);
     }
 
-    /** The backup of a consumer's file, in case that is damaged. */
-    public Path consumerCopy(Path state) {
-        String name = String.valueOf(state.getFileName());
-        return consumers().resolve(name.substring(0, name.length() - STATE.length()) + COPY);
+    public Path pack(int number) {
+        return consumers().resolve(number + PACK);
     }
 
-    /** The consumer file that a backup belongs to, or null if {@code copy} is not a backup. */
+    /** The backup of a consumer's file or of a pack, in case that is damaged. */
+    public Path consumerCopy(Path original) {
+        return isPack(original) ? withSuffix(original, PACK, PACK_COPY) : withSuffix(original, STATE, COPY);
+    }
+
+    /** The consumer file or pack that a backup belongs to, or null if {@code copy} is not a backup. */
     public @Nullable Path consumerOfCopy(Path copy) {
-        String name = String.valueOf(copy.getFileName());
-        return name.endsWith(COPY)
-                ? consumers().resolve(name.substring(0, name.length() - COPY.length()) + STATE)
-                : null;
+        if (copy.toString().endsWith(PACK_COPY)) {
+            return withSuffix(copy, PACK_COPY, PACK);
+        }
+        return copy.toString().endsWith(COPY) ? withSuffix(copy, COPY, STATE) : null;
+    }
+
+    private Path withSuffix(Path path, String old, String suffix) {
+        String name = String.valueOf(path.getFileName());
+        return consumers().resolve(name.substring(0, name.length() - old.length()) + suffix);
+    }
+
+    public static boolean isPack(Path path) {
+        return path.toString().endsWith(PACK);
     }
 
     public static boolean isConsumer(Path path) {

@@ -1,16 +1,13 @@
 package dev.natsbroker.broker.jetstream.store.file.metadata;
 
-import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
 import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
-import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.FoundFiles;
 import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
-import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
-import dev.natsbroker.broker.jetstream.store.file.format.UnreadableStoreException;
+import dev.natsbroker.broker.jetstream.store.file.format.StateFile;
 import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
@@ -18,16 +15,16 @@ import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +37,8 @@ public final class Consumers {
         private final DurableState state;
         private byte[] meta;
         private long position;
-        private boolean dirty = true;
+        private boolean dirty;
+        private boolean mayHaveUnlogged;
         private boolean deleted;
 
         private Entry(int id, String name, byte[] meta, DurableState state) {
@@ -86,14 +84,22 @@ public final class Consumers {
             return id;
         }
 
-        /** Its file for a checkpoint at this log position. */
-        public ConsumerFile checkpoint(long covered) {
-            return new ConsumerFile(id, covered, name, meta, state.snapshot());
+        /** Its file for a checkpoint at this log position. An unchanged neighbor in a pack may come from a later, interrupted one. */
+        private ConsumerFile checkpoint(long covered) {
+            dirty = false;
+            return new ConsumerFile(id, Math.max(covered, position), name, meta, state.snapshot());
         }
 
         /** Its file for another store. */
         public ConsumerFile transfer() {
             return new ConsumerFile(id, 0, name, meta, state.transferSnapshot());
+        }
+
+        private void markUnlogged() {
+            if (!mayHaveUnlogged && !deleted) {
+                mayHaveUnlogged = true;
+                unlogged.add(this);
+            }
         }
 
         private void ensureChangeable() {
@@ -111,9 +117,10 @@ public final class Consumers {
     private final DamageLog damage;
     private final MissingData missing;
     private final ConsumerStates states;
-    private final Map<Integer, Entry> byId = new LinkedHashMap<>();
+    private final NavigableMap<Integer, Entry> byId = new TreeMap<>();
     private final Map<String, Entry> byName = new HashMap<>();
-    private final TreeSet<String> deletedNames = new TreeSet<>();
+    private final Set<Entry> unlogged = new LinkedHashSet<>();
+    private final ConsumerLayout layout;
     private int nextId = 1;
 
     public Consumers(
@@ -131,6 +138,7 @@ public final class Consumers {
         this.damage = damage;
         this.missing = missing;
         this.states = states;
+        this.layout = new ConsumerLayout(context.log(), byId.navigableKeySet());
     }
 
     public ConsumerStore create(String name, byte[] meta, DurableState state) {
@@ -139,9 +147,10 @@ public final class Consumers {
             throw new IllegalArgumentException("There is a consumer " + name + " already");
         }
         Entry entry = new Entry(nextId, name, meta.clone(), state);
-        entry.position = entries.consumerCreate(entry.id, name, meta, state.snapshot());
+        long position = entries.consumerCreate(entry.id, name, meta, state.snapshot());
         add(entry);
-        progress.markDirty();
+        changed(entry, position);
+        entry.markUnlogged();
         return entry;
     }
 
@@ -153,19 +162,28 @@ public final class Consumers {
         nextId = Math.max(nextId, entry.id + 1);
         byId.put(entry.id, entry);
         byName.put(entry.name, entry);
+        entry.state.onUnlogged(entry::markUnlogged);
     }
 
     private void changed(Entry entry, long position) {
         entry.position = position;
-        entry.dirty = true;
+        markDirty(entry);
         progress.markDirty();
+    }
+
+    private void markDirty(Entry entry) {
+        if (!entry.dirty) {
+            entry.dirty = true;
+            layout.changed(entry.id);
+        }
     }
 
     private void remove(Entry entry) {
         entry.deleted = true;
         byId.remove(entry.id);
         byName.remove(entry.name, entry);
-        deletedNames.add(entry.name);
+        unlogged.remove(entry);
+        layout.removed(entry.id, entry.name);
     }
 
     public int nextId() {
@@ -190,12 +208,13 @@ public final class Consumers {
         }
     }
 
-    /** The consumers with ids in a range, in ascending order. */
-    public List<Entry> between(long from, long to) {
-        return byId.values().stream()
-                .filter(entry -> entry.id >= from && entry.id <= to)
-                .sorted(Comparator.comparingInt(entry -> entry.id))
-                .toList();
+    /** A view of the consumers with ids in a range, in ascending order. */
+    public Collection<Entry> between(long from, long to) {
+        long first = Math.max(from, 0);
+        long last = Math.min(to, Integer.MAX_VALUE);
+        return first > last
+                ? List.of()
+                : byId.subMap((int) first, true, (int) last, true).values();
     }
 
     /** Removes consumers by their ids without logging that. */
@@ -206,13 +225,18 @@ public final class Consumers {
                 .forEach(this::remove);
     }
 
-    /** Adds a consumer from a file or from another replica. */
-    public Entry restore(ConsumerFile file) {
+    /** Adds a consumer from another replica. */
+    public void restore(ConsumerFile file) {
+        Entry entry = entryOf(file);
+        add(entry);
+        markDirty(entry);
+    }
+
+    private Entry entryOf(ConsumerFile file) {
         DurableState state = states.newState(file.name(), file.meta());
         state.restore(file.snapshot());
         Entry entry = new Entry(file.id(), file.name(), file.meta(), state);
         entry.position = file.position();
-        add(entry);
         return entry;
     }
 
@@ -232,77 +256,58 @@ public final class Consumers {
 
     /** Logs the consumers' pending changes: a snapshot must not be ahead of the journal. */
     public void logAll() {
-        List.copyOf(byId.values()).forEach(entry -> entry.state.log(entry));
-    }
-
-    /** The entries that have changed since the last call. */
-    public List<Entry> takeDirty() {
-        List<Entry> dirty = new ArrayList<>();
-        for (Entry entry : byId.values()) {
-            if (entry.dirty) {
-                entry.dirty = false;
-                dirty.add(entry);
-            }
+        for (Entry entry : List.copyOf(unlogged)) {
+            entry.state.log(entry);
+            entry.mayHaveUnlogged = false;
+            unlogged.remove(entry);
         }
-        return dirty;
     }
 
-    /** The names of deleted consumers whose files can be removed, because no current consumer has the same name. */
-    public List<String> takeDeleted() {
-        deletedNames.removeIf(byName::containsKey);
-        List<String> names = List.copyOf(deletedNames);
-        deletedNames.clear();
-        return names;
+    /** Captures the files that have changed since the last call, for a checkpoint at this log position. */
+    public ConsumerCheckpoint capture(long position) {
+        return layout.capture(id -> Objects.requireNonNull(byId.get(id)).checkpoint(position));
     }
 
-    public void giveBack(List<Entry> dirty, List<String> deleted) {
-        dirty.forEach(entry -> entry.dirty = true);
-        deletedNames.addAll(deleted);
+    /** The checkpoint was not written: the next one has to capture the same changes. */
+    public void giveBack(ConsumerCheckpoint checkpoint) {
+        layout.giveBack(checkpoint);
     }
 
-    /** Reads the consumers' files when the stream is opened, falling back to the backup if a file is missing or damaged. */
+    /** The files of all consumers, for another store. */
+    public List<StateFile> export() {
+        return layout.arrange(byId.values().stream().map(Entry::transfer).toList());
+    }
+
+    /** Reads the consumers' files when the stream is opened. */
     public void load(FoundFiles found) throws IOException {
-        Set<Path> states = new TreeSet<>();
-        for (Path path : found.consumers()) {
-            Path state = StreamFiles.isConsumer(path) ? path : context.files().consumerOfCopy(path);
-            if (state != null) {
-                states.add(state);
-            }
-        }
-        for (Path state : states) {
-            String problem = load(state, false);
-            if (problem != null) {
-                loadCopy(state, problem);
-            }
-        }
+        new ConsumerLoader(context, damage, this::loaded).load(found);
     }
 
-    private void loadCopy(Path state, String problem) throws IOException {
-        Disk disk = context.disk();
-        Path copy = context.files().consumerCopy(state);
-        boolean wasThere = disk.exists(state);
-        FileFrame.putAside(disk, state);
-        if (disk.exists(copy) && load(copy, true) == null) {
-            damage.mended("A consumer is read from " + copy + ": " + problem);
-        } else if (wasThere) {
-            damage.report(
-                    "A consumer is lost, its file is kept with the suffix .damaged: " + problem + " (" + state + ")");
+    private void loaded(ConsumerFile file, boolean isPacked, boolean isCopy) {
+        Entry entry = entryOf(file);
+        layout.found(file, isPacked);
+        Entry other = find(entry.name);
+        if (other == null) {
+            add(entry);
         } else {
-            disk.delete(copy); // the power failed before the consumer's first checkpoint was complete
+            keepNewer(entry, other);
+        }
+        if (isCopy && !entry.deleted) {
+            changed(entry, entry.position);
         }
     }
 
-    /** Loads one file; returns why it cannot be read, or null. */
-    private @Nullable String load(Path path, boolean isCopy) {
-        try {
-            restore(ConsumerFile.read(context.disk(), path, context.asset())).dirty = isCopy;
-            if (isCopy) {
-                progress.markDirty();
-            }
-            return null;
-        } catch (IOException | IllegalArgumentException | UnreadableStoreException e) {
-            return String.valueOf(e.getMessage());
+    /** An interrupted checkpoint has left a name in two files: the consumer was moving into its pack, or was created again. */
+    private void keepNewer(Entry found, Entry other) {
+        boolean isNewer = found.id == other.id ? found.position > other.position : found.id > other.id;
+        if (isNewer) {
+            remove(other);
+            add(found);
+        } else {
+            found.deleted = true;
+            layout.removed(found.id, found.name);
         }
+        progress.markDirty();
     }
 
     /** Replays a journal entry, unless the consumer's state already contains it. */
@@ -316,9 +321,7 @@ public final class Consumers {
                 replayCreate(id, bytes, offset, length, position);
             }
         } else if (entry != null && position > entry.position && !missing.lacks(RepairPart.CONSUMERS, id)) {
-            entry.position = position;
-            entry.dirty = true;
-            progress.markDirty();
+            changed(entry, position);
             try {
                 replayChange(entry, type, bytes, offset + 4, length - 4);
             } catch (IllegalArgumentException e) {
@@ -350,9 +353,8 @@ public final class Consumers {
         DurableState state = states.newState(name, meta);
         state.restore(Arrays.copyOfRange(bytes, snapshotAt, offset + length));
         Entry entry = new Entry(id, name, meta, state);
-        entry.position = position;
         add(entry);
-        progress.markDirty();
+        changed(entry, position);
     }
 
     private void replayChange(Entry entry, byte type, byte[] bytes, int offset, int length) {
