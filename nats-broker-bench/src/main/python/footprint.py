@@ -1,5 +1,6 @@
 """Measures the startup time and memory of this server. Each round has a new server; the results are medians, with their range."""
 import argparse
+import json
 import statistics
 import sys
 import time
@@ -38,10 +39,17 @@ class Scenarios:
         time.sleep(IDLE_SECONDS * min(self.scale, 1))
         return server.resident_mib()
 
-    def _with_stream(self, messages, subjects):
+    def _stream_figures(self, messages, options=""):
+        """Fills a stream, kills the server, and starts it again."""
         server = self._started("-js", "-sd", self.workspace.new_folder())
-        self.generator.run([server], f"jspub --window 512 --size 128 --msgs {messages} --subjects {subjects} --seconds {TIMEOUT_SECONDS}")
-        return server
+        self.generator.run([server], f"jspub --window 512 --size 128 --msgs {messages} {options} --seconds {TIMEOUT_SECONDS}")
+        figures = {"processor, s": server.cpu_seconds(), "resident, MiB": server.resident_mib()}
+        server.kill()
+        figures["restart, s"] = server.start()
+        stored = Client(server).request("$JS.API.STREAM.INFO.BENCH").get("state", {}).get("messages")
+        if stored != messages:
+            raise Failure(f"the stream has {stored} of {messages} messages after the restart")
+        return figures
 
     def start(self):
         return self._start_figures(self._server())
@@ -67,14 +75,7 @@ class Scenarios:
         return {"each, KiB": result["kb_per_conn"]}
 
     def recovery(self):
-        messages = self._scaled(10_000_000)
-        server = self._with_stream(messages, 1)
-        server.kill()
-        figures = self._start_figures(server)
-        stored = Client(server).request("$JS.API.STREAM.INFO.BENCH").get("state", {}).get("messages")
-        if stored != messages:
-            raise Failure(f"the stream has {stored} of {messages} messages after the restart")
-        return figures
+        return self._stream_figures(self._scaled(10_000_000))
 
     def accounts(self):
         lines = ['SERVICE { exports: [{service: "help"}] }']
@@ -83,8 +84,25 @@ class Scenarios:
         return self._start_figures(self._server(configuration="accounts {\n" + "\n".join(lines) + "\n}"))
 
     def subjects(self):
-        count = self._scaled(1_000_000)
-        return {"resident, MiB": self._idle_mib(self._with_stream(count, count))}
+        count = self._scaled(10_000_000)
+        return self._stream_figures(count, f"--subjects {count}")
+
+    def ids(self):
+        return self._stream_figures(self._scaled(5_000_000), "--dedupe")
+
+    def consumers(self):
+        """Durable consumers with a filter each, and ten messages for each."""
+        count = self._scaled(20_000)
+        server = self._started("-js", "-sd", self.workspace.new_folder())
+        client = Client(server)
+        requests = [("STREAM.CREATE.BENCH", {"name": "BENCH", "subjects": ["bench.>"], "max_consumers": count})]
+        requests += [(f"CONSUMER.CREATE.BENCH.c{i}", {"stream_name": "BENCH", "config": {"durable_name": f"c{i}", "filter_subject": f"bench.x.{i}"}})
+                     for i in range(count)]
+        for subject, body in requests:
+            if "error" in (answer := client.request(f"$JS.API.{subject}", json.dumps(body))):
+                raise Failure(f"{subject}: {answer['error']}")
+        self.generator.run([server], f"jspub --window 512 --size 128 --msgs {10 * count} --subjects {count} --seconds {TIMEOUT_SECONDS}")
+        return {"processor, s": server.cpu_seconds(), "resident, MiB": server.resident_mib()}
 
     def interest(self):
         """The time from the INFO of a second server until it knows the subscriptions of the first."""
@@ -109,6 +127,7 @@ def main():
     executable, *arguments = sys.argv[1:]
     parser = argparse.ArgumentParser(prog="run.sh footprint", description=__doc__)
     parser.add_argument("rounds", type=int, nargs="?", default=7)
+    parser.add_argument("--server", default=executable, help="another executable to measure, such as nats-server")
     add_selection(parser)
     options = parser.parse_args(arguments)
     names = selected(parser, options, NAMES)
@@ -119,7 +138,7 @@ def main():
             rounds = []
             for _ in range(options.rounds):
                 with Workspace() as workspace:
-                    rounds.append(getattr(Scenarios(executable, workspace, generator, options.scale), name)())
+                    rounds.append(getattr(Scenarios(options.server, workspace, generator, options.scale), name)())
             for figure in rounds[0]:
                 values = [each[figure] for each in rounds]
                 print(f"{name:<13}{figure:<19}{statistics.median(values):>9.2f}   ({min(values):.2f} to {max(values):.2f})", flush=True)

@@ -114,8 +114,8 @@ class Client:
         self.socket.sendall(commands + b"PING\r\n")
         self._read_until(b"PONG")
 
-    def request(self, subject):
-        self.socket.sendall(f"PUB {subject} _INBOX.bench 0\r\n\r\n".encode())
+    def request(self, subject, body=""):
+        self.socket.sendall(f"PUB {subject} _INBOX.bench {len(body)}\r\n{body}\r\n".encode())
         size = int(self._read_until(b"MSG ").split()[-1])
         return json.loads(self.input.read(size + 2))
 
