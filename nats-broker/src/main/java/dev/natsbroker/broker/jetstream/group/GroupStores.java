@@ -412,12 +412,12 @@ final class GroupStores implements BlockLog.Listener {
         attached.commits().durable(position);
     }
 
-    /** Only that stream stops, unless it has logged a partial change: then none of the batched entries may be committed. */
     @Override
     public boolean mayHaveOldServer() {
         return host.servers().stream().anyMatch(context.livePeers()::mayCopyFilesOnly);
     }
 
+    /** Only that stream stops, unless it has logged a partial change: then none of the batched entries may be committed. */
     @Override
     public void damaged(long asset, boolean isInGroup) {
         if (isInGroup) {
