@@ -4,10 +4,6 @@ import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeFormatterBuilder;
-import java.time.temporal.ChronoField;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
@@ -37,12 +33,6 @@ import tools.jackson.databind.ser.std.StdSerializer;
  * <p>Separate from the monitoring pages because this class loads the JSON library, which is deferred until the first request.
  */
 public final class GoJson {
-    private static final DateTimeFormatter RFC_3339_NANO = new DateTimeFormatterBuilder()
-            .appendPattern("uuuu-MM-dd'T'HH:mm:ss")
-            .appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, true)
-            .appendLiteral('Z')
-            .toFormatter()
-            .withZone(ZoneOffset.UTC);
 
     private static final JsonFactory STREAMING = factory();
 
@@ -102,7 +92,7 @@ public final class GoJson {
 
     /** A time in RFC 3339 with up to nine fractional digits, in UTC. */
     public static String text(Instant time) {
-        return RFC_3339_NANO.format(time);
+        return Rfc3339.format(time);
     }
 
     private static JsonFactory factory() {

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -175,7 +176,7 @@ public final class JsonType<V extends @Nullable Object> {
         return new JsonType<>(
                 (json, map) -> {
                     json.writeStartObject();
-                    new TreeMap<>(map).forEach((key, each) -> {
+                    sorted(map).forEach((key, each) -> {
                         json.writeName(key);
                         value.write(json, each);
                     });
@@ -185,6 +186,12 @@ public final class JsonType<V extends @Nullable Object> {
                 Map::isEmpty,
                 NullRule.CLEAR,
                 Map::of);
+    }
+
+    private static <V> Map<String, V> sorted(Map<String, V> map) {
+        return map.size() < 2 || map instanceof SortedMap<String, V> known && known.comparator() == null
+                ? map
+                : new TreeMap<>(map);
     }
 
     void write(JsonGenerator json, V value) {

@@ -18,8 +18,13 @@ final class AckReply {
     private static final int V2_TOKENS = 11;
     private static final byte[] START = AsciiBuffer.of("$JS.ACK.");
 
-    private final byte[] prefix;
-    private final AsciiBuffer text = new AsciiBuffer(128);
+    private final String stream;
+    private final String consumer;
+    private final @Nullable String v2Scope;
+    private final AsciiBuffer text = new AsciiBuffer();
+
+    /** The length of the constant part, which stays in {@link #text}; 0 before the first subject. */
+    private int prefixLength;
 
     long deliveries;
     long streamSequence;
@@ -31,13 +36,20 @@ final class AckReply {
      * @param v2Scope the domain (or {@code _}) and the account hash for v2 subjects; null for v1
      */
     AckReply(String stream, String consumer, @Nullable String v2Scope) {
-        prefix = AsciiBuffer.of("$JS.ACK." + (v2Scope == null ? "" : v2Scope + ".") + stream + "." + consumer + ".");
+        this.stream = stream;
+        this.consumer = consumer;
+        this.v2Scope = v2Scope;
     }
 
     /** Writes the subject into {@link #bytes}. */
     void write(long deliveryCount, long sequence, long consumerSeq, long timeNanos, long pending) {
-        text.clear()
-                .put(prefix)
+        if (prefixLength == 0) {
+            prefixLength = text.put(START)
+                    .put(v2Scope == null ? "" : v2Scope + '.')
+                    .put(stream + '.' + consumer + '.')
+                    .length();
+        }
+        text.truncate(prefixLength)
                 .put(deliveryCount)
                 .put('.')
                 .put(sequence)

@@ -4,14 +4,12 @@ import dev.natsbroker.broker.message.Digits;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A growable ASCII string, held in its wire format. Reused; owned by one thread. */
+/** A growable ASCII string, held in its wire format. Allocates on first use, because a stream may have many idle consumers. Owned by one thread. */
 final class AsciiBuffer {
-    private byte[] bytes;
-    private int length;
+    private static final byte[] NO_BYTES = {};
 
-    AsciiBuffer(int capacity) {
-        bytes = new byte[capacity];
-    }
+    private byte[] bytes = NO_BYTES;
+    private int length;
 
     static byte[] of(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
@@ -26,7 +24,12 @@ final class AsciiBuffer {
     }
 
     AsciiBuffer clear() {
-        length = 0;
+        return truncate(0);
+    }
+
+    /** Keeps only the first {@code kept} bytes. */
+    AsciiBuffer truncate(int kept) {
+        length = kept;
         return this;
     }
 

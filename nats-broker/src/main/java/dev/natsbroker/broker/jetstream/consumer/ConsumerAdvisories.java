@@ -4,8 +4,11 @@ import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.events.ConsumerPaused;
+import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.json.GoTime;
 import java.time.Instant;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -20,75 +23,57 @@ final class ConsumerAdvisories {
         }
     }
 
-    /** The subject of one kind of advisory. */
-    private final class Topic {
-        private final String subject;
-        private final byte[] bytes;
+    /** The kinds of advisories that have no type of their own. */
+    private enum Topic {
+        NAKED(SUBJECT + "MSG_NAKED", Advisory.TYPE_PREFIX + "nak"),
+        TERMINATED(SUBJECT + "MSG_TERMINATED", Advisory.TYPE_PREFIX + "terminated"),
+        MAX_DELIVERIES(SUBJECT + "MAX_DELIVERIES", Advisory.TYPE_PREFIX + "max_deliver"),
+        ACKNOWLEDGED("$JS.EVENT.METRIC.CONSUMER.ACK", "io.nats.jetstream.metric.v1.consumer_ack"),
+        PINNED(SUBJECT + "PINNED", Advisory.TYPE_PREFIX + "consumer_group_pinned"),
+        UNPINNED(SUBJECT + "UNPINNED", Advisory.TYPE_PREFIX + "consumer_group_unpinned");
+
+        private final String subjectPrefix;
         private final String type;
 
         Topic(String subjectPrefix, String type) {
-            this.subject = subjectPrefix + '.' + context.streamName + '.' + context.name;
-            this.bytes = AsciiBuffer.of(subject);
+            this.subjectPrefix = subjectPrefix;
             this.type = type;
-        }
-
-        boolean isWanted() {
-            return context.host.publisher().hasInterest(bytes, 0, bytes.length);
-        }
-
-        void publish(Consumer<JsonGenerator> fields) {
-            publisher.publish(new Event(subject, type, fields));
         }
     }
 
     private static final String SUBJECT = Advisory.PREFIX + "CONSUMER.";
 
     private final ConsumerContext context;
-    private final AdvisoryPublisher publisher;
-    private final Topic naked;
-    private final Topic terminated;
-    private final Topic maxDeliveries;
-    private final Topic acknowledged;
+    /** The subjects that were looked up, so that a nak without a subscriber allocates nothing. */
+    private @Nullable Map<Topic, byte[]> subjects;
 
-    @SuppressWarnings("this-escape") // the topics only keep the reference
     ConsumerAdvisories(ConsumerContext context) {
         this.context = context;
-        this.publisher = new AdvisoryPublisher(
-                context.host.publisher(),
-                context.host.outbound(),
-                context.clock,
-                context.nuid::next,
-                context.host.domain());
-        this.naked = new Topic(SUBJECT + "MSG_NAKED", Advisory.TYPE_PREFIX + "nak");
-        this.terminated = new Topic(SUBJECT + "MSG_TERMINATED", Advisory.TYPE_PREFIX + "terminated");
-        this.maxDeliveries = new Topic(SUBJECT + "MAX_DELIVERIES", Advisory.TYPE_PREFIX + "max_deliver");
-        this.acknowledged = new Topic("$JS.EVENT.METRIC.CONSUMER.ACK", "io.nats.jetstream.metric.v1.consumer_ack");
     }
 
     void created() {
-        publisher.publish(AssetAction.ofConsumer(context.streamName, context.name, AssetAction.Action.CREATE));
+        publish(AssetAction.ofConsumer(context.streamName, context.name, AssetAction.Action.CREATE));
     }
 
     void deleted() {
-        publisher.publish(AssetAction.ofConsumer(context.streamName, context.name, AssetAction.Action.DELETE));
+        publish(AssetAction.ofConsumer(context.streamName, context.name, AssetAction.Action.DELETE));
     }
 
     /** Publishes the pause advisory with the new deadline, or null for none. */
     void paused(@Nullable Instant until) {
         boolean isPaused = until != null && context.clock.now().isBefore(until);
-        publisher.publish(
-                new ConsumerPaused(context.streamName, context.name, isPaused, until == null ? GoTime.ZERO : until));
+        publish(new ConsumerPaused(context.streamName, context.name, isPaused, until == null ? GoTime.ZERO : until));
     }
 
     void pinned(String group, String pin) {
-        new Topic(SUBJECT + "PINNED", Advisory.TYPE_PREFIX + "consumer_group_pinned").publish(json -> {
+        publish(Topic.PINNED, json -> {
             writeGroup(json, group);
             json.writeStringProperty("pinned_id", pin);
         });
     }
 
     void unpinned(String group, String reason) {
-        new Topic(SUBJECT + "UNPINNED", Advisory.TYPE_PREFIX + "consumer_group_unpinned").publish(json -> {
+        publish(Topic.UNPINNED, json -> {
             writeGroup(json, group);
             json.writeStringProperty("reason", reason);
         });
@@ -101,14 +86,14 @@ final class ConsumerAdvisories {
     }
 
     void naked(long consumerSequence, long sequence, long deliveries) {
-        if (naked.isWanted()) {
-            naked.publish(json -> writeMessage(json, consumerSequence, sequence, deliveries));
+        if (isWanted(Topic.NAKED)) {
+            publish(Topic.NAKED, json -> writeMessage(json, consumerSequence, sequence, deliveries));
         }
     }
 
     void terminated(long consumerSequence, long sequence, long deliveries, String reason) {
-        if (terminated.isWanted()) {
-            terminated.publish(json -> {
+        if (isWanted(Topic.TERMINATED)) {
+            publish(Topic.TERMINATED, json -> {
                 writeMessage(json, consumerSequence, sequence, deliveries);
                 if (!reason.isEmpty()) {
                     json.writeStringProperty("reason", reason);
@@ -118,8 +103,8 @@ final class ConsumerAdvisories {
     }
 
     void maxDeliveries(long sequence, long deliveries) {
-        if (maxDeliveries.isWanted()) {
-            maxDeliveries.publish(json -> {
+        if (isWanted(Topic.MAX_DELIVERIES)) {
+            publish(Topic.MAX_DELIVERIES, json -> {
                 writeNames(json);
                 json.writeNumberProperty("stream_seq", sequence);
                 json.writeNumberProperty("deliveries", deliveries);
@@ -129,8 +114,8 @@ final class ConsumerAdvisories {
 
     /** Publishes the metric of a sampled ack, received {@code ackNanos} after the delivery. */
     void acknowledged(long consumerSequence, long sequence, long ackNanos, long deliveries) {
-        if (acknowledged.isWanted()) {
-            acknowledged.publish(json -> {
+        if (isWanted(Topic.ACKNOWLEDGED)) {
+            publish(Topic.ACKNOWLEDGED, json -> {
                 writeNames(json);
                 json.writeNumberProperty("consumer_seq", consumerSequence);
                 json.writeNumberProperty("stream_seq", sequence);
@@ -150,5 +135,30 @@ final class ConsumerAdvisories {
     private void writeNames(JsonGenerator json) {
         json.writeStringProperty("stream", context.streamName);
         json.writeStringProperty("consumer", context.name);
+    }
+
+    private boolean isWanted(Topic topic) {
+        Map<Topic, byte[]> known = subjects == null ? new EnumMap<>(Topic.class) : subjects;
+        subjects = known;
+        byte[] subject = known.get(topic);
+        if (subject == null) {
+            subject = AsciiBuffer.of(subjectOf(topic));
+            known.put(topic, subject);
+        }
+        return context.host.publisher().hasInterest(subject, 0, subject.length);
+    }
+
+    private String subjectOf(Topic topic) {
+        return topic.subjectPrefix + '.' + context.streamName + '.' + context.name;
+    }
+
+    private void publish(Topic topic, Consumer<JsonGenerator> fields) {
+        publish(new Event(subjectOf(topic), topic.type, fields));
+    }
+
+    private void publish(Advisory advisory) {
+        StreamHost host = context.host;
+        new AdvisoryPublisher(host.publisher(), host.outbound(), context.clock, context.nuid::next, host.domain())
+                .publish(advisory);
     }
 }

@@ -84,12 +84,12 @@ final class Delivery {
 
     /** Delivers what can be delivered, up to a limit. */
     End round() {
-        nowNanos = context.clock.nanoTime();
-        epochNanos = context.pendingClock.now(nowNanos);
         boolean isPush = context.config().isPush();
         if (isPush ? !push.isOpen() : requests.isEmpty()) {
             return End.NO_RECEIVER;
         }
+        nowNanos = context.clock.nanoTime();
+        epochNanos = context.pendingClock.now(nowNanos);
         // A paused or partitioned leader must not deliver messages that were acknowledged to its successor.
         if (nowNanos - stalledUntilNanos < 0 || !context.host.claimLease(onPaced)) {
             return End.PACED;

@@ -16,7 +16,7 @@ final class DeliveryWriter {
 
     private final ConsumerContext context;
     private final AckReply ackReply;
-    private final AsciiBuffer added = new AsciiBuffer(64);
+    private final AsciiBuffer added = new AsciiBuffer();
 
     DeliveryWriter(ConsumerContext context, @Nullable String v2Scope) {
         this.context = context;

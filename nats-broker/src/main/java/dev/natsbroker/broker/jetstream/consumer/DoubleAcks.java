@@ -8,11 +8,12 @@ import org.jspecify.annotations.Nullable;
 /** The acks whose senders expect a confirmation. Each gets an empty reply as soon as its state change is durable. Owned by the lane. */
 final class DoubleAcks {
     private static final byte[] NOTHING = {};
+    private static final int[] NO_ENDS = {};
 
     private final ConsumerContext context;
     private final ConsumerStore consumerStore;
     private @Nullable AsciiBuffer replies;
-    private int[] ends = new int[16];
+    private int[] ends = NO_ENDS;
     private int count;
 
     DoubleAcks(ConsumerContext context, ConsumerStore consumerStore) {
@@ -23,12 +24,12 @@ final class DoubleAcks {
     void add(byte[] reply, int offset, int length) {
         AsciiBuffer texts = replies;
         if (texts == null) {
-            texts = new AsciiBuffer(1024);
+            texts = new AsciiBuffer();
             replies = texts;
         }
         texts.put(reply, offset, length);
         if (count == ends.length) {
-            ends = Arrays.copyOf(ends, count * 2);
+            ends = Arrays.copyOf(ends, count * 2 + 1);
         }
         ends[count++] = texts.length();
     }

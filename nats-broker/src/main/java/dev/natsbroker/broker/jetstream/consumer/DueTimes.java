@@ -4,8 +4,11 @@ import java.util.Arrays;
 
 /** An array-based heap of sequences, ordered by due time. Owned by the lane. */
 final class DueTimes {
-    private long[] dues = new long[16];
-    private long[] sequences = new long[16];
+    private static final int FIRST_CAPACITY = 16;
+    private static final long[] NONE = {};
+
+    private long[] dues = NONE;
+    private long[] sequences = NONE;
     private int size;
 
     boolean isEmpty() {
@@ -26,8 +29,8 @@ final class DueTimes {
 
     void add(long due, long sequence) {
         if (size == dues.length) {
-            dues = Arrays.copyOf(dues, size * 2);
-            sequences = Arrays.copyOf(sequences, size * 2);
+            dues = Arrays.copyOf(dues, Math.max(FIRST_CAPACITY, size * 2));
+            sequences = Arrays.copyOf(sequences, dues.length);
         }
         int at = size++;
         while (at > 0 && isBefore(due, sequence, (at - 1) / 2)) {

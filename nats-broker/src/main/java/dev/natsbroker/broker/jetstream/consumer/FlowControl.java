@@ -21,7 +21,7 @@ final class FlowControl {
 
     private final ConsumerContext context;
     private final StatusMessages statuses;
-    private final String subjectPrefix;
+    private final @Nullable String v2Scope;
     private long window = WINDOW_FIRST;
     private long outstanding;
     private long asked;
@@ -31,8 +31,7 @@ final class FlowControl {
     FlowControl(ConsumerContext context, StatusMessages statuses, @Nullable String v2Scope) {
         this.context = context;
         this.statuses = statuses;
-        this.subjectPrefix =
-                "$JS.FC." + (v2Scope == null ? "" : v2Scope + ".") + context.streamName + "." + context.name + ".";
+        this.v2Scope = v2Scope;
     }
 
     /** Whether a message may be delivered. */
@@ -90,7 +89,9 @@ final class FlowControl {
 
     private void ask(byte[] target) {
         asked = outstanding;
-        awaited = AsciiBuffer.of(subjectPrefix + context.nuid.next().substring(0, TOKEN_LENGTH));
+        String scope = v2Scope == null ? "" : v2Scope + '.';
+        String token = context.nuid.next().substring(0, TOKEN_LENGTH);
+        awaited = AsciiBuffer.of("$JS.FC." + scope + context.streamName + '.' + context.name + '.' + token);
         statuses.request(target, awaited, "100 FlowControl Request");
     }
 

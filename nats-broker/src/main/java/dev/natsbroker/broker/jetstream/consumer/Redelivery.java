@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
  * deadline. Times are from {@link PendingClock}. Owned by the lane.
  */
 final class Redelivery {
+    private static final long[] NO_SEQUENCES = {};
     private static final String GONE = "Unacknowledged message was deleted";
     /** Deadlines this close to each other are coalesced. */
     private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -23,7 +24,7 @@ final class Redelivery {
     private final PendingMessages pending;
     private final DueTimes delayed = new DueTimes();
     private final ResettableTimer alarm;
-    private long[] expired = new long[16];
+    private long[] expired = NO_SEQUENCES;
 
     /** @param onQueued is notified when a message is queued for redelivery */
     Redelivery(ConsumerContext context, ConsumerAdvisories advisories, Runnable onQueued) {
@@ -193,7 +194,7 @@ final class Redelivery {
 
     private int addExpired(int count, int entry) {
         if (count == expired.length) {
-            expired = Arrays.copyOf(expired, count * 2);
+            expired = Arrays.copyOf(expired, count * 2 + 1);
         }
         expired[count] = pending.sequence(entry);
         return count + 1;

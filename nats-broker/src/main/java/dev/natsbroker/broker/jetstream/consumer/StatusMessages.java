@@ -15,7 +15,7 @@ final class StatusMessages {
     private static final byte[] STALLED = AsciiBuffer.of("Nats-Consumer-Stalled: ");
 
     private final StreamHost host;
-    private final AsciiBuffer headers = new AsciiBuffer(256);
+    private final AsciiBuffer headers = new AsciiBuffer();
 
     StatusMessages(StreamHost host) {
         this.host = host;

@@ -91,7 +91,9 @@ public record ConsumerConfig(
     public ConsumerConfig {
         backoffNanos = List.copyOf(backoffNanos);
         filterSubjects = List.copyOf(filterSubjects);
-        metadata = Collections.unmodifiableMap(new TreeMap<>(metadata));
+        // Most consumers have only the API level, which needs no tree.
+        metadata =
+                metadata.size() < 2 ? Map.copyOf(metadata) : Collections.unmodifiableSortedMap(new TreeMap<>(metadata));
         priorityGroups = List.copyOf(priorityGroups);
     }
 

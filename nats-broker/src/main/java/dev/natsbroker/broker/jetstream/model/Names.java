@@ -33,6 +33,11 @@ public final class Names {
     }
 
     private static boolean containsNone(String name, String forbidden) {
-        return name.chars().noneMatch(c -> forbidden.indexOf(c) >= 0);
+        for (int i = 0; i < forbidden.length(); i++) {
+            if (name.indexOf(forbidden.charAt(i)) >= 0) {
+                return false;
+            }
+        }
+        return true;
     }
 }

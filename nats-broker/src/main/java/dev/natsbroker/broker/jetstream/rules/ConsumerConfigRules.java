@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 public final class ConsumerConfigRules {
     static final long FLOW_CONTROL_HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final String NAME_RULE = " can not contain '.', '*', '>', '\\', '/'";
     private static final long LEAST_HEARTBEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LEAST_EXPIRES_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -41,15 +42,16 @@ public final class ConsumerConfigRules {
 
     /** The index of the first filter that another one covers, or -1. With many filters this takes some milliseconds. */
     public static int coveredFilter(ConsumerConfig request) {
-        return SubjectSet.of(request.filters()).firstCovered();
+        List<String> filters = request.filters();
+        return filters.size() < 2 ? -1 : SubjectSet.of(filters).firstCovered();
     }
 
     /** Validates a configuration whose {@link #coveredFilter} is already known. */
     public static ConsumerConfig forCreate(
             ConsumerConfig request, StreamConfig stream, boolean isPedantic, ServerLimits limits, int coveredFilter) {
         ConsumerConfig config = ConsumerDefaults.applied(request, stream, isPedantic, limits);
-        checkName(config.name(), "consumer name");
-        checkName(config.durableName(), "consumer durable name");
+        checkName(config.name(), "consumer name" + NAME_RULE);
+        checkName(config.durableName(), "consumer durable name" + NAME_RULE);
         checkReplicas(config, stream);
         checkWaits(config);
         checkAckByFlowControl(config);
@@ -81,8 +83,8 @@ public final class ConsumerConfigRules {
                 .build();
     }
 
-    private static void checkName(String name, String what) {
-        rejectIf(!name.isEmpty() && !Names.isValid(name), what + " can not contain '.', '*', '>', '\\', '/'");
+    private static void checkName(String name, String otherwise) {
+        rejectIf(!name.isEmpty() && !Names.isValid(name), otherwise);
     }
 
     private static void checkReplicas(ConsumerConfig config, StreamConfig stream) {
@@ -95,7 +97,9 @@ public final class ConsumerConfigRules {
     }
 
     private static void checkWaits(ConsumerConfig config) {
-        rejectIf(config.backoffNanos().stream().anyMatch(wait -> wait < 0), JetStreamError.CONSUMER_BACK_OFF_NEGATIVE);
+        for (long wait : config.backoffNanos()) {
+            rejectIf(wait < 0, JetStreamError.CONSUMER_BACK_OFF_NEGATIVE);
+        }
         rejectIf(config.ackWaitNanos() < 0, JetStreamError.CONSUMER_ACK_WAIT_NEGATIVE);
     }
 

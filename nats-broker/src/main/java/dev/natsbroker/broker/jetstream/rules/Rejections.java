@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.rules;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.Names;
+import java.util.Map;
 
 /** Helpers for the most common rejections. */
 final class Rejections {
@@ -37,9 +38,11 @@ final class Rejections {
         }
     }
 
-    static int lengthOf(java.util.Map<String, String> metadata) {
-        return metadata.entrySet().stream()
-                .mapToInt(entry -> Names.lengthOf(entry.getKey()) + Names.lengthOf(entry.getValue()))
-                .sum();
+    static int lengthOf(Map<String, String> metadata) {
+        int length = 0;
+        for (Map.Entry<String, String> entry : metadata.entrySet()) {
+            length += Names.lengthOf(entry.getKey()) + Names.lengthOf(entry.getValue());
+        }
+        return length;
     }
 }

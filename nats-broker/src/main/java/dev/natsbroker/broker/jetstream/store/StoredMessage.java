@@ -5,7 +5,9 @@ package dev.natsbroker.broker.jetstream.store;
  * the store, or task of the lane.
  */
 public final class StoredMessage {
-    private byte[] buffer = new byte[0];
+    private static final byte[] NO_BYTES = {};
+
+    private byte[] buffer = NO_BYTES;
     private long sequence;
     private long timeNanos;
     private int subjectOffset;
