@@ -24,8 +24,12 @@ final class LastFlush {
     }
 
     void start() {
-        outbound.flushAll(context);
-        context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        if (outbound.isDrained(context.channel())) {
+            context.close();
+        } else {
+            outbound.flushAll(context);
+            context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+        }
         lookAgain();
     }
 

@@ -158,6 +158,11 @@ final class OutboundQueue {
         return buffer == null ? 0 : buffer.totalPendingWriteBytes();
     }
 
+    /** Whether the socket has sent everything. */
+    boolean isDrained(Channel channel) {
+        return first == null && socketPendingBytes(channel) == 0;
+    }
+
     /** The bytes that the socket has actually sent over the connection's lifetime. */
     long sentBytes(Channel channel) {
         return handedBytes - socketPendingBytes(channel);

@@ -11,7 +11,7 @@ import java.time.Instant;
  */
 public record Moment(Instant date, long nanoTime) {
     /** Smaller differences do not cause the date to be recomputed. */
-    private static final Duration TOLERANCE = Duration.ofSeconds(1);
+    private static final long TOLERANCE_MILLIS = 1_000;
 
     /** Returns the current moment. */
     public static Moment now(BrokerClock clock) {
@@ -26,6 +26,6 @@ public record Moment(Instant date, long nanoTime) {
     /** The date of this moment according to the wall clock at {@code now}; differs from the recorded date if the clock has jumped since. */
     public Instant dateAt(Moment now) {
         Instant counted = now.date.minus(until(now));
-        return Duration.between(date, counted).abs().compareTo(TOLERANCE) < 0 ? date : counted;
+        return Math.abs(counted.toEpochMilli() - date.toEpochMilli()) < TOLERANCE_MILLIS ? date : counted;
     }
 }

@@ -3,18 +3,20 @@ package dev.natsbroker.broker.transport;
 import dev.natsbroker.broker.link.LoopContext;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import reactor.core.publisher.Mono;
-import reactor.netty.Connection;
+import reactor.netty.NettyPipeline;
 import reactor.netty.tcp.TcpServer;
 
 /**
- * A bound port. Reactor Netty accepts and owns the sockets; the handler that serves them is first in each pipeline and drives the reads,
- * because Reactor Netty's own receiver would disable reading and queue the input.
+ * A bound port. Reactor Netty accepts the sockets, and the acceptor's handlers serve them. Its bridge to reactive streams is removed: it would
+ * disable reading, queue the input, and cost each connection memory.
  */
 public final class SocketListener implements AutoCloseable {
     private static final Duration BIND_TIMEOUT = Duration.ofSeconds(10);
@@ -50,6 +52,7 @@ public final class SocketListener implements AutoCloseable {
 
     /** Binds an operating system socket, see {@link Network#listen}. */
     static Channel open(String host, int port, EventLoops loops, Acceptor acceptor) {
+        Tail tail = new Tail(loops, acceptor);
         TcpServer server = TcpServer.create()
                 .runOn(loops.resources(), loops.preferNative())
                 .bindAddress(() -> new InetSocketAddress(host, port))
@@ -60,15 +63,34 @@ public final class SocketListener implements AutoCloseable {
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
                 .doOnChannelInit(loops.sockets().tracker())
-                .doOnConnection(accepted -> accept(accepted, loops, acceptor))
-                .handle((in, out) -> Mono.never());
+                .doOnChannelInit((observer, channel, remote) ->
+                        channel.pipeline().replace(NettyPipeline.ReactiveBridge, "tail", tail));
         return server.bindNow(BIND_TIMEOUT).channel();
     }
 
-    private static void accept(Connection accepted, EventLoops loops, Acceptor acceptor) {
-        Channel channel = accepted.channel();
-        acceptor.accept(channel, loops.contextOf(channel.eventLoop()));
-        channel.config().setAutoRead(true);
+    /** The last handler of each socket: passes a new socket to the acceptor, and closes one whose handlers let an exception pass. */
+    @ChannelHandler.Sharable
+    private static final class Tail extends ChannelInboundHandlerAdapter {
+        private final EventLoops loops;
+        private final Acceptor acceptor;
+
+        Tail(EventLoops loops, Acceptor acceptor) {
+            this.loops = loops;
+            this.acceptor = acceptor;
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            Channel channel = context.channel();
+            acceptor.accept(channel, loops.contextOf(channel.eventLoop()));
+            channel.config().setAutoRead(true);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            context.close();
+            context.fireExceptionCaught(cause); // Netty logs it
+        }
     }
 
     /** Gives each read of the channel its own buffer, which handlers may retain. */
