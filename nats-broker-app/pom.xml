@@ -59,6 +59,31 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
+    <!-- Native TLS. The exclusions are the libraries of the other platforms. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-tcnative-boringssl-static</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-tcnative-boringssl-static</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
@@ -138,7 +163,7 @@
               <outputDirectory>${server.directory}/lib</outputDirectory>
             </configuration>
           </execution>
-          <!-- Without these files Netty unpacks its library at each start, for which it needs a folder that it may write to. -->
+          <!-- Without these files Netty unpacks its libraries at each start, for which it needs a folder that it may write to. -->
           <execution>
             <id>native-libraries</id>
             <phase>prepare-package</phase>
@@ -146,7 +171,7 @@
               <goal>unpack-dependencies</goal>
             </goals>
             <configuration>
-              <includeArtifactIds>netty-transport-native-epoll</includeArtifactIds>
+              <includeArtifactIds>netty-transport-native-epoll,netty-tcnative-boringssl-static</includeArtifactIds>
               <includes>META-INF/native/*.so</includes>
               <fileMappers>
                 <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/>

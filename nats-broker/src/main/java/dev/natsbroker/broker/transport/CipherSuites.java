@@ -1,16 +1,21 @@
 package dev.natsbroker.broker.transport;
 
 import dev.natsbroker.broker.config.TlsNames;
+import dev.natsbroker.broker.config.TlsOptions;
+import java.security.GeneralSecurityException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 
 /**
  * Selects cipher suites by their names in nats-server's configuration, which are Go's. As in nats-server, the TLS 1.3 suites are always
  * enabled; {@code cipher_suites} applies to TLS 1.2.
  */
 final class CipherSuites {
-    private static final List<String> TLS_1_3 =
+    static final List<String> TLS_1_3 =
             List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
     /** The default suites for TLS 1.2, in order of preference. */
@@ -27,6 +32,22 @@ final class CipherSuites {
             "TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA");
 
     private CipherSuites() {}
+
+    /** The suites to enable for {@code options}, see {@link #select}. The JDK's security policy limits them for either provider. */
+    static List<String> of(TlsOptions options) {
+        return select(options.cipherSuites(), options.allowInsecureCipherSuites(), supported());
+    }
+
+    private static Set<String> supported() {
+        try {
+            SSLContext context =
+                    SSLContext.getInstance("TLS"); // the default context would parse the system's CA certificates
+            context.init(new KeyManager[0], new TrustManager[0], null);
+            return Set.of(context.getSupportedSSLParameters().getCipherSuites());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("The JDK has no TLS", e);
+        }
+    }
 
     /**
      * The suites to enable, by their names in the JDK.

@@ -85,7 +85,14 @@ final class KeyExchangeGroups {
         return new KeyExchangeGroups(names, certificates);
     }
 
-    /** Applies the restriction to the parameters of a connection. */
+    /** The groups that BoringSSL knows. */
+    String[] nativeNames() {
+        return names.stream()
+                .filter(name -> CLASSIC.containsValue(name) || name.equals("X25519MLKEM768"))
+                .toArray(String[]::new);
+    }
+
+    /** Applies the restriction to the parameters of a JDK connection. */
     void applyTo(SSLParameters parameters) {
         if (SET_NAMED_GROUPS == null) {
             parameters.setAlgorithmConstraints(constraints);

@@ -99,9 +99,14 @@ final class Stapling {
                 cause);
     }
 
+    /** Whether the next context of the JDK staples. */
+    static boolean isEnabled() {
+        return Boolean.getBoolean(SWITCH);
+    }
+
     /** The executor for the handshakes of the next context: threads that may block, or without stapling the event loop itself. */
     static Executor handshakes() {
-        if (!Boolean.getBoolean(SWITCH)) {
+        if (!isEnabled()) {
             return ImmediateExecutor.INSTANCE;
         }
         ThreadPoolExecutor threads = new ThreadPoolExecutor(

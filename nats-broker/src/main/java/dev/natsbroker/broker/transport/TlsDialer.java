@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.transport;
 
-import dev.natsbroker.broker.config.TlsKeyMaterial;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.link.TlsCandidate;
 import dev.natsbroker.broker.link.TlsInfo;
@@ -9,16 +8,12 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslProvider;
-import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import io.netty.util.concurrent.Future;
 import java.net.http.HttpClient;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
 
@@ -36,33 +31,7 @@ public final class TlsDialer {
     public TlsDialer(TlsOptions options, BrokerClock clock) {
         this.options = options;
         this.check = new PeerCheck(options, clock);
-        this.context = context(options);
-    }
-
-    private static SslContext context(TlsOptions options) {
-        TlsCredentials credentials = TlsCredentials.loadOptional(options);
-        try {
-            SslContextBuilder builder = SslContextBuilder.forClient()
-                    .sslProvider(SslProvider.JDK)
-                    .protocols(TlsSetup.protocols(options.minVersion()))
-                    .ciphers(CipherSuites.select(
-                            options.cipherSuites(),
-                            options.allowInsecureCipherSuites(),
-                            TlsSetup.supportedCipherSuites()));
-            TlsKeyMaterial material = options.keyMaterial();
-            if (material != null) {
-                builder.keyManager(material.keys());
-            } else if (!credentials.pairs().isEmpty()) {
-                builder.keyManager(new TlsKeyManager(credentials.pairs()));
-            }
-            TlsSetup.trust(options, credentials, builder);
-            if (options.insecure()) {
-                builder.trustManager(InsecureTrustManagerFactory.INSTANCE).endpointIdentificationAlgorithm(null);
-            }
-            return builder.build();
-        } catch (SSLException e) {
-            throw new TlsSetupException("TLS cannot be used with these options: " + e.getMessage(), e);
-        }
+        this.context = TlsContexts.jdkClient(options, TlsCredentials.loadOptional(options));
     }
 
     /**

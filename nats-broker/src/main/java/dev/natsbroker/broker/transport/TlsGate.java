@@ -7,7 +7,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -39,6 +41,8 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
         WAITING_FOR_CHOICE,
         /** The client has to begin the handshake. */
         WAITING_FOR_HANDSHAKE,
+        /** The client has begun the handshake, which waits in the {@link HandshakeQueue}. */
+        QUEUED,
         /** The handshake is in progress. */
         HANDSHAKE,
         /** The decision is made, or the connection is closing. */
@@ -53,6 +57,8 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
     private Timers.@Nullable Timer timer;
     private @Nullable ChannelHandlerContext context;
     private @Nullable SslHandler ssl;
+    /** The input of a queued handshake. */
+    private @Nullable ByteBuf hello;
 
     private TlsGate(TlsSetup setup, TlsCandidate client, Timers timers) {
         this.setup = setup;
@@ -130,7 +136,7 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
                 client.flush();
             }
             case WAITING_FOR_CHOICE -> stayPlain();
-            case WAITING_FOR_HANDSHAKE, HANDSHAKE -> fail("i/o timeout", true);
+            case WAITING_FOR_HANDSHAKE, QUEUED, HANDSHAKE -> fail("i/o timeout", true);
             case DONE -> {} // came too late
         }
     }
@@ -152,17 +158,22 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
                 }
             }
             case WAITING_FOR_EAGER_CLIENT -> expectHandshake();
-            case WAITING_FOR_HANDSHAKE, HANDSHAKE, DONE -> {} // already decided
+            case WAITING_FOR_HANDSHAKE, QUEUED, HANDSHAKE, DONE -> {} // already decided
         }
         pass(bytes, tls, channel);
     }
 
     /** Passes the first bytes to the TLS handler or the plaintext handler. */
     private void pass(ByteBuf bytes, boolean tls, ChannelHandlerContext channel) {
-        if (state != State.WAITING_FOR_HANDSHAKE) {
+        if (hello != null) {
+            hello = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(channel.alloc(), hello, bytes);
+            channel.channel().config().setAutoRead(false); // keeps the buffered input small
+        } else if (state != State.WAITING_FOR_HANDSHAKE) {
             channel.fireChannelRead(bytes);
         } else if (tls) {
-            startHandshake(bytes, channel);
+            state = State.QUEUED;
+            hello = bytes;
+            setup.queueOf(channel.executor()).add(() -> startHandshake(channel));
         } else {
             ReferenceCountUtil.release(bytes);
             fail("tls: first record does not look like a TLS handshake", true);
@@ -175,7 +186,11 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
         client.stayPlain();
     }
 
-    private void startHandshake(ByteBuf bytes, ChannelHandlerContext channel) {
+    private void startHandshake(ChannelHandlerContext channel) {
+        ByteBuf bytes = hello;
+        if (state != State.QUEUED || bytes == null) {
+            return; // the connection has failed meanwhile
+        }
         state = State.HANDSHAKE;
         SslHandler handler = setup.newHandler(channel.alloc());
         ssl = handler;
@@ -185,7 +200,15 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
                         "tls-guard",
                         new RenegotiationGuard(
                                 guarded -> client.tlsFailed("tls: renegotiation is not allowed", false)));
-        channel.pipeline().fireChannelRead(bytes);
+        hello = null;
+        channel.channel().config().setAutoRead(true);
+        channel.pipeline().fireChannelRead(bytes).fireChannelReadComplete();
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext channel) {
+        ReferenceCountUtil.release(hello);
+        hello = null;
     }
 
     @Override
@@ -209,13 +232,14 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
             return;
         }
         SSLSession session = ssl.engine().getSession();
-        List<X509Certificate> peer = peerCertificates(session);
+        List<X509Certificate> peer = setup.verifiesClients() ? peerCertificates(session) : List.of();
         String problem = setup.problemOf(peer);
         if (problem != null) {
             fail(problem, false);
             return;
         }
         settle();
+        acknowledgeNow(channel.channel());
         TlsInfo info = new TlsInfo(
                 session.getProtocol(),
                 session.getCipherSuite(),
@@ -228,6 +252,16 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
             client.tlsEstablished(info);
         } else {
             channel.pipeline().replace(this, "revocation-gate", new RevocationGate(revocation, client, info));
+        }
+    }
+
+    /**
+     * The server does not answer the client's last message of a TLS 1.3 handshake, so Linux delays its ACK by 40 ms. A client that uses Nagle's
+     * algorithm would hold back its CONNECT for that long.
+     */
+    private static void acknowledgeNow(Channel channel) {
+        if (channel instanceof EpollSocketChannel socket && socket.isActive()) {
+            socket.config().setTcpQuickAck(true);
         }
     }
 

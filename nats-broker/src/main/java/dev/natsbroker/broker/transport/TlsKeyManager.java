@@ -71,7 +71,7 @@ final class TlsKeyManager extends X509ExtendedKeyManager {
     @Override
     public @Nullable String chooseEngineServerAlias(
             String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-        String host = engine == null ? null : requestedHost(engine);
+        String host = engine == null || entries.size() == 1 ? null : requestedHost(engine);
         List<Entry> candidates = entries;
         if (host != null && entries.stream().anyMatch(entry -> entry.isFor(host))) {
             candidates = entries.stream().filter(entry -> entry.isFor(host)).toList();

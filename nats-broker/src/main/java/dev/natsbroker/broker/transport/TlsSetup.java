@@ -4,45 +4,35 @@ import dev.natsbroker.broker.config.HandshakeFirst;
 import dev.natsbroker.broker.config.OcspPeerOptions;
 import dev.natsbroker.broker.config.TlsKeyMaterial;
 import dev.natsbroker.broker.config.TlsOptions;
-import dev.natsbroker.broker.config.TlsVersion;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslProvider;
-import java.security.NoSuchAlgorithmException;
+import io.netty.util.concurrent.EventExecutor;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import reactor.netty.ChannelPipelineConfigurer;
 
 /**
  * The TLS of a listener, ready for use: certificates and keys are loaded and checked. The listener holds one and gets a new one when the
- * configuration is reloaded; connections keep the setup that they started with. Immutable except for the count of handshakes.
+ * configuration is reloaded; connections keep the setup that they started with. Immutable except for the count and the queues of handshakes.
  */
 public final class TlsSetup {
     /** How long a connection waits for buffer space to send close_notify before it is closed without it. */
     private static final long LAST_ALERT_MILLIS = 1000;
 
-    /**
-     * The session resumption timeout in seconds if client certificates are required; the shortest possible value. The JDK does not recheck the
-     * certificate of a resumed session, and a client with a renewed certificate should present the new one. TLS 1.2 tickets outlive this
-     * timeout, so {@link #problemOf} rejects expired certificates.
-     */
-    private static final long VERIFIED_SESSION_SECONDS = 1;
-
+    private final TlsProvider provider;
     private final SslContext context;
     private final @Nullable KeyExchangeGroups groups;
     private final TlsOptions options;
@@ -52,6 +42,7 @@ public final class TlsSetup {
     private final @Nullable PeerChains chains;
     private final @Nullable RevocationCheck revocation;
     private final Executor handshakes;
+    private final Map<EventExecutor, HandshakeQueue> queues = new ConcurrentHashMap<>();
 
     /**
      * Loads the configured certificates and keys.
@@ -68,7 +59,10 @@ public final class TlsSetup {
         this.handshakes = Stapling.handshakes();
         this.groups = KeyExchangeGroups.of(options.curvePreferences(), credentials.certificates());
         boolean verifies = options.verify() || options.verifyAndMap();
-        this.context = context(options, credentials, verifies);
+        this.provider = TlsProvider.of(options, credentials);
+        this.context = provider.isNative()
+                ? TlsContexts.nativeServer(options, credentials, groups)
+                : TlsContexts.jdkServer(options, credentials, verifies);
         TlsKeyMaterial material = options.keyMaterial();
         this.chains =
                 verifies ? PeerChains.to(credentials.authorities(), material == null ? null : material.trust()) : null;
@@ -107,7 +101,7 @@ public final class TlsSetup {
      * @throws TlsSetupException if something is missing, unreadable or invalid
      */
     public static SslContext httpsContext(TlsOptions options) {
-        return context(options, TlsCredentials.load(options), false);
+        return TlsContexts.jdkServer(options, TlsCredentials.load(options), false);
     }
 
     /** Closes HTTPS connections that start a renegotiation; applied to their channels after the TLS handler. */
@@ -116,64 +110,35 @@ public final class TlsSetup {
                 channel.pipeline().addFirst(new RenegotiationGuard(ChannelHandlerContext::close));
     }
 
-    private static SslContext context(TlsOptions options, TlsCredentials credentials, boolean verify) {
-        try {
-            SslContextBuilder builder = keys(options, credentials)
-                    .sslProvider(SslProvider.JDK)
-                    .protocols(protocols(options.minVersion()))
-                    .ciphers(CipherSuites.select(
-                            options.cipherSuites(), options.allowInsecureCipherSuites(), supportedCipherSuites()));
-            trust(options, credentials, builder);
-            if (verify) {
-                builder.sessionTimeout(VERIFIED_SESSION_SECONDS);
-            }
-            return builder.clientAuth(verify ? ClientAuth.REQUIRE : ClientAuth.NONE)
-                    .build();
-        } catch (SSLException e) {
-            throw new TlsSetupException("TLS cannot be used with these options: " + e.getMessage(), e);
-        }
+    /** The TLS implementation in use, for the log. */
+    public String provider() {
+        return provider.description();
     }
 
-    static List<String> protocols(TlsVersion minimum) {
-        return minimum == TlsVersion.TLS_1_3 ? List.of("TLSv1.3") : List.of("TLSv1.3", "TLSv1.2");
-    }
-
-    static Set<String> supportedCipherSuites() {
-        try {
-            return Set.of(SSLContext.getDefault().getSupportedSSLParameters().getCipherSuites());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("The JDK has no TLS", e);
-        }
-    }
-
-    private static SslContextBuilder keys(TlsOptions options, TlsCredentials credentials) {
-        TlsKeyMaterial material = options.keyMaterial();
-        return material != null
-                ? SslContextBuilder.forServer(material.keys())
-                : SslContextBuilder.forServer(new TlsKeyManager(credentials.pairs()));
-    }
-
-    static void trust(TlsOptions options, TlsCredentials credentials, SslContextBuilder builder) {
-        TlsKeyMaterial material = options.keyMaterial();
-        if (material != null && material.trust() != null) {
-            builder.trustManager(material.trust());
-        } else if (!credentials.authorities().isEmpty()) {
-            builder.trustManager(NamelessCertificates.trust(credentials.authorities()));
-        }
+    /** The handshakes that wait on {@code loop}. */
+    HandshakeQueue queueOf(EventExecutor loop) {
+        // A task that is not scheduled would still run in the current iteration.
+        return queues.computeIfAbsent(
+                loop, key -> new HandshakeQueue(task -> key.schedule(task, 0, TimeUnit.NANOSECONDS)));
     }
 
     /** The server's side of TLS for one connection. Its owner enforces the handshake timeout. */
     SslHandler newHandler(ByteBufAllocator allocator) {
+        SslHandler handler =
+                provider.isNative() ? context.newHandler(allocator) : new SslHandler(jdkEngine(allocator), handshakes);
+        handler.setHandshakeTimeoutMillis(0);
+        handler.setCloseNotifyFlushTimeoutMillis(LAST_ALERT_MILLIS);
+        return handler;
+    }
+
+    private SSLEngine jdkEngine(ByteBufAllocator allocator) {
         SSLEngine engine = context.newEngine(allocator);
         if (groups != null) {
             SSLParameters parameters = engine.getSSLParameters();
             groups.applyTo(parameters);
             engine.setSSLParameters(parameters);
         }
-        SslHandler handler = new SslHandler(engine, handshakes);
-        handler.setHandshakeTimeoutMillis(0);
-        handler.setCloseNotifyFlushTimeoutMillis(LAST_ALERT_MILLIS);
-        return handler;
+        return engine;
     }
 
     /** Returns why a client that presented {@code peer} is rejected; null if it is accepted. */
@@ -192,6 +157,11 @@ public final class TlsSetup {
     @Nullable
     RevocationCheck revocation() {
         return revocation;
+    }
+
+    /** Whether clients have to present a certificate; otherwise none is requested. */
+    boolean verifiesClients() {
+        return chains != null;
     }
 
     boolean allowNonTls() {

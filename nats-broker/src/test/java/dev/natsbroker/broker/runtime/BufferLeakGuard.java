@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.runtime;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.util.LeakPresenceDetector;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -12,23 +13,30 @@ public final class BufferLeakGuard implements BeforeAllCallback {
     private static volatile LeakPresenceDetector.ResourceScope scope =
             new LeakPresenceDetector.ResourceScope("no test");
 
+    /** BoringSSL's contexts and keys, which the garbage collector frees. */
+    private static final LeakPresenceDetector.ResourceScope COLLECTED =
+            new LeakPresenceDetector.ResourceScope("collected");
+
     static {
         System.setProperty("io.netty.customResourceLeakDetector", Detector.class.getName());
     }
 
     /** Counts the buffers of all threads for the test class that runs, which is one at a time in a JVM. Netty makes it. */
     public static final class Detector<T> extends LeakPresenceDetector<T> {
+        private final boolean isForBuffers;
+
         public Detector(Class<?> resourceType, int samplingInterval) {
             super(resourceType);
+            isForBuffers = ByteBuf.class.isAssignableFrom(resourceType);
         }
 
         public Detector(Class<?> resourceType, int samplingInterval, long maxActive) {
-            super(resourceType);
+            this(resourceType, samplingInterval);
         }
 
         @Override
         protected ResourceScope currentScope() {
-            return scope;
+            return isForBuffers ? scope : COLLECTED;
         }
     }
 

@@ -11,11 +11,14 @@ import dev.natsbroker.broker.config.TlsVersion;
 import dev.natsbroker.broker.config.UserOptions;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.Test;
@@ -24,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What server and client agree on: certificates of both sides, versions, cipher suites, key exchange. */
+@WithEachTlsProvider
 class TlsAgreementTest {
     // ---- the server's certificate ----
 
@@ -92,6 +96,62 @@ class TlsAgreementTest {
             // then
             assertThat(client.session().getPeerCertificates()[0]).isEqualTo(TlsFiles.certificate(expected));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "TLSv1.3, localhost, server-rsa",
+        "TLSv1.3, nats.example, server-named",
+        "TLSv1.2, a.wild.example, server-named"
+    })
+    void shouldPickAmongCertificatesOfOneKeyTypeByName(String version, String host, String expected)
+            throws IOException {
+        // given
+        TlsOptions.Builder tls = TlsOptions.builder().certs(pairs("server-rsa", "server-named"));
+
+        try (TlsServer server = TlsServer.start(tls);
+                TlsClient client = server.dial()) {
+            // when
+            client.readLine();
+            client.startTls(TlsFiles.client(null), host, only(version));
+
+            // then
+            assertThat(client.session().getPeerCertificates()[0]).isEqualTo(TlsFiles.certificate(expected));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TLSv1.2", "TLSv1.3"})
+    void shouldResumeASessionUntilTheCertificateIsReplaced(String version) throws IOException {
+        try (TlsServer server = TlsServer.start(TlsFiles.server("server-rsa"))) {
+            // given
+            AtomicInteger fullHandshakes = new AtomicInteger();
+            SSLContext context = TlsFiles.countingClient(fullHandshakes);
+            certificateOf(server, context, version);
+
+            // when
+            Certificate resumed = certificateOf(server, context, version);
+            int beforeReload = fullHandshakes.get();
+            server.reload(TlsFiles.server("server-ec"));
+
+            // then
+            assertThat(beforeReload).isEqualTo(1);
+            assertThat(resumed).isEqualTo(TlsFiles.certificate("server-rsa"));
+            assertThat(certificateOf(server, context, version)).isEqualTo(TlsFiles.certificate("server-ec"));
+        }
+    }
+
+    private static Certificate certificateOf(TlsServer server, SSLContext context, String version) throws IOException {
+        try (TlsClient client = server.dial()) {
+            client.readLine();
+            client.startTls(context, "localhost", only(version));
+            assertThat(client.ping()).isEqualTo("PONG\r\n");
+            return client.session().getPeerCertificates()[0];
+        }
+    }
+
+    private static Consumer<SSLParameters> only(String version) {
+        return parameters -> parameters.setProtocols(new String[] {version});
     }
 
     private static List<TlsCertificate> pairs(String... names) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** TLS options that cannot be used are one clear line at the start; the words are nats-server's where it has some. */
+@WithEachTlsProvider
 class TlsSetupTest {
     private static final String PAIR = "error parsing X509 certificate/key pair: ";
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Messages through TLS: whatever way the bytes are cut, all of them arrive in their order. */
 @SuppressWarnings("try") // closing a client of jnats may be interrupted
+@WithEachTlsProvider
 class TlsTransferTest {
 
     @ParameterizedTest

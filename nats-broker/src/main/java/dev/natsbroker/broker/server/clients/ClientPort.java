@@ -14,6 +14,9 @@ public record ClientPort(ClientListener listener) implements Service {
     /** @param tls null for plaintext */
     public static ClientPort open(ServerContext server, @Nullable TlsSetup tls) {
         ListenOptions listen = server.options().listen();
+        if (tls != null) {
+            server.log().info("TLS provider for client connections: " + tls.provider());
+        }
         return new ClientPort(ClientListener.bind(
                 listen.host(),
                 Math.max(0, listen.port()),
