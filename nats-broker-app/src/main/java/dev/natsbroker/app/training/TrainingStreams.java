@@ -26,6 +26,9 @@ final class TrainingStreams {
     /** Enough keys to make the subject tables grow. */
     private static final int KEYS = 20_000;
 
+    /** Enough for the quick compiler to translate the code that creates them, but too few for the optimizing one. */
+    private static final int CONSUMERS = 1_024;
+
     private static final int BATCH = 200;
     private static final int ACKED_AT_ONCE = 25;
     private static final String INBOX = "train.inbox";
@@ -56,6 +59,8 @@ final class TrainingStreams {
             client.ask("$JS.API.STREAM.INFO.FILES", "");
             client.ask("$JS.API.STREAM.PURGE.FILES", "{\"keep\":100}");
             client.ask("$JS.API.STREAM.DELETE.MEMORY", "");
+            client.createFiltered("FILES", CONSUMERS);
+            client.publish("files", ROUNDS / 4, 128, CONSUMERS, PIPELINED / 2);
         }
     }
 
@@ -76,12 +81,29 @@ final class TrainingStreams {
             ask(
                     "$JS.API.STREAM.CREATE." + name,
                     "{\"name\":\"" + name + "\",\"subjects\":[\"" + subject + ".>\"],\"storage\":\"" + storage
-                            + "\",\"allow_direct\":true,\"num_replicas\":" + replicas + "}");
+                            + "\",\"max_consumers\":" + 2 * CONSUMERS + ",\"allow_direct\":true,\"num_replicas\":"
+                            + replicas + "}");
+        }
+
+        /** Creates consumers with one subject each. */
+        void createFiltered(String stream, int count) throws IOException {
+            String body = """
+                    {"stream_name":"%s","config":{"durable_name":"c%2$d","ack_policy":"explicit","filter_subject":"%3$s.%2$d"}}""";
+            publish(
+                    count / BLOCK,
+                    BLOCK,
+                    () -> request(
+                            "$JS.API.CONSUMER.CREATE." + stream + ".c" + ids % count,
+                            body.formatted(stream, ids % count, stream.toLowerCase(Locale.ROOT))));
         }
 
         void ask(String subject, String body) throws IOException {
-            send("PUB " + subject + ' ' + INBOX + ' ' + body.length() + "\r\n" + body + "\r\n");
+            send(request(subject, body));
             receive(1);
+        }
+
+        private static String request(String subject, String body) {
+            return "PUB " + subject + ' ' + INBOX + ' ' + body.length() + "\r\n" + body + "\r\n";
         }
 
         /** Publishes blocks, with up to {@code pipelined} messages awaiting their acknowledgements. */

@@ -24,27 +24,32 @@ final class TrainingTls {
             tls { cert_file: '%1$s', key_file: '%1$s', timeout: 30 }
             """;
 
+    /** Enough for the quick compiler to translate the code of a connection, so that a server has it ready when all clients reconnect. */
+    private static final int CLIENTS = 800;
+
     private TrainingTls() {}
 
     /** Runs the training with certificates in {@code folder}. */
     static void run(Path folder) throws IOException {
         try {
             for (TrainingCertificate kind : TrainingCertificate.values()) {
-                serveWith(kind.writeTo(folder));
+                serveWith(kind.writeTo(folder), kind == TrainingCertificate.EC ? CLIENTS : 1);
             }
         } catch (GeneralSecurityException e) {
             throw new IOException("the Java runtime cannot make or use the certificates of the training", e);
         }
     }
 
-    private static void serveWith(Path certificate) throws IOException, GeneralSecurityException {
+    private static void serveWith(Path certificate, int clients) throws IOException, GeneralSecurityException {
         NatsBroker server = NatsBroker.start(ConfigLoader.ofProcess(MappingCheck.NONE)
                 .loadText(
                         CONFIGURATION.formatted(certificate),
                         BrokerOptions.builder().build())
                 .options());
         try {
-            connect(server.view().clientAddress(), trusting(certificate), "TLSv1.3");
+            for (int i = 0; i < clients; i++) {
+                connect(server.view().clientAddress(), trusting(certificate), "TLSv1.3");
+            }
             connect(server.view().clientAddress(), trusting(certificate), "TLSv1.2");
         } finally {
             server.stop();
