@@ -1,12 +1,7 @@
 package dev.natsbroker.broker.protocol;
 
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.json.JsonFactory;
 
 /**
  * The fields of INFO that are the same for all clients of a listener, and the encoder that adds a connection's own.
@@ -41,10 +36,6 @@ public record ServerInfo(
         @Nullable String xkey) {
     /** The JetStream API level of the version that this broker is compatible with. */
     private static final int API_LEVEL = 5;
-
-    private static final JsonFactory JSON = new JsonFactory();
-    private static final byte[] PREFIX = "INFO ".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] SUFFIX = " \r\n".getBytes(StandardCharsets.US_ASCII);
 
     /**
      * The connection-specific fields.
@@ -108,66 +99,43 @@ public record ServerInfo(
 
     /** The INFO line for one connection. */
     public byte[] encode(Personal personal) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(512);
-        out.writeBytes(PREFIX);
-        try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), out)) {
-            json.writeStartObject();
-            writeServer(json, personal);
-            writeConnection(json, personal);
-            json.writeEndObject();
-        }
-        out.writeBytes(SUFFIX);
-        return out.toByteArray();
+        InfoLine line = new InfoLine();
+        writeServer(line, personal);
+        writeConnection(line, personal);
+        return line.end();
     }
 
-    private void writeServer(JsonGenerator json, Personal personal) {
-        json.writeStringProperty("server_id", serverId);
-        json.writeStringProperty("server_name", serverName);
-        json.writeStringProperty("version", version);
-        json.writeNumberProperty("proto", 1);
-        json.writeStringProperty("go", runtime);
-        json.writeStringProperty("host", host);
-        json.writeNumberProperty("port", port);
-        json.writeBooleanProperty("headers", headers);
-        writeIf(json, "auth_required", authRequired && !personal.hideAuthRequired());
-        writeIf(json, "tls_required", tlsRequired);
-        writeIf(json, "tls_verify", tlsVerify);
-        writeIf(json, "tls_available", tlsAvailable);
-        json.writeNumberProperty("max_payload", personal.maxPayload());
-        writeIf(json, "jetstream", jetStream);
+    private void writeServer(InfoLine line, Personal personal) {
+        line.text("server_id", serverId)
+                .text("server_name", serverName)
+                .text("version", version)
+                .number("proto", 1)
+                .text("go", runtime)
+                .text("host", host)
+                .number("port", port)
+                .flag("headers", headers)
+                .optional("auth_required", authRequired && !personal.hideAuthRequired())
+                .optional("tls_required", tlsRequired)
+                .optional("tls_verify", tlsVerify)
+                .optional("tls_available", tlsAvailable)
+                .number("max_payload", personal.maxPayload())
+                .optional("jetstream", jetStream);
     }
 
-    private void writeConnection(JsonGenerator json, Personal personal) {
-        json.writeNumberProperty("client_id", personal.clientId());
-        writeIf(json, "client_ip", personal.clientIp());
-        writeIf(json, "nonce", personal.nonce());
-        writeIf(json, "cluster", cluster);
-        writeIf(json, "domain", domain);
-        if (!connectUrls.isEmpty()) {
-            json.writeArrayPropertyStart("connect_urls");
-            connectUrls.forEach(json::writeString);
-            json.writeEndArray();
-        }
-        writeIf(json, "ldm", lameDuck);
+    private void writeConnection(InfoLine line, Personal personal) {
+        line.number("client_id", personal.clientId())
+                .optional("client_ip", personal.clientIp())
+                .optional("nonce", personal.nonce())
+                .optional("cluster", cluster)
+                .optional("domain", domain)
+                .optional("connect_urls", connectUrls)
+                .optional("ldm", lameDuck);
         ConnectInfo connectInfo = personal.connectInfo();
         if (connectInfo != null) {
-            json.writeBooleanProperty("connect_info", true);
-            json.writeStringProperty("remote_account", connectInfo.account());
-            writeIf(json, "acc_is_sys", connectInfo.systemAccount());
+            line.flag("connect_info", true)
+                    .text("remote_account", connectInfo.account())
+                    .optional("acc_is_sys", connectInfo.systemAccount());
         }
-        json.writeNumberProperty("api_lvl", API_LEVEL);
-        writeIf(json, "xkey", xkey);
-    }
-
-    private static void writeIf(JsonGenerator json, String name, boolean value) {
-        if (value) {
-            json.writeBooleanProperty(name, true);
-        }
-    }
-
-    private static void writeIf(JsonGenerator json, String name, @Nullable String value) {
-        if (value != null && !value.isEmpty()) {
-            json.writeStringProperty(name, value);
-        }
+        line.number("api_lvl", API_LEVEL).optional("xkey", xkey);
     }
 }

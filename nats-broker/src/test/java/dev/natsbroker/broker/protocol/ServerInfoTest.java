@@ -16,6 +16,34 @@ class ServerInfoTest {
                 info.encode(new ServerInfo.Personal(7, "127.0.0.1", null, false, 5, null)), StandardCharsets.UTF_8);
     }
 
+    @Test
+    void shouldEscapeTextAndListTheUrlsOfACluster() {
+        ServerInfo info = new ServerInfo(
+                "ID",
+                "a\"b\\c\r\n\u00e9",
+                "2.15.1",
+                "java17",
+                "h",
+                4222,
+                true,
+                false,
+                false,
+                false,
+                false,
+                5,
+                false,
+                "C",
+                null,
+                List.of("a:1", "b:2"),
+                false,
+                null);
+
+        assertThat(new String(
+                        info.encode(new ServerInfo.Personal(7, null, null, false, 5, null)), StandardCharsets.UTF_8))
+                .startsWith("INFO {\"server_id\":\"ID\",\"server_name\":\"a\\\"b\\\\c\\r\\n\u00e9\",")
+                .endsWith("\"cluster\":\"C\",\"connect_urls\":[\"a:1\",\"b:2\"],\"api_lvl\":5} \r\n");
+    }
+
     /** The order of nats-server 2.15.1. */
     @Test
     void shouldTellOfJetStream() {

@@ -67,18 +67,18 @@ public final class Consumer implements StreamListener {
         this.state = state;
         this.consumerStore = consumerStore;
         this.created = created;
+        Runnable schedule = this::schedule;
         this.advisories = new ConsumerAdvisories(context);
         this.statuses = new StatusMessages(context.host);
         this.pendingCount = new PendingCount(context);
-        this.group = new PriorityGroup(context, advisories, this::schedule);
+        this.group = new PriorityGroup(context, advisories, schedule);
         this.requests = new PullRequests(context, statuses, group, pendingCount);
         this.flowControl = new FlowControl(context, statuses, ackScope);
-        this.push = new PushDelivery(context, statuses, flowControl, this::schedule);
-        this.redelivery = new Redelivery(context, advisories, this::schedule);
+        this.push = new PushDelivery(context, statuses, flowControl, schedule);
+        this.redelivery = new Redelivery(context, advisories, schedule);
         this.answers = new DoubleAcks(context, consumerStore);
         this.acks = new AckTracker(context, redelivery, advisories, answers, this::requestNext);
-        this.delivery =
-                new Delivery(context, pendingCount, redelivery, requests, group, push, this::schedule, ackScope);
+        this.delivery = new Delivery(context, pendingCount, redelivery, requests, group, push, schedule, ackScope);
         this.inactivity = new Inactivity(context, requests, push, () -> lifecycle.inactive(this));
         this.pause = new Pause(context, this::pauseEnded);
         this.interests = new ConsumerSubscriptions(context, ackScope);
