@@ -514,6 +514,11 @@
                   <excludes>
                     <exclude>io.netty:*:(,4.2.18.Final)</exclude>
                   </excludes>
+                  <!-- tcnative has version numbers of its own; this is the one that Netty 4.2.20 is built with. -->
+                  <includes>
+                    <include>io.netty:netty-tcnative-boringssl-static:[2.0.85.Final,)</include>
+                    <include>io.netty:netty-tcnative-classes:[2.0.85.Final,)</include>
+                  </includes>
                 </bannedDependencies>
                 <RestrictImports>
                   <reason>Null-safety speaks JSpecify only</reason>
