@@ -30,7 +30,7 @@ class CompilerHintsTest {
         } else {
             assertThat(Class.forName(type, false, loader).getDeclaredMethods())
                     .extracting(Method::getName)
-                    .anyMatch(name -> names[1].equals("*") || names[1].equals(name));
+                    .anyMatch(name -> name.matches(names[1].replace("*", ".*")));
         }
     }
 }
