@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.runtime;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.util.LeakPresenceDetector;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -23,11 +22,11 @@ public final class BufferLeakGuard implements BeforeAllCallback {
 
     /** Counts the buffers of all threads for the test class that runs, which is one at a time in a JVM. Netty makes it. */
     public static final class Detector<T> extends LeakPresenceDetector<T> {
-        private final boolean isForBuffers;
+        private final boolean isCounted;
 
         public Detector(Class<?> resourceType, int samplingInterval) {
             super(resourceType);
-            isForBuffers = ByteBuf.class.isAssignableFrom(resourceType);
+            isCounted = !resourceType.getName().startsWith("io.netty.handler.ssl.");
         }
 
         public Detector(Class<?> resourceType, int samplingInterval, long maxActive) {
@@ -36,7 +35,7 @@ public final class BufferLeakGuard implements BeforeAllCallback {
 
         @Override
         protected ResourceScope currentScope() {
-            return isForBuffers ? scope : COLLECTED;
+            return isCounted ? scope : COLLECTED;
         }
     }
 
