@@ -50,7 +50,7 @@ final class RevocationGate extends ChannelInboundHandlerAdapter {
             return;
         }
         settled = true;
-        channel.pipeline().addAfter(channel.name(), "tls-end", TlsCloseHandler.INSTANCE);
+        channel.pipeline().addAfter(channel.name(), "tls-input", new TlsInput());
         channel.channel().config().setAutoRead(true); // first, because the client's handler may turn it off again
         client.tlsEstablished(info);
         for (Object next = held.poll(); next != null; next = held.poll()) {

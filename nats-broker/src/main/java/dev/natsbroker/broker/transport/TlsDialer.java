@@ -44,7 +44,7 @@ public final class TlsDialer {
         SocketListener.keepReadBuffers(channel);
         SslHandler handler = new SslHandler(context.newEngine(channel.alloc(), host, port));
         handler.setHandshakeTimeoutMillis(options.timeout().toMillis());
-        channel.pipeline().addFirst("tls-end", TlsCloseHandler.INSTANCE).addFirst("tls", handler);
+        channel.pipeline().addFirst("tls-input", new TlsInput()).addFirst("tls", handler);
         handler.handshakeFuture().addListener((Future<Channel> handshake) -> {
             Throwable failure = handshake.cause();
             if (failure == null) {

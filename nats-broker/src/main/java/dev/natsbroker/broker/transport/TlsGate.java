@@ -248,7 +248,7 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
                 handshakeFirst);
         RevocationCheck revocation = setup.revocation();
         if (revocation == null) {
-            channel.pipeline().replace(this, "tls-end", TlsCloseHandler.INSTANCE);
+            channel.pipeline().replace(this, "tls-input", new TlsInput());
             client.tlsEstablished(info);
         } else {
             channel.pipeline().replace(this, "revocation-gate", new RevocationGate(revocation, client, info));
