@@ -25,6 +25,7 @@ final class HostedLane extends Lane {
     /** The time of the batches since the lane last yielded; accessed by the host's thread only. */
     private long busyNanos;
 
+    private long batchStartNanos;
     private volatile boolean closed;
 
     HostedLane(LaneHost host, String name, BrokerClock clock, Consumer<Throwable> onFailure) {
@@ -50,9 +51,9 @@ final class HostedLane extends Lane {
             return;
         }
         awake.set(false);
-        long begun = clock.nanoTime();
+        batchStartNanos = clock.nanoTime();
         run(this::runTasks);
-        busyNanos += clock.nanoTime() - begun;
+        busyNanos += clock.nanoTime() - batchStartNanos;
         if (isMailboxEmpty()) {
             return;
         }
@@ -61,6 +62,11 @@ final class HostedLane extends Lane {
         } else {
             wake();
         }
+    }
+
+    @Override
+    boolean hasTimeLeft() {
+        return clock.nanoTime() - batchStartNanos < TURN_NANOS;
     }
 
     /** A loop runs its tasks for up to a second before it polls its sockets; a scheduled task runs only after that poll. */

@@ -175,11 +175,16 @@ public abstract class Lane implements Executor, AutoCloseable {
         return mailbox.isEmpty();
     }
 
+    /** Whether the current batch may run another task. */
+    boolean hasTimeLeft() {
+        return true;
+    }
+
     /** Runs tasks of one batch; returns how many. */
     int runTasks() {
         int done = 0;
         hasSteps = false;
-        while (done < BATCH_TASKS_MAX) {
+        while (done < BATCH_TASKS_MAX && (done == 0 || hasTimeLeft())) {
             Runnable task = mailbox.poll();
             if (task == BATCH_END) {
                 endsEarly = false;

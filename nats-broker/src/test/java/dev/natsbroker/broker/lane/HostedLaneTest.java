@@ -256,4 +256,19 @@ class HostedLaneTest {
         subscription.sink().deliver(message.view(), subscription, batch);
         batch.flush();
     }
+
+    @Test
+    void shouldEndABatchOfSlowTasksAfterTwoMilliseconds() {
+        List<Integer> polls = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            lane.execute(() -> {
+                polls.add(loop.scheduled);
+                clock.advance(Duration.ofMillis(1));
+            });
+        }
+
+        loop.run();
+
+        assertThat(polls).containsExactly(0, 0, 1, 1, 2);
+    }
 }
