@@ -1,25 +1,25 @@
 package dev.natsbroker.broker.account;
 
 import dev.natsbroker.broker.subject.Subjects;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /** The callbacks that are notified when a subscription to one subject is added or removed. Guarded by the interest's lock. */
 final class InterestWatches {
-    private final Map<ByteBuffer, List<Runnable>> bySubject = new HashMap<>();
+    /** Sorted, so that a wildcard subscription visits only the subjects that begin with its literal tokens. */
+    private final NavigableMap<byte[], List<Runnable>> bySubject = new TreeMap<>(Arrays::compareUnsigned);
 
     /** Adds a watch on a subject without wildcards. */
     void add(byte[] subject, Runnable onChange) {
-        bySubject
-                .computeIfAbsent(ByteBuffer.wrap(subject.clone()), key -> new ArrayList<>())
-                .add(onChange);
+        bySubject.computeIfAbsent(subject.clone(), key -> new ArrayList<>()).add(onChange);
     }
 
     void remove(byte[] subject, Runnable onChange) {
-        bySubject.computeIfPresent(ByteBuffer.wrap(subject), (key, watching) -> {
+        bySubject.computeIfPresent(subject, (key, watching) -> {
             watching.remove(onChange);
             return watching.isEmpty() ? null : watching;
         });
@@ -31,13 +31,18 @@ final class InterestWatches {
             return;
         }
         if (Subjects.isLiteral(pattern, 0, pattern.length)) {
-            bySubject.getOrDefault(ByteBuffer.wrap(pattern), List.of()).forEach(Runnable::run);
+            bySubject.getOrDefault(pattern, List.of()).forEach(Runnable::run);
             return;
         }
-        bySubject.forEach((subject, watching) -> {
-            if (Subjects.matches(pattern, 0, pattern.length, subject.array(), 0, subject.capacity())) {
-                watching.forEach(Runnable::run);
+        byte[] prefix = Subjects.literalPrefix(pattern);
+        for (Map.Entry<byte[], List<Runnable>> watch : bySubject.tailMap(prefix).entrySet()) {
+            byte[] subject = watch.getKey();
+            if (subject.length < prefix.length || !Subjects.equal(prefix, 0, subject, 0, prefix.length)) {
+                return;
             }
-        });
+            if (Subjects.matches(pattern, 0, pattern.length, subject, 0, subject.length)) {
+                watch.getValue().forEach(Runnable::run);
+            }
+        }
     }
 }

@@ -138,14 +138,30 @@ public final class SubjectIndex<T> {
 
     /** Visits every subscription, in no particular order; the index must not be changed meanwhile. */
     public void forEach(Consumer<? super Entry<T>> action) {
-        literals.forEach(literal -> {
-            if (literal instanceof Entry) {
-                action.accept(entry(literal));
-            } else {
-                node(literal).forEachEntry(action);
-            }
-        });
+        literals.forEach(literal -> forEachOf(literal, action));
         wildcards.forEachNode(node -> node.forEachEntry(action));
+    }
+
+    /** Like {@link #forEach}, for the subscriptions that overlap a valid filter. One with a wildcard is compared with all literal subjects. */
+    public void forEachOverlapping(byte[] filter, Consumer<? super Entry<T>> action) {
+        if (Subjects.isLiteral(filter, 0, filter.length)) {
+            forEachOf(literals.get(filter, 0, filter.length, hash(filter)), action);
+        } else {
+            literals.forEach(literal -> {
+                if (Subjects.collides(filter, literal.key)) {
+                    forEachOf(literal, action);
+                }
+            });
+        }
+        wildcards.forEachOverlapping(filter, node -> node.forEachEntry(action));
+    }
+
+    private void forEachOf(@Nullable Keyed literal, Consumer<? super Entry<T>> action) {
+        if (literal instanceof Entry) {
+            action.accept(entry(literal));
+        } else if (literal != null) {
+            node(literal).forEachEntry(action);
+        }
     }
 
     /** Whether any nodes exist; an index without subscriptions must not retain nodes. */

@@ -86,6 +86,19 @@ public final class Subjects {
         return isLiteral(b, 0, b.length);
     }
 
+    /** The bytes before the first wildcard token, with which all matching subjects begin; all bytes if there is none. */
+    public static byte[] literalPrefix(byte[] filter) {
+        int start = 0;
+        while (start < filter.length) {
+            int stop = tokenEnd(filter, start, filter.length);
+            if (isStar(filter, start, stop) || isRest(filter, start, stop)) {
+                return Arrays.copyOf(filter, start);
+            }
+            start = stop + 1;
+        }
+        return filter;
+    }
+
     /** Whether a token is exactly {@code *} or {@code >}. */
     public static boolean hasWildcard(byte[] b, int off, int len) {
         return !isLiteral(b, off, len);
@@ -265,7 +278,7 @@ public final class Subjects {
     }
 
     /** The index of the next dot at or after {@code start}, or {@code end}. */
-    static int tokenEnd(byte[] b, int start, int end) {
+    public static int tokenEnd(byte[] b, int start, int end) {
         int i = start;
         while (i < end && b[i] != DOT) {
             i++;

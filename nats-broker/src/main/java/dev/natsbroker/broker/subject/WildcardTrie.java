@@ -1,8 +1,10 @@
 package dev.natsbroker.broker.subject;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -88,20 +90,66 @@ final class WildcardTrie<T> {
     }
 
     void forEachNode(Consumer<TrieNode<T>> action) {
+        forEachBelow(List.of(root), action);
+    }
+
+    /** Visits the nodes whose filters match a subject that the valid {@code filter} matches too. */
+    void forEachOverlapping(byte[] filter, Consumer<TrieNode<T>> action) {
+        List<TrieNode<T>> level = List.of(root);
+        int start = 0;
+        while (start < filter.length) {
+            int stop = Subjects.tokenEnd(filter, start, filter.length);
+            if (Subjects.isRest(filter, start, stop)) {
+                forEachBelow(level, action);
+                return;
+            }
+            List<TrieNode<T>> next = new ArrayList<>();
+            for (TrieNode<T> node : level) {
+                visit(node.rest, action);
+                visit(node.star, next::add);
+                forEachLiteralChild(node, filter, start, stop, next::add);
+            }
+            level = next;
+            start = stop + 1;
+        }
+        level.forEach(action);
+    }
+
+    private void forEachLiteralChild(
+            TrieNode<T> node, byte[] filter, int start, int stop, Consumer<TrieNode<T>> action) {
+        if (node.children == null) {
+            return;
+        }
+        if (Subjects.isStar(filter, start, stop)) {
+            node.children.forEach(action);
+        } else {
+            visit(
+                    node.children.get(filter, start, stop - start, Subjects.hash(filter, start, stop - start, seed)),
+                    action);
+        }
+    }
+
+    private void forEachBelow(List<TrieNode<T>> nodes, Consumer<TrieNode<T>> action) {
         Deque<TrieNode<T>> open = new ArrayDeque<>();
-        open.push(root);
+        nodes.forEach(node -> forEachChild(node, open::push));
         while (!open.isEmpty()) {
             TrieNode<T> node = open.pop();
             action.accept(node);
-            if (node.children != null) {
-                node.children.forEach(open::push);
-            }
-            if (node.star != null) {
-                open.push(node.star);
-            }
-            if (node.rest != null) {
-                open.push(node.rest);
-            }
+            forEachChild(node, open::push);
+        }
+    }
+
+    private void forEachChild(TrieNode<T> node, Consumer<TrieNode<T>> action) {
+        if (node.children != null) {
+            node.children.forEach(action);
+        }
+        visit(node.star, action);
+        visit(node.rest, action);
+    }
+
+    private void visit(@Nullable TrieNode<T> node, Consumer<TrieNode<T>> action) {
+        if (node != null) {
+            action.accept(node);
         }
     }
 

@@ -301,4 +301,24 @@ class SubjectIndexTest {
     private static byte[] latin(String text) {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
+
+    @Test
+    void shouldVisitExactlyTheSubscriptionsThatOverlapAFilter() {
+        List<String> filters = new ArrayList<>();
+        for (String start : List.of("", "a.", "*.", "a.b.", "a.*.", "*.b.", "*.*.")) {
+            List.of("a", "b", "*", ">").forEach(end -> filters.add(start + end));
+        }
+        SubjectIndex<String> all = new SubjectIndex<>();
+        filters.forEach(filter -> all.insert(Subjects.bytes(filter), null, filter));
+
+        for (String filter : filters) {
+            List<String> visited = new ArrayList<>();
+            all.forEachOverlapping(Subjects.bytes(filter), entry -> visited.add(entry.value()));
+            assertThat(visited)
+                    .as(filter)
+                    .containsExactlyInAnyOrderElementsOf(filters.stream()
+                            .filter(other -> Subjects.collides(filter, other))
+                            .toList());
+        }
+    }
 }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.events.AssetAction;
+import dev.natsbroker.broker.jetstream.consumer.Consumer;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
 import dev.natsbroker.broker.jetstream.engine.storage.StoppedConsumer;
@@ -9,6 +10,7 @@ import dev.natsbroker.broker.jetstream.model.ConsumerAction;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.Utf8Order;
 import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
@@ -203,9 +205,10 @@ public final class StreamConsumers {
     }
 
     private ConsumerEntry add(String wantedName, ConsumerConfig config) {
-        Collection<ConsumerConfig> others = configsBut(null);
-        ConsumerChecks.requirePlace(config, others, stream.config(), entry.account());
-        WorkQueueRules.checkNew(config, stream.config(), others);
+        ConsumerChecks.requirePlace(config, configsBut(null), stream.config(), entry.account());
+        if (stream.config().retention() == RetentionPolicy.WORK_QUEUE) {
+            WorkQueueRules.checkNew(config, stream.config(), configsThatMayOverlap(config));
+        }
         ConsumerChecks.requireValidLength(config);
         String name = wantedName.isEmpty() ? freeName() : wantedName;
         ConsumerEntry consumer = entry.account()
@@ -215,6 +218,12 @@ public final class StreamConsumers {
         register(consumer);
         changed = Math.max(changed, consumer.position());
         return consumer;
+    }
+
+    private List<ConsumerConfig> configsThatMayOverlap(ConsumerConfig config) {
+        return stream.listenersThatMayOverlap(stream.filters().filterOf(config.filters())).stream()
+                .map(listener -> ((Consumer) listener).config())
+                .toList();
     }
 
     private String freeName() {

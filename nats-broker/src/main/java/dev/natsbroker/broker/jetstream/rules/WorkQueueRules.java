@@ -20,7 +20,7 @@ public final class WorkQueueRules {
     /**
      * Rejects a new consumer that would share messages.
      *
-     * @param others the configurations of all consumers of the stream
+     * @param others the configurations of the stream's consumers, at least of those whose filters overlap the new one's
      */
     public static void checkNew(ConsumerConfig config, StreamConfig stream, Collection<ConsumerConfig> others) {
         if (stream.retention() != RetentionPolicy.WORK_QUEUE || isInternal(config)) {

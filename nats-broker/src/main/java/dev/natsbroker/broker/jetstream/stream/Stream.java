@@ -274,6 +274,11 @@ public final class Stream {
         return filters.coveredFilterOf(wanted);
     }
 
+    /** See {@link StreamListeners#mayOverlap}. */
+    public List<StreamListener> listenersThatMayOverlap(SubjectFilter filter) {
+        return listeners.mayOverlap(filter);
+    }
+
     /** Adds a consumer. */
     public void addListener(StreamListener listener) {
         listeners.add(listener, store().lastSequence());

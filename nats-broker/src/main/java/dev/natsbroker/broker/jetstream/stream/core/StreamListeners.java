@@ -6,8 +6,10 @@ import dev.natsbroker.broker.subject.SubjectIndex;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The consumers of a stream: notifies them, and asks them which messages they need. They are indexed by filter, so that a message visits only
@@ -16,6 +18,9 @@ import java.util.Map;
 public final class StreamListeners {
     /** Notifying this many consumers is one unit of work. */
     private static final int LISTENERS_PER_UNIT = 8;
+
+    /** Each filter that is looked up may visit all consumers. */
+    private static final int LOOKUPS_MAX = 16;
 
     private static final class Registration {
         private final StreamListener listener;
@@ -80,6 +85,18 @@ public final class StreamListeners {
     /** A copy, for notifications during which consumers may be added or removed. */
     public List<StreamListener> snapshot() {
         return List.copyOf(all.keySet());
+    }
+
+    /** A copy that has at least the consumers whose filter overlaps {@code filter}. */
+    public List<StreamListener> mayOverlap(SubjectFilter filter) {
+        if (filter.isAll()
+                || filter.filters().size() > LOOKUPS_MAX
+                || !filter.filters().stream().allMatch(each -> Subjects.isValid(each, 0, each.length))) {
+            return snapshot();
+        }
+        Set<StreamListener> found = new LinkedHashSet<>(unindexed);
+        filter.filters().forEach(each -> index.forEachOverlapping(each, entry -> found.add(entry.value().listener)));
+        return List.copyOf(found);
     }
 
     /** The cost of removing one message like the last, in the units of {@code IncrementalTask.step}. */

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.Purge;
+import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +92,7 @@ public final class StreamPurges {
 
     /** Notifies the consumers of a completed purge, in steps: each recounts its pending messages. */
     public void notifyConsumers(byte[] filter, long from, long to) {
-        List<StreamListener> consumers = listeners.snapshot();
+        List<StreamListener> consumers = listeners.mayOverlap(SubjectFilter.of(filter));
         int cost = 1 + (int) Math.min(IncrementalTasks.TURN, store.subjectCount() / SUBJECTS_OF_A_UNIT);
         CompletableFuture<Void> done = new CompletableFuture<>();
         notified = done;

@@ -20,14 +20,8 @@ final class PrefixScan {
     private record Range(byte[] start, boolean isPrefix) {
 
         static Range of(byte[] filter) {
-            for (int at = 0; at < filter.length; at++) {
-                boolean isToken =
-                        (at == 0 || filter[at - 1] == '.') && (at + 1 == filter.length || filter[at + 1] == '.');
-                if (isToken && (filter[at] == '*' || filter[at] == '>')) {
-                    return new Range(Arrays.copyOf(filter, at), true);
-                }
-            }
-            return new Range(filter, false);
+            byte[] prefix = Subjects.literalPrefix(filter);
+            return new Range(prefix, prefix.length < filter.length);
         }
 
         boolean contains(byte[] key, int length) {
