@@ -2,14 +2,13 @@ package dev.natsbroker.broker.jetstream.store;
 
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The ids of a {@link SubjectTable} that match a filter. Owned by the stream's lane. Each subject is evaluated once, on demand: one bit
- * records whether it is resolved, another whether it matches. Ids that were reassigned to other subjects are invalidated before the next
- * query.
+ * The ids of a {@link SubjectTable} that match a filter. Literal filters are looked up. Wildcard filters use {@link IndexedMatches} if
+ * there are many like them, and otherwise {@link MatchBits}. Owned by the stream's lane.
  */
 public final class MatchedSubjects {
-    private static final int WORD_BITS = 6;
 
     private final SubjectTable table;
     /** Not the filter itself: it is the weak key under which the table keeps this object. */
@@ -19,19 +18,14 @@ public final class MatchedSubjects {
 
     private final boolean all;
     private final boolean literal;
-    private long[] known = {};
-    private long[] matching = {};
-    /** The non-empty words of {@link #matching}, so that a few matches among millions are found quickly. */
-    private long[] filled = {};
-    /** All lower ids are resolved. */
-    private int resolved;
+    private @Nullable MatchBits bits;
+    private @Nullable IndexedMatches index;
+    private boolean isRegistered;
 
     /** The ids of literal filters, ascending, as of a generation of the table. */
     private int[] literalIds = {};
 
     private long literalGeneration = -1;
-    private long seenReuses;
-    private long seenEpoch;
 
     MatchedSubjects(SubjectTable table, SubjectFilter filter) {
         this.table = table;
@@ -39,8 +33,6 @@ public final class MatchedSubjects {
         this.matcher = filter.matcher();
         this.all = filter.isAll();
         this.literal = filter.isLiteral();
-        this.seenReuses = table.reuses();
-        this.seenEpoch = table.epoch();
     }
 
     /** Whether the subject with this id, which must be live, matches. */
@@ -48,18 +40,21 @@ public final class MatchedSubjects {
         if (all) {
             return true;
         }
-        refresh();
-        int word = id >>> WORD_BITS;
-        if (word >= known.length || (known[word] >>> id & 1) == 0) {
-            return look(id);
-        }
-        return (matching[word] >>> id & 1) != 0;
+        return index() == null
+                ? bits().matches(id)
+                : matcher.matches(table.array(id), table.offset(id), table.length(id));
+    }
+
+    /** Whether {@link #next(int)} finds the matches without examining all subjects. */
+    public boolean isDirect() {
+        catchUp(TokenIndexes.SUBJECTS_MIN); // so that repeated queries complete the index
+        return literal || index() != null && unresolved() == 0;
     }
 
     /** Like {@link #next}, but examines only ids below {@code end}. */
     int next(int from, int end) {
-        if (literal) {
-            int id = nextLiteral(from);
+        if (isDirect()) {
+            int id = next(from);
             return id < end ? id : SubjectTable.NONE;
         }
         for (int id = from; id < end; id++) {
@@ -75,8 +70,12 @@ public final class MatchedSubjects {
         if (all) {
             return nextLive(from);
         }
-        refresh();
-        return literal ? nextLiteral(from) : nextResolved(from);
+        if (literal) {
+            return nextLiteral(from);
+        }
+        catchUp(Integer.MAX_VALUE);
+        IndexedMatches indexed = index();
+        return indexed == null ? bits().next(from) : indexed.next(from);
     }
 
     /** How many messages the matching subjects have. */
@@ -102,8 +101,8 @@ public final class MatchedSubjects {
         if (all || literal) {
             return 0;
         }
-        refresh();
-        return table.limit() - resolved;
+        IndexedMatches indexed = index();
+        return indexed == null ? bits().unresolved() : indexed.backlog();
     }
 
     /**
@@ -119,16 +118,9 @@ public final class MatchedSubjects {
         if (left == 0) {
             return 0;
         }
-        refresh();
-        int limit = table.limit();
-        while (left > 0 && resolved < limit) {
-            int id = resolved++;
-            if (!isKnown(id) && table.isLive(id)) {
-                look(id);
-            }
-            left--;
-        }
-        return resolved < limit ? 0 : Math.max(1, left);
+        left = catchUp(left);
+        left = index() == null ? bits().resolve(left) : left;
+        return unresolved() > 0 ? 0 : Math.max(1, left);
     }
 
     private int nextLive(int from) {
@@ -164,127 +156,28 @@ public final class MatchedSubjects {
         literalGeneration = table.generation();
     }
 
-    private int nextResolved(int from) {
-        resolveAll();
-        int word = from >>> WORD_BITS;
-        int id = word < matching.length ? nextIn(word, -1L << from) : SubjectTable.NONE;
-        while (id == SubjectTable.NONE) {
-            word = nextWord(word + 1);
-            if (word < 0) {
-                return SubjectTable.NONE;
-            }
-            id = nextIn(word, -1L);
+    /** The index of a wildcard filter; null if it has none, or matches too many subjects for it. */
+    private @Nullable IndexedMatches index() {
+        if (!isRegistered && !literal && !all && table.size() >= TokenIndexes.SUBJECTS_MIN) {
+            isRegistered = true;
+            index = IndexedMatches.of(table.indexes(), filters, matcher);
         }
-        return id;
+        if (index != null && index.hasOverflowed()) {
+            index = null;
+        }
+        return index;
     }
 
-    /** The lowest live id in a word, among those that {@code mask} selects. Clears the free ids that it passes. */
-    private int nextIn(int word, long mask) {
-        for (long bits = matching[word] & mask; bits != 0; bits &= bits - 1) {
-            int id = (word << WORD_BITS) + Long.numberOfTrailingZeros(bits);
-            if (table.isLive(id)) {
-                return id;
-            }
-            forget(id);
-        }
-        return SubjectTable.NONE;
+    /** Indexes new subjects, which may make the index overflow; returns the unused work. */
+    private int catchUp(int work) {
+        IndexedMatches indexed = index();
+        return indexed == null ? work : indexed.catchUp(work);
     }
 
-    /** The next word of {@link #matching} that is not empty, or -1. */
-    private int nextWord(int from) {
-        int at = from >>> WORD_BITS;
-        if (at >= filled.length) {
-            return -1;
+    private MatchBits bits() {
+        if (bits == null) {
+            bits = new MatchBits(table, matcher);
         }
-        long bits = filled[at] & -1L << from;
-        while (bits == 0) {
-            if (++at == filled.length) {
-                return -1;
-            }
-            bits = filled[at];
-        }
-        return (at << WORD_BITS) + Long.numberOfTrailingZeros(bits);
-    }
-
-    private void resolveAll() {
-        int limit = table.limit();
-        for (int id = resolved; id < limit; id++) {
-            if (!isKnown(id) && table.isLive(id)) {
-                look(id);
-            }
-        }
-        // a free id below the mark gets its bits when it is reused
-        resolved = limit;
-    }
-
-    private boolean isKnown(int id) {
-        int word = id >>> WORD_BITS;
-        return word < known.length && (known[word] >>> id & 1) != 0;
-    }
-
-    private boolean look(int id) {
-        int word = id >>> WORD_BITS;
-        if (word >= known.length) {
-            int words = Math.max(word + 1, Math.min(known.length * 2, (table.limit() >>> WORD_BITS) + 1));
-            known = Arrays.copyOf(known, words);
-            matching = Arrays.copyOf(matching, words);
-            filled = Arrays.copyOf(filled, (words >>> WORD_BITS) + 1);
-        }
-        boolean match = matcher.matches(table.array(id), table.offset(id), table.length(id));
-        known[word] |= 1L << id;
-        if (match) {
-            matching[word] |= 1L << id;
-            filled[word >>> WORD_BITS] |= 1L << word;
-        } else {
-            unmatch(id);
-        }
-        return match;
-    }
-
-    private void unmatch(int id) {
-        int word = id >>> WORD_BITS;
-        matching[word] &= ~(1L << id);
-        if (matching[word] == 0) {
-            filled[word >>> WORD_BITS] &= ~(1L << word);
-        }
-    }
-
-    /** Invalidates an id, so that its next subject is evaluated anew. */
-    private void forget(int id) {
-        known[id >>> WORD_BITS] &= ~(1L << id);
-        unmatch(id);
-    }
-
-    private void refresh() {
-        if (seenReuses != table.reuses() || seenEpoch != table.epoch()) {
-            forgetReused();
-        }
-    }
-
-    private void forgetReused() {
-        boolean forgetAll = seenEpoch != table.epoch();
-        for (long number = seenReuses; number < table.reuses() && !forgetAll; number++) {
-            int id = table.reused(number);
-            forgetAll = id == SubjectTable.NONE;
-            if (!forgetAll && (id < resolved || isKnown(id))) {
-                relook(id);
-            }
-        }
-        if (forgetAll) {
-            known = new long[0];
-            matching = new long[0];
-            filled = new long[0];
-            resolved = 0;
-        }
-        seenReuses = table.reuses();
-        seenEpoch = table.epoch();
-    }
-
-    private void relook(int id) {
-        if (table.isLive(id)) {
-            look(id);
-        } else if (isKnown(id)) {
-            forget(id);
-        }
+        return bits;
     }
 }

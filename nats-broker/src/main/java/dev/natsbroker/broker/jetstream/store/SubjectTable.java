@@ -37,6 +37,7 @@ public final class SubjectTable {
     private static final int WORTH_FREEING = 16 * PAGE;
 
     private final long seed;
+    private final TokenIndexes indexes;
     private SubjectSlots slots;
     private SubjectArena arena;
     private long[][] pages = {new long[FIRST_CAPACITY << RECORD_BITS]};
@@ -62,6 +63,7 @@ public final class SubjectTable {
     @SuppressWarnings("this-escape") // the parts only keep the reference
     public SubjectTable(long seed) {
         this.seed = seed;
+        this.indexes = new TokenIndexes(this, seed);
         this.slots = new SubjectSlots(this);
         this.arena = new SubjectArena(this::moved);
     }
@@ -144,6 +146,7 @@ public final class SubjectTable {
 
     /** Removes a subject, however many messages it has. */
     public void remove(int id) {
+        indexes.removing(id);
         slots.remove(hashOf(id), id);
         nameBytes -= length(id);
         arena.remove(place(id));
@@ -263,7 +266,7 @@ public final class SubjectTable {
      */
     private int forEach(SubjectFilter filter, int from, int work, SubjectTotals totals) {
         MatchedSubjects ids = matched(filter);
-        int end = filter.isLiteral() ? limit : (int) Math.min(limit, (long) from + work);
+        int end = ids.isDirect() ? limit : (int) Math.min(limit, (long) from + work);
         for (int id = ids.next(from, end); id != NONE; id = ids.next(id + 1, end)) {
             int place = place(id);
             if (!totals.subject(
@@ -272,6 +275,10 @@ public final class SubjectTable {
             }
         }
         return end < limit ? end : 0;
+    }
+
+    TokenIndexes indexes() {
+        return indexes;
     }
 
     int hashOf(int id) {
@@ -305,6 +312,7 @@ public final class SubjectTable {
         int id = newId();
         set(id, PLACE, (long) hash << 32 | arena.put(id, subject, offset, length) & 0xFFFF_FFFFL);
         slots.insert(hash, id);
+        indexes.added(id);
         nameBytes += length;
         size++;
         generation++;
@@ -348,6 +356,7 @@ public final class SubjectTable {
         limit = 0;
         nameBytes = 0;
         firstFree = NONE;
+        indexes.clear();
         epoch++;
     }
 

@@ -682,6 +682,27 @@ public abstract class StreamStoreContract {
     }
 
     @Test
+    public void shouldSearchForEachOfManyWildcardFilters() {
+        int devices = 600;
+        int rounds = 24;
+        for (int i = 0; i < devices * rounds; i++) {
+            hand.append("d." + i % devices + ".k" + i / devices % 12);
+        }
+
+        for (int device = 0; device < 40; device++) {
+            String filter = "d." + device + ".*";
+            int round = 1 + device % (rounds - 2);
+            long own = (long) round * devices + device + 1;
+            store.remove(own, false);
+
+            assertThat(hand.next(filter, own)).isEqualTo(own + devices);
+            assertThat(hand.previous(filter, own)).isEqualTo(own - devices);
+            assertThat(hand.count(filter, own)).isEqualTo(rounds - round - 1);
+            assertThat(hand.purge(filter, own, 0)).isEqualTo(round);
+        }
+    }
+
+    @Test
     public void shouldBehaveLikeAModelWhateverIsDone() {
         long seed = Seeds.chosen();
         System.out.println(getClass().getSimpleName() + " seed " + seed);

@@ -188,8 +188,11 @@ class SubjectTableTest {
         System.out.println("SubjectTableTest seed " + seed);
         Random random = new Random(seed);
         Map<String, long[]> model = new HashMap<>();
-        List<SubjectFilter> filters =
-                List.of(SubjectFilter.ALL, SubjectFilter.of("a.*"), SubjectFilter.of(List.of("b.>", "a.1", "*.2.*")));
+        List<SubjectFilter> filters = new ArrayList<>(
+                List.of(SubjectFilter.ALL, SubjectFilter.of("a.*"), SubjectFilter.of(List.of("b.>", "a.1", "*.2.*"))));
+        for (int i = 0; i < 16; i++) {
+            filters.add(SubjectFilter.of(List.of("*." + i, "*." + i + ".>", "a." + (i + 1) + ".*")));
+        }
         for (int i = 0; i < 120_000; i++) {
             step(random, model, i);
             if (i % 6_000 == 0) {
@@ -261,5 +264,41 @@ class SubjectTableTest {
 
     private String text(int id) {
         return new String(table.array(id), table.offset(id), table.length(id), UTF_8);
+    }
+
+    @Test
+    void shouldNotExamineAllSubjectsForEachOfManySimilarFilters() {
+        for (int i = 0; i < 10_000; i++) {
+            add("eu." + i + ".state", i);
+        }
+        for (int i = 0; i < 10; i++) {
+            shown(SubjectFilter.of("*." + i + ".>"));
+        }
+        SubjectFilter filter = SubjectFilter.of("*.5000.>");
+
+        assertThat(table.prepare(filter, 100)).isEqualTo(100);
+        assertThat(table.list(filter).next(100, (subject, offset, length, count, first, last) -> true))
+                .as("has more")
+                .isFalse();
+        assertThat(shown(filter)).containsOnlyKeys("eu.5000.state");
+    }
+
+    @Test
+    void shouldFindAllSubjectsOfAnIndexedFilterThatComesToMatchMany() {
+        for (int i = 0; i < 2_000; i++) {
+            add(i + ".state", i);
+        }
+        for (int i = 0; i < 10; i++) {
+            shown(SubjectFilter.of(i + ".*"));
+        }
+        MatchedSubjects matched = table.matched(SubjectFilter.of("busy.*"));
+        assertThat(matched.isDirect()).isTrue();
+
+        for (int i = 0; i <= TokenIndex.BUCKET_IDS_MAX; i++) {
+            add("busy." + i, i);
+        }
+
+        assertThat(matched.messages()).isEqualTo(TokenIndex.BUCKET_IDS_MAX + 1);
+        assertThat(matched.isDirect()).isFalse();
     }
 }

@@ -81,6 +81,9 @@ final class MessageSearch {
         if (from == first) {
             return matched.messages();
         }
+        if (matched.isDirect() && matched.messages() * CHAIN_COST < Math.min(last - from, from - first)) {
+            return countOfAll(matched, from);
+        }
         return last - from < from - first
                 ? index.countMatching(matched, from, last)
                 : matched.messages() - index.countMatching(matched, first, from - 1);
@@ -90,6 +93,14 @@ final class MessageSearch {
         long toLookAt = Math.min(remaining, index.size());
         // scanning the messages would evaluate their subjects too, without resolving the filter
         return matched.unresolved() <= toLookAt && matched.isFew((int) Math.min(toLookAt / CHAIN_COST, FEW));
+    }
+
+    private long countOfAll(MatchedSubjects matched, long from) {
+        long count = 0;
+        for (int id = matched.next(0); id != SubjectTable.NONE; id = matched.next(id + 1)) {
+            count += countOf(id, from);
+        }
+        return count;
     }
 
     private long nextOfAny(MatchedSubjects matched, long from) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class ChainSearch implements SubjectEntry.Visitor {
 
     /** With more chains than this, it is faster to scan the segments. */
-    private static final int CHAINS_MAX = 8;
+    private static final int CHAINS_MAX = 256;
 
     /** The part of the range in which a subject may have unlisted messages. */
     private static final class Chain {
@@ -84,6 +84,11 @@ public final class ChainSearch implements SubjectEntry.Visitor {
         chain.known = first >= from && last <= to ? count : 0;
     }
 
+    /** The number of subjects that have unlisted messages in the range. */
+    int size() {
+        return size;
+    }
+
     /** Whether the subjects were few enough for the queries below. */
     boolean isFew() {
         return size <= CHAINS_MAX;
@@ -140,24 +145,33 @@ public final class ChainSearch implements SubjectEntry.Visitor {
     /** The number of messages. */
     long count() {
         long count = listed;
+        boolean isKnown = true;
         for (int i = 0; i < size; i++) {
-            count += chains.get(i).known > 0 ? chains.get(i).known : count(chains.get(i));
+            count += chains.get(i).known;
+            isKnown &= chains.get(i).known > 0;
+        }
+        return isKnown ? count : count + countUnknown();
+    }
+
+    /** Segment by segment, so that each index is loaded once. */
+    private long countUnknown() {
+        long count = 0;
+        long end = chainsEnd();
+        for (int n = segments.numberOf(chainsStart()); n < segments.size() && segments.get(n).first <= end; n++) {
+            for (int i = 0; i < size; i++) {
+                count += chains.get(i).known > 0 ? 0 : count(segments.get(n), chains.get(i));
+            }
         }
         return count;
     }
 
-    private long count(Chain chain) {
-        long count = 0;
-        for (int n = segments.numberOf(chain.from); n < segments.size() && segments.get(n).first <= chain.to; n++) {
-            Segment segment = segments.get(n);
-            SegmentIndex index = indexFor(segment, chain);
-            int local = localOf(index, chain);
-            if (index != null && local != SubjectNames.NONE) {
-                count += index.count(
+    private long count(Segment segment, Chain chain) {
+        SegmentIndex index = indexFor(segment, chain);
+        int local = localOf(index, chain);
+        return index == null || local == SubjectNames.NONE
+                ? 0
+                : index.count(
                         local, segment.entryAtOrAfter(chain.from), segment.entryAtOrBefore(chain.to), segment.deleted);
-            }
-        }
-        return count;
     }
 
     private long chainsStart() {

@@ -15,6 +15,9 @@ public final class SubjectSearch {
     /** The number of messages that are examined before the subjects of a filter are looked up, if that is costly. */
     private static final int NEAR = 512;
 
+    /** With more chains than this, searching for each message of a purge costs more than one scan for all. */
+    private static final int CHAINS_DIRECT = 8;
+
     private final SubjectCatalog subjects;
     private final Segments segments;
     private final MessageTotals totals;
@@ -81,7 +84,9 @@ public final class SubjectSearch {
 
     /** Whether so few subjects match that {@link #next} finds each message directly. */
     boolean isFew(SubjectFilter filter) {
-        return areFew(filter, totals.first(), totals.last());
+        return areFew(filter, totals.first(), totals.last())
+                && chains.size() <= CHAINS_DIRECT
+                && (subjects.isOnDisk() || !subjects.costsMoreThan(filter, NEAR));
     }
 
     /** The scan for a caller that examines the messages of a segment itself, valid until the next search; null if none of them matches. */

@@ -9,6 +9,9 @@ final class ResidentSubjects implements SubjectEntries {
 
     private static final int FEW = 8;
 
+    /** Where many filters divide the subjects, the messages of each are far apart, and scanning for them costs more than visiting this many. */
+    private static final int FEW_DIRECT = 256;
+
     final SubjectTable table;
     private final SubjectEntry visited = new SubjectEntry();
 
@@ -36,10 +39,16 @@ final class ResidentSubjects implements SubjectEntries {
         table.put(subject, offset, length, entry.count(), entry.first(), entry.last());
     }
 
+    /** See {@link SubjectCatalog#costsMoreThan}. */
+    boolean costsMoreThan(SubjectFilter filter, int subjects) {
+        MatchedSubjects matched = table.matched(filter);
+        return matched.isDirect() ? !matched.isFew(FEW) : matched.unresolved() > subjects;
+    }
+
     @Override
     public boolean visitFew(SubjectFilter filter, SubjectEntry.Visitor visitor) {
         MatchedSubjects matched = table.matched(filter);
-        if (!matched.isFew(FEW)) {
+        if (!matched.isFew(matched.isDirect() ? FEW_DIRECT : FEW)) {
             return false;
         }
         for (int id = matched.next(0); id != SubjectTable.NONE; id = matched.next(id + 1)) {

@@ -117,9 +117,7 @@ public final class SubjectCatalog {
 
     /** Whether {@link #visitFew} costs more than matching this many subjects against the filter. */
     public boolean costsMoreThan(SubjectFilter filter, int subjects) {
-        return isOnDisk()
-                ? !isOneSubject(filter)
-                : !filter.isLiteral() && resident.table.matched(filter).unresolved() > subjects;
+        return !isOneSubject(filter) && (isOnDisk() || resident.costsMoreThan(filter, subjects));
     }
 
     /** See {@link ReadableStore#prepare}. */
