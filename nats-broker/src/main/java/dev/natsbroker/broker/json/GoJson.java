@@ -65,7 +65,7 @@ public final class GoJson {
 
     /** Like {@link #compact}, for a value that writes only names, strings, numbers and booleans; the first call is much faster. */
     public static byte[] streamed(JsonWritable value) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(0);
         try (JsonGenerator json = STREAMING.createGenerator(ObjectWriteContext.empty(), bytes)) {
             value.writeTo(json);
         }

@@ -8,6 +8,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.io.SerializedString;
 
 /**
  * The fields of a Go struct in the order of their declaration, which is the order in which they are written: name, type,
@@ -146,6 +147,7 @@ public final class JsonFields<T, B> {
 
     private static final class Field<T, B, V extends @Nullable Object> {
         private final String name;
+        private final SerializedString encodedName;
         private final JsonType<V> type;
         private final Function<T, V> getter;
         private final @Nullable BiConsumer<B, V> setter;
@@ -158,6 +160,7 @@ public final class JsonFields<T, B> {
                 @Nullable BiConsumer<B, V> setter,
                 boolean isOptional) {
             this.name = name;
+            this.encodedName = new SerializedString(name);
             this.type = type;
             this.getter = getter;
             this.setter = setter;
@@ -171,7 +174,7 @@ public final class JsonFields<T, B> {
         void write(JsonGenerator json, T owner) {
             V value = getter.apply(owner);
             if (!isOptional || !type.isEmpty(value)) {
-                json.writeName(name);
+                json.writeName(encodedName);
                 type.write(json, value);
             }
         }

@@ -44,8 +44,7 @@ public final class JsonType<V extends @Nullable Object> {
             scalar(JsonGenerator::writeNumber, in -> saturated(INT.reader.apply(in)), () -> 0);
 
     /** A Go {@code uint64} in the bits of a long. */
-    public static final JsonType<Long> UINT64 = scalar(
-            (json, value) -> json.writeRawValue(Long.toUnsignedString(value)), GoJsonReader::readUnsigned, () -> 0L);
+    public static final JsonType<Long> UINT64 = scalar(JsonType::writeUnsigned, GoJsonReader::readUnsigned, () -> 0L);
 
     /** A Go {@code time.Time}, never omitted; the zero time is {@link GoTime#ZERO}. */
     public static final JsonType<Instant> TIME = new JsonType<>(
@@ -92,11 +91,19 @@ public final class JsonType<V extends @Nullable Object> {
 
     private static <V> JsonType<V> scalar(
             BiConsumer<JsonGenerator, V> writer, Function<GoJsonReader, V> reader, Supplier<V> zero) {
-        return new JsonType<>(writer, reader, value -> value.equals(zero.get()), NullRule.KEEP, zero);
+        return new JsonType<>(writer, reader, zero.get()::equals, NullRule.KEEP, zero);
     }
 
     private static JsonType<Long> whole(String goType) {
         return scalar(JsonGenerator::writeNumber, in -> in.readInt(goType, Long.MIN_VALUE, Long.MAX_VALUE), () -> 0L);
+    }
+
+    private static void writeUnsigned(JsonGenerator json, long value) {
+        if (value >= 0) {
+            json.writeNumber(value);
+        } else {
+            json.writeRawValue(Long.toUnsignedString(value));
+        }
     }
 
     private static int saturated(long value) {

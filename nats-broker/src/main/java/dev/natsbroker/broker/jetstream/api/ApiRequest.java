@@ -188,6 +188,9 @@ final class ApiRequest {
     /** The value of a header, or null. */
     @Nullable
     String header(String name) {
+        if (headers.length == 0) {
+            return null;
+        }
         String block = new String(headers, StandardCharsets.ISO_8859_1);
         int at = block.indexOf("\r\n" + name + ':');
         if (at < 0) {

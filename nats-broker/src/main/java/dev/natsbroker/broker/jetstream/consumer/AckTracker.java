@@ -235,4 +235,16 @@ final class AckTracker {
         }
         return true;
     }
+
+    /** Acknowledges the pending messages up to {@code toSequence} that a purge has removed. */
+    void purged(long toSequence) {
+        for (int entry = pending.limit() - 1; entry >= 0; entry--) {
+            if (entry < pending.limit()
+                    && pending.isUsed(entry)
+                    && pending.sequence(entry) <= toSequence
+                    && !context.store.has(pending.sequence(entry))) {
+                state.ack(entry);
+            }
+        }
+    }
 }

@@ -43,6 +43,10 @@ public final class Consumer implements StreamListener {
     private final Runnable round = this::runRound;
     private boolean scheduled;
     private boolean isTouched;
+
+    /** Whether the last round had nobody to deliver to, and nothing has happened since. */
+    private boolean lacksReceiver;
+
     private boolean closed = true;
 
     /**
@@ -181,8 +185,9 @@ public final class Consumer implements StreamListener {
                 context.name,
                 created,
                 shown,
-                new SequenceInfo(state.deliveredConsumer(), state.deliveredStream(), time(state.lastDeliveryNanos())),
-                new SequenceInfo(state.floorConsumer(), state.floorStream(), time(state.lastAckNanos())),
+                new SequenceInfo(
+                        state.deliveredConsumer(), state.deliveredStream(), context.time(state.lastDeliveryNanos())),
+                new SequenceInfo(state.floorConsumer(), state.floorStream(), context.time(state.lastAckNanos())),
                 pending.pendingCount(),
                 context.config().maxDeliver() == 1 ? 0 : pending.redeliveredCount(),
                 isPush ? 0 : requests.count(),
@@ -193,11 +198,6 @@ public final class Consumer implements StreamListener {
                 pauseLeft,
                 context.clock.now(),
                 group.states());
-    }
-
-    /** Converts a timestamp, capped at the current time in case the wall clock was set back. */
-    private @Nullable Instant time(long epochNanos) {
-        return epochNanos == 0 ? null : Instant.EPOCH.plusNanos(Math.min(epochNanos, context.clock.epochNanos()));
     }
 
     /** Processes an ack whose subject names this consumer. */
@@ -244,6 +244,7 @@ public final class Consumer implements StreamListener {
     }
 
     private void schedule() {
+        lacksReceiver = false;
         if (!scheduled) {
             scheduled = true;
             context.stream.services().lane().execute(round);
@@ -267,6 +268,7 @@ public final class Consumer implements StreamListener {
         Delivery.End end = pause.isActive() ? Delivery.End.NO_RECEIVER : delivery.round();
         state.log(consumerStore);
         answers.answer();
+        lacksReceiver = end == Delivery.End.NO_RECEIVER && !context.config().isPush() && requests.isEmpty();
         requests.stalled(end == Delivery.End.STALLED);
         if (end == Delivery.End.YIELDED && !scheduled) {
             scheduled = true;
@@ -295,7 +297,9 @@ public final class Consumer implements StreamListener {
 
     @Override
     public void committed(long sequence) {
-        work();
+        if (!lacksReceiver) {
+            work();
+        }
     }
 
     @Override
@@ -317,19 +321,11 @@ public final class Consumer implements StreamListener {
         if (closed || !context.filter().overlaps(filter)) {
             return;
         }
-        PendingMessages pending = state.pending();
-        int before = pending.pendingCount();
-        for (int entry = pending.limit() - 1; entry >= 0; entry--) {
-            if (entry < pending.limit()
-                    && pending.isUsed(entry)
-                    && pending.sequence(entry) <= toSequence
-                    && !context.store.has(pending.sequence(entry))) {
-                state.ack(entry);
-            }
-        }
+        int before = state.pending().pendingCount();
+        acks.purged(toSequence);
         long next = new StartPosition(context).afterPurge(filter, first);
         state.raiseFloor(next);
-        if (pending.pendingCount() < before) {
+        if (state.pending().pendingCount() < before) {
             acks.removed();
         }
         context.cursor.raise(next);

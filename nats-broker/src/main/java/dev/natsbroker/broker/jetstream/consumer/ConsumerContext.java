@@ -11,7 +11,9 @@ import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.Timers;
+import java.time.Instant;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** The state that the parts of one consumer share. Owned by the stream's lane. */
 final class ConsumerContext {
@@ -95,5 +97,11 @@ final class ConsumerContext {
         if (!isKeptByLimits()) {
             stream.acknowledged(sequence);
         }
+    }
+
+    /** Converts a timestamp, capped at the current time in case the wall clock was set back. */
+    @Nullable
+    Instant time(long epochNanos) {
+        return epochNanos == 0 ? null : Instant.EPOCH.plusNanos(Math.min(epochNanos, clock.epochNanos()));
     }
 }

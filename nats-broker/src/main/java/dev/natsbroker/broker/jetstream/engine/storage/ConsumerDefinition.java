@@ -41,7 +41,7 @@ public record ConsumerDefinition(String name, Instant created, ConsumerConfig co
 
     /** The bytes to store. */
     public byte[] toBytes() {
-        return GoJson.compact(this);
+        return GoJson.streamed(this);
     }
 
     @Override
