@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param extensionHint whether a leaf node extends the JetStream cluster of its hub
  * @param defaultDomains maps the name of an account without JetStream to the domain that receives its API requests without a domain prefix.
  *     With an empty domain, the requests cross leaf node connections unchanged
+ * @param encryption the encryption of the files at rest
  */
 public record JetStreamOptions(
         boolean enabled,
@@ -51,7 +52,8 @@ public record JetStreamOptions(
         @Nullable String uniqueTag,
         int lanes,
         ExtensionHint extensionHint,
-        Map<String, String> defaultDomains) {
+        Map<String, String> defaultDomains,
+        EncryptionOptions encryption) {
 
     /** Selects a share of the memory or disk that is determined at startup. */
     public static final long AUTOMATIC = -1;
@@ -87,7 +89,27 @@ public record JetStreamOptions(
         defaultDomains = Map.copyOf(defaultDomains);
     }
 
-    /** Creates options without an extension hint and default domains. */
+    /** Creates options without encryption. */
+public JetStreamOptions(
+        boolean enabled,
+        @Nullable Path storeDirectory,
+        long maxMemoryBytes,
+        long maxFileBytes,
+        @Nullable String domain,
+        boolean syncAlways,
+        Duration syncInterval,
+        boolean strict,
+        JetStreamLimitOptions limits,
+        int requestQueueLimit,
+        int infoQueueLimit,
+        int maxBufferedMessages,
+        long maxBufferedBytes,
+        @Nullable String uniqueTag,
+        int lanes,
+        ExtensionHint extensionHint,
+        Map<String, String> defaultDomains) { this(enabled, storeDirectory, maxMemoryBytes, maxFileBytes, domain, syncAlways, syncInterval, strict, limits, requestQueueLimit, infoQueueLimit, maxBufferedMessages, maxBufferedBytes, uniqueTag, lanes, extensionHint, defaultDomains, EncryptionOptions.NONE); }
+
+/** Creates options without an extension hint and default domains. */
     public JetStreamOptions(
             boolean enabled,
             @Nullable Path storeDirectory,
@@ -190,6 +212,7 @@ public record JetStreamOptions(
         builder.lanes = lanes;
         builder.extensionHint = extensionHint;
         builder.defaultDomains = defaultDomains;
+builder.encryption = encryption;
         return builder;
     }
 
@@ -212,6 +235,7 @@ public record JetStreamOptions(
         private int lanes;
         private ExtensionHint extensionHint = ExtensionHint.NONE;
         private Map<String, String> defaultDomains = Map.of();
+private EncryptionOptions encryption = EncryptionOptions.NONE;
 
         private Builder() {}
 
@@ -305,7 +329,9 @@ public record JetStreamOptions(
             return this;
         }
 
-        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
+        public Builder encryption(EncryptionOptions encryption) { this.encryption = encryption; return this; }
+
+/** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public JetStreamOptions build() {
             return new JetStreamOptions(
                     enabled,
@@ -323,8 +349,7 @@ public record JetStreamOptions(
                     maxBufferedBytes,
                     uniqueTag,
                     lanes,
-                    extensionHint,
-                    defaultDomains);
+                    extensionHint, defaultDomains, encryption);
         }
     }
 }

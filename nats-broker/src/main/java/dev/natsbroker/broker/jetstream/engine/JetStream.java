@@ -308,6 +308,16 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         return new StreamHosting(setup, stores, lanes, stored, root.cluster());
     }
 
+    /** What the engine was started with. */
+    public Setup setup() {
+        return setup;
+    }
+
+    /** Adds streams that another server has stored. */
+    public StreamImports imports() {
+        return new StreamImports(this, root, stores, unused);
+    }
+
     /** The accounts that have JetStream. */
     public Collection<JetStreamAccount> accounts() {
         return accounts.values();

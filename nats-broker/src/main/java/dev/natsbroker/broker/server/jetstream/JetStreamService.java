@@ -70,7 +70,7 @@ public final class JetStreamService implements JetStreamView, Service {
             defaultStore.close();
             throw e;
         }
-        this.replication = options.hasJetStreamCluster() ? new Replication(server) : null;
+        this.replication = options.hasJetStreamCluster() ? new Replication(server, engine.setup().disk()) : null;
         try {
             this.node =
                     replication == null ? null : new ClusterNode(engine, replication.parts(topology, accountLookup));

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.server.jetstream;
 
+import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.events.AdvisoryPublisher;
@@ -31,7 +32,7 @@ final class Replication implements AutoCloseable {
     private final OutboundMessage outbound = new OutboundMessage();
     private final Nuid ids;
 
-    Replication(ServerContext server) {
+    Replication(ServerContext server, Disk disk) {
         Environment environment = server.environment();
         this.server = server;
         this.broker = server.view();
@@ -46,7 +47,7 @@ final class Replication implements AutoCloseable {
                 server.log());
         Tuning tuning = Tuning.DEFAULT.withElectionTimeout(environment.machine().electionTimeout());
         this.consensus = new RatisConsensus(
-                broker.serverName(), network, operatorLogOf(server.log()), tuning, environment.disk());
+                broker.serverName(), network, operatorLogOf(server.log()), tuning, disk);
     }
 
     /** Fails the start before anything is opened if the application has excluded the module that a cluster needs. */

@@ -8,8 +8,5 @@ public final class ArchiveException extends RuntimeException {
         super(message, null, false, false);
     }
 
-    /** nats-server's error for invalid S2 data. */
-    static ArchiveException corrupt() {
-        return new ArchiveException("s2: corrupt input");
-    }
+    
 }

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.api.archive;
 
+import dev.natsbroker.broker.s2.S2Exception;
+import dev.natsbroker.broker.s2.S2Reader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -47,13 +49,21 @@ public final class ArchiveReader {
                 ended = entry.isEnd();
                 return ended ? null : entry;
             }
-            byte[] more = packed.next();
+            byte[] more = unpack();
             if (more.length == 0) {
                 return null;
             }
             append(more);
         }
         return null;
+    }
+
+    private byte[] unpack() {
+        try {
+            return packed.next();
+        } catch (S2Exception e) {
+            throw new ArchiveException(String.valueOf(e.getMessage()));
+        }
     }
 
     private void append(byte[] more) {

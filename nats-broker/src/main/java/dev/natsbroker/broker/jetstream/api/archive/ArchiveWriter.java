@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.api.archive;
 
+import dev.natsbroker.broker.s2.S2Frame;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 

@@ -1,5 +1,9 @@
 package dev.natsbroker.broker.jetstream.api.archive;
 
+import dev.natsbroker.broker.s2.S2Exception;
+import dev.natsbroker.broker.s2.S2Reader;
+import dev.natsbroker.broker.s2.S2Block;
+import dev.natsbroker.broker.s2.S2Frame;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

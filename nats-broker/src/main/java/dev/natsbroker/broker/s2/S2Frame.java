@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.jetstream.api.archive;
+package dev.natsbroker.broker.s2;
 
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
@@ -14,24 +14,24 @@ import java.util.zip.CRC32C;
  *
  * @see <a href="https://github.com/google/snappy/blob/main/framing_format.txt">Snappy framing format</a>
  */
-final class S2Frame {
-    static final int COMPRESSED = 0x00;
-    static final int AS_IT_IS = 0x01;
-    static final int FIRST_SKIPPABLE = 0x80;
-    static final int STREAM_ID = 0xff;
-    static final int HEADER_LENGTH = 4;
-    static final int CHECKSUM_LENGTH = 4;
+public final class S2Frame {
+    public static final int COMPRESSED = 0x00;
+    public static final int AS_IT_IS = 0x01;
+    public static final int FIRST_SKIPPABLE = 0x80;
+    public static final int STREAM_ID = 0xff;
+    public static final int HEADER_LENGTH = 4;
+    public static final int CHECKSUM_LENGTH = 4;
     /** The maximum decompressed size of a chunk. */
-    static final int BLOCK_MAX = 4 << 20;
+    public static final int BLOCK_MAX = 4 << 20;
 
-    static final byte[] S2_ID = "S2sTwO".getBytes(StandardCharsets.US_ASCII);
-    static final byte[] SNAPPY_ID = "sNaPpY".getBytes(StandardCharsets.US_ASCII);
+    public static final byte[] S2_ID = "S2sTwO".getBytes(StandardCharsets.US_ASCII);
+    public static final byte[] SNAPPY_ID = "sNaPpY".getBytes(StandardCharsets.US_ASCII);
 
     private static final int MASK = 0xa282ead8;
 
     private S2Frame() {}
 
-    static int checksum(byte[] data, int offset, int length) {
+    public static int checksum(byte[] data, int offset, int length) {
         CRC32C crc = new CRC32C();
         crc.update(data, offset, length);
         int value = (int) crc.getValue();

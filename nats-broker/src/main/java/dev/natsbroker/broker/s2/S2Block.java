@@ -1,11 +1,11 @@
-package dev.natsbroker.broker.jetstream.api.archive;
+package dev.natsbroker.broker.s2;
 
 /**
  * Decompresses one S2 or Snappy block: its length as a varint, then literals and copies of earlier output.
  *
  * @see <a href="https://github.com/google/snappy/blob/main/format_description.txt">Snappy format description</a>
  */
-final class S2Block {
+public final class S2Block {
     private static final int LITERAL = 0;
     private static final int COPY_1 = 1;
     private static final int COPY_2 = 2;
@@ -24,16 +24,21 @@ final class S2Block {
     }
 
     /** The decompressed bytes; fails if the block is corrupt or too large. */
-    static byte[] unpack(byte[] in, int offset, int end) {
+    public static byte[] unpack(byte[] in, int offset, int end) {
+        return unpack(in, offset, end, S2Frame.BLOCK_MAX);
+    }
+
+    /** The same for a block outside of a frame, which may have up to {@code sizeMax} bytes. */
+    public static byte[] unpack(byte[] in, int offset, int end, int sizeMax) {
         S2Block block = new S2Block(in, offset, end);
         try {
-            return block.unpack();
+            return block.unpack(sizeMax);
         } catch (IndexOutOfBoundsException e) {
-            throw ArchiveException.corrupt();
+            throw new S2Exception();
         }
     }
 
-    private byte[] unpack() {
+    private byte[] unpack(int sizeMax) {
         long size = 0;
         int shift = 0;
         int b;
@@ -42,15 +47,15 @@ final class S2Block {
             size |= (long) (b & 0x7f) << shift;
             shift += 7;
         } while (b >= 0x80 && shift < Integer.SIZE);
-        if (size > S2Frame.BLOCK_MAX) {
-            throw ArchiveException.corrupt();
+        if (size > sizeMax) {
+            throw new S2Exception();
         }
         out = new byte[(int) size];
         while (at < end) {
             unpackTag(next());
         }
         if (length != out.length) {
-            throw ArchiveException.corrupt();
+            throw new S2Exception();
         }
         return out;
     }
@@ -75,7 +80,7 @@ final class S2Block {
     private void literal(int code) {
         int size = (code < 60 ? code : number(code - 59)) + 1;
         if (size <= 0 || size > end - at || size > out.length - length) {
-            throw ArchiveException.corrupt();
+            throw new S2Exception();
         }
         System.arraycopy(in, at, out, length, size);
         at += size;
@@ -94,7 +99,7 @@ final class S2Block {
 
     private void copy(int offset, int size) {
         if (offset <= 0 || offset > length || size > out.length - length) {
-            throw ArchiveException.corrupt();
+            throw new S2Exception();
         }
         lastOffset = offset;
         for (int i = 0; i < size; i++) { // the ranges may overlap, which repeats a pattern
@@ -113,7 +118,7 @@ final class S2Block {
 
     private int next() {
         if (at >= end) {
-            throw ArchiveException.corrupt();
+            throw new S2Exception();
         }
         return in[at++] & 0xff;
     }

@@ -1,16 +1,16 @@
-package dev.natsbroker.broker.jetstream.api.archive;
+package dev.natsbroker.broker.s2;
 
 import java.util.Arrays;
 
 /** Decompresses framed S2 or Snappy incrementally. Not thread-safe. */
-final class S2Reader {
+public final class S2Reader {
     private byte[] waiting = new byte[0];
     private int start;
     private int end;
     private boolean begun;
 
     /** Adds more input. */
-    void add(byte[] bytes, int offset, int length) {
+    public void add(byte[] bytes, int offset, int length) {
         if (waiting.length - end < length) {
             int used = end - start;
             waiting = Arrays.copyOf(Arrays.copyOfRange(waiting, start, end), Math.max(used + length, 2 * used));
@@ -24,9 +24,9 @@ final class S2Reader {
     /**
      * The next decompressed bytes; none if more input is needed.
      *
-     * @throws ArchiveException if the input is not S2, or is corrupt
+     * @throws S2Exception if the input is not S2, or is corrupt
      */
-    byte[] next() {
+    public byte[] next() {
         while (end - start >= S2Frame.HEADER_LENGTH) {
             int type = waiting[start] & 0xff;
             int length = little(start + 1, 3);
@@ -46,7 +46,7 @@ final class S2Reader {
     }
 
     /** Whether an incomplete chunk remains. */
-    boolean isTorn() {
+    public boolean isTorn() {
         return end > start;
     }
 
@@ -54,25 +54,25 @@ final class S2Reader {
         boolean isKnown = type <= S2Frame.AS_IT_IS || type >= S2Frame.FIRST_SKIPPABLE;
         boolean isFirst = type == S2Frame.STREAM_ID;
         if (!isKnown || !begun && !isFirst) {
-            throw ArchiveException.corrupt();
+            throw new S2Exception();
         }
         int lengthMax = type <= S2Frame.AS_IT_IS ? 2 * S2Frame.BLOCK_MAX : 1 << 24;
         if (length > lengthMax || isFirst && length != S2Frame.S2_ID.length) {
-            throw ArchiveException.corrupt();
+            throw new S2Exception();
         }
     }
 
     private void begin(int body, int length) {
         byte[] id = Arrays.copyOfRange(waiting, body, body + length);
         if (!Arrays.equals(id, S2Frame.S2_ID) && !Arrays.equals(id, S2Frame.SNAPPY_ID)) {
-            throw ArchiveException.corrupt();
+            throw new S2Exception();
         }
         begun = true;
     }
 
     private byte[] data(int type, int body, int length) {
         if (length < S2Frame.CHECKSUM_LENGTH) {
-            throw ArchiveException.corrupt();
+            throw new S2Exception();
         }
         int checksum = little(body, S2Frame.CHECKSUM_LENGTH);
         int from = body + S2Frame.CHECKSUM_LENGTH;
@@ -80,7 +80,7 @@ final class S2Reader {
                 ? S2Block.unpack(waiting, from, body + length)
                 : Arrays.copyOfRange(waiting, from, body + length);
         if (unpacked.length > S2Frame.BLOCK_MAX || checksum != S2Frame.checksum(unpacked, 0, unpacked.length)) {
-            throw ArchiveException.corrupt();
+            throw new S2Exception();
         }
         return unpacked;
     }
