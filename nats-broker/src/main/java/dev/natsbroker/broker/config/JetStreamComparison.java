@@ -33,6 +33,7 @@ final class JetStreamComparison {
             storeDirectory();
             space();
             settings();
+            encryption();
             if (!running.limits().equals(wanted.limits())) {
                 reloaded.add("JetStream limits");
             }
@@ -89,6 +90,21 @@ final class JetStreamComparison {
         fixed("StreamMaxBufferedMsgs", JetStreamOptions::maxBufferedMessages);
         fixed("StreamMaxBufferedSize", JetStreamOptions::maxBufferedBytes);
         fixed("JetStreamLanes", JetStreamOptions::lanes);
+    }
+
+    private void encryption() {
+        fixedSecret("JetStreamKey", EncryptionOptions::key);
+        fixedSecret("JetStreamOldKey", EncryptionOptions::previousKey);
+        fixed("JetStreamCipher", options -> {
+            StoreCipher cipher = options.encryption().cipher();
+            return cipher == null ? "" : cipher.text();
+        });
+    }
+
+    private void fixedSecret(String name, Function<EncryptionOptions, @Nullable String> secret) {
+        if (!Objects.equals(secret.apply(running.encryption()), secret.apply(wanted.encryption()))) {
+            refused.add(REJECTED + name + ": restart the server to change it");
+        }
     }
 
     private void fixed(String name, Function<JetStreamOptions, Object> value) {

@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.config.reader;
 
+import dev.natsbroker.broker.config.EncryptionOptions;
+import dev.natsbroker.broker.config.StoreCipher;
+
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.config.ExtensionHint;
 import dev.natsbroker.broker.config.JetStreamOptions;
@@ -18,8 +21,7 @@ import java.util.Map;
 
 /** Reads the server's {@code jetstream} block and the related top-level keys. */
 final class JetStreamReader {
-    private static final String NO_ENCRYPTION =
-            "encryption of the store is not implemented yet; use an encrypted file system";
+    private static final String NO_TPM = "a key in a TPM cannot be read; set key instead";
     private static final int LEAST_CONCURRENT_IO = 4;
     private static final int MOST_CONCURRENT_IO = 8_192;
 
@@ -29,6 +31,7 @@ final class JetStreamReader {
     private final JetStreamLimitsReader limits;
     private boolean storeDirectorySet;
     private boolean on;
+    private EncryptionOptions encryption = EncryptionOptions.NONE;
 
     private JetStreamReader(BrokerOptionsBuilder options, Problems problems) {
         this.options = options;
@@ -62,7 +65,7 @@ final class JetStreamReader {
         }
         on = true;
         block.forEach((key, field) -> problems.guard(() -> field(key, field)));
-        options.jetStream(js -> js.enabled(on));
+        options.jetStream(js -> js.enabled(on).encryption(encryption));
     }
 
     private void field(String key, ConfigValue value) {
@@ -177,30 +180,36 @@ final class JetStreamReader {
     }
 
     private void addEncryption() {
-        fields.add(
-                        JetStreamReader::requireNoKey,
-                        "key",
-                        "ek",
-                        "encryption_key",
-                        "prev_key",
-                        "prev_ek",
-                        "prev_encryption_key")
-                .add(JetStreamReader::requireNoKey, "cipher")
+        fields.text(this::key, "key", "ek", "encryption_key")
+                .text(this::previousKey, "prev_key", "prev_ek", "prev_encryption_key")
+                .add((key, value) -> cipher(value), "cipher")
                 .add(JetStreamReader::requireNoTpm, "tpm");
     }
 
-    /** Ignoring an encryption key would expose the data in plain text. */
-    private static void requireNoKey(String key, ConfigValue value) {
-        if (!value.string().isEmpty()) {
-            UnsupportedParts.requireOff(key, value, NO_ENCRYPTION);
-        }
+    private void key(String key) {
+        encryption = new EncryptionOptions(key, encryption.previousKey(), encryption.cipher());
     }
 
+    private void previousKey(String key) {
+        encryption = new EncryptionOptions(encryption.key(), key, encryption.cipher());
+    }
+
+    private void cipher(ConfigValue value) {
+        StoreCipher cipher = switch (value.string().toLowerCase(Locale.ROOT)) {
+            case "" -> null; // earlier releases accept it
+            case "chacha", "chachapoly" -> StoreCipher.CHACHA;
+            case "aes" -> StoreCipher.AES;
+            default -> throw value.error("Unknown cipher type: " + GoFormat.quote(value.string()));
+        };
+        encryption = new EncryptionOptions(encryption.key(), encryption.previousKey(), cipher);
+    }
+
+    /** Ignoring it would expose the data in plain text. */
     private static void requireNoTpm(String key, ConfigValue value) {
         if (value.mapOrNull() == null) {
             throw value.error("Expected a map to define JetStreamLimits, got " + value.typeName());
         }
-        UnsupportedParts.requireOff(key, value, NO_ENCRYPTION);
+        UnsupportedParts.requireOff(key, value, NO_TPM);
     }
 
     /** Keys that only matter in a cluster. */
