@@ -8,6 +8,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 /** Rejects values that would silently lift a restriction of the broker or of OpenID Connect authentication. */
 final class AccessChecks {
     private static final ConfigurationPropertyName LEAF_NODES = Names.BROKER.append("leaf-nodes");
+    private static final ConfigurationPropertyName STORE_KEY = Names.BROKER.append("jetstream.key");
     private static final ConfigurationPropertyName METADATA = Names.BROKER.append("server-metadata");
 
     /** Lists that allow everything when they are empty. */
@@ -46,6 +47,8 @@ final class AccessChecks {
         } else if (GRANTS.contains(setting.key())) {
             requireResolved(setting);
             requirePlainEntries(setting);
+        } else if (setting.name().equals(STORE_KEY)) {
+            requireStoreKey(setting);
         } else if (isOfBroker && type == String.class) {
             checkLogin(setting);
         }
@@ -95,6 +98,13 @@ final class AccessChecks {
         if (QUOTED_OR_BRACKETED.matcher(text).matches()) {
             throw setting.rejected("is " + text + ", whose quotes or brackets would be a part of the entries; outside"
                     + " of YAML write a list with commas only: a.>,b.>");
+        }
+    }
+
+    private static void requireStoreKey(Setting setting) {
+        requireResolved(setting);
+        if (setting.text().isBlank()) {
+            throw setting.rejected("is empty, so the store would not be encrypted; set it, or remove the property");
         }
     }
 

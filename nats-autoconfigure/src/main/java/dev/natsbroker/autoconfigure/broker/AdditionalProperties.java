@@ -174,8 +174,22 @@ record AdditionalProperties(
      * JetStream settings of the server.
      *
      * @param extensionHint Whether a leaf node joins the JetStream cluster of its hub: will-extend or no-extend.
+     * @param key Secret with which the store is encrypted. Not encrypted by default.
+     * @param prevKey Secret that the key replaces. Needed for one start.
+     * @param cipher Cipher of an encrypted store: aes or chacha. Defaults to that of the store, and to aes for a new one.
      */
-    record JetStream(@DefaultValue("none") ExtensionHint extensionHint) {}
+    record JetStream(
+            @DefaultValue("none") ExtensionHint extensionHint,
+            @Nullable String key,
+            @Nullable String prevKey,
+            @Nullable String cipher) {
+
+        /** Omits the keys. */
+        @Override
+        public String toString() {
+            return "JetStream[extensionHint=" + extensionHint + ", cipher=" + cipher + "]";
+        }
+    }
 
     /**
      * Listener other than the client listener.

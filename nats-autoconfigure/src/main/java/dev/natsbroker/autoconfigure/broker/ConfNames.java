@@ -30,6 +30,7 @@ final class ConfNames {
                     max-traced-msg-len=log.max-traced-message-length monitor-port=http-port
                     max-conn=max-connections max-subs=max-subscriptions operators=operator"""),
             Block.of("/jetstream", "max-mem=max-memory-store max-mem-store=max-memory-store max-file=max-file-store"),
+            Block.of("/jetstream", "ek=key encryption-key=key prev-ek=prev-key prev-encryption-key=prev-key"),
             Block.of(ACCOUNT + "/jetstream", "max-mem=max-memory max-store=max-file max-disk=max-file"),
             Block.of(
                     ACCOUNT + "/limits", "max-conn=max-connections max-subs=max-subscriptions max-leafs=max-leafnodes"),

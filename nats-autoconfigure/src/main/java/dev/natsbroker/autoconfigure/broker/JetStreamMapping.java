@@ -1,11 +1,14 @@
 package dev.natsbroker.autoconfigure.broker;
 
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
+import dev.natsbroker.broker.config.EncryptionOptions;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.config.JetStreamLimitOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
+import dev.natsbroker.broker.config.StoreCipher;
 import java.time.Duration;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -35,6 +38,20 @@ final class JetStreamMapping {
                 .maxBufferedBytes(jetStream.maxBufferedSize().toBytes())
                 .uniqueTag(NatsBrokerOptionsMapper.textOrNull(jetStream.uniqueTag()))
                 .lanes(jetStream.lanes());
+    }
+
+    static EncryptionOptions encryption(AdditionalProperties.JetStream jetStream) {
+        return new EncryptionOptions(jetStream.key(), jetStream.prevKey(), cipher(jetStream.cipher()));
+    }
+
+    private static @Nullable StoreCipher cipher(@Nullable String name) {
+        return switch (name == null ? "" : name.strip().toLowerCase(Locale.ROOT)) {
+            case "" -> null;
+            case "aes" -> StoreCipher.AES;
+            case "chacha", "chachapoly" -> StoreCipher.CHACHA;
+            default ->
+                throw new IllegalArgumentException(BLOCK + ".cipher '" + name + "' is invalid: use aes or chacha");
+        };
     }
 
     /** As in nats.conf, the presence of the block enables JetStream unless the block disables it. */

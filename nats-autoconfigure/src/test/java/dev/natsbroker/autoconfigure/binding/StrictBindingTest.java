@@ -179,6 +179,9 @@ class StrictBindingTest {
 
     @Test
     void shouldRejectPlaceholdersWithoutAValue() {
+        assertRejected(() -> broker("jetstream.key: ${NO_SUCH}"), "jetstream.key", "set NO_SUCH");
+        assertRejected(() -> broker("jetstream.key: ${NO_SUCH:}"), "jetstream.key", "would not be encrypted");
+        assertRejected(() -> broker("jetstream.ek: ${NO_SUCH}"), "jetstream.", "set NO_SUCH");
         assertRejected(() -> broker("authorization.token: ${NO_SUCH}"), "authorization.token", "set NO_SUCH");
         assertRejected(() -> bind(yaml(READER.formatted("deny: ${NO_SUCH}.>"))), "publish.deny", "set NO_SUCH");
     }

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.config.AccountOptions;
 import dev.natsbroker.broker.config.AuthorizationOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConnectionType;
+import dev.natsbroker.broker.config.EncryptionOptions;
 import dev.natsbroker.broker.config.EngineOptions;
 import dev.natsbroker.broker.config.ExporterMeterOptions;
 import dev.natsbroker.broker.config.HandshakeFirst;
@@ -20,6 +21,7 @@ import dev.natsbroker.broker.config.ListenOptions;
 import dev.natsbroker.broker.config.MappingOptions;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.ResponseOptions;
+import dev.natsbroker.broker.config.StoreCipher;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.config.TlsCertificate;
 import dev.natsbroker.broker.config.TlsOptions;
@@ -272,6 +274,9 @@ class NatsBrokerOptionsMapperTest {
                         "jetstream.max-buffered-msgs=9",
                         "jetstream.max-buffered-size=10KB",
                         "jetstream.unique-tag=az:",
+                        "jetstream.key=new",
+                        "jetstream.prev-ek=old",
+                        "jetstream.cipher=chachapoly",
                         "jetstream.lanes=2")
                 .jetStream();
 
@@ -292,6 +297,7 @@ class NatsBrokerOptionsMapperTest {
                         .maxBufferedMessages(9)
                         .maxBufferedBytes(10_240)
                         .uniqueTag("az:")
+                        .encryption(new EncryptionOptions("new", "old", StoreCipher.CHACHA))
                         .lanes(2)
                         .build());
     }

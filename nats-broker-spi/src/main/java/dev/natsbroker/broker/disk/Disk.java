@@ -33,6 +33,14 @@ public interface Disk {
         return null;
     }
 
+    /**
+     * How many bytes of a file each 512-byte sector of the device holds: fewer on a disk that encrypts. A page for {@link #openUncached} is a
+     * multiple of eight times as many.
+     */
+    default int sectorBytes() {
+        return 512;
+    }
+
     /** Opens {@code path} for reading; fails if it does not exist. */
     DiskFile openExisting(Path path) throws IOException;
 

@@ -118,9 +118,15 @@ class JetStreamConfigTest {
                 new Setting(
                         "limits { batch { max_msgs: -3 } }", o -> o.limits().batch(), JetStreamBatchOptions.defaults()),
                 new Setting("key: a, prev_key: b", o -> o.encryption(), new EncryptionOptions("a", "b", null)),
-new Setting("cipher: AES, prev_ek: b, ek: a", o -> o.encryption(), new EncryptionOptions("a", "b", StoreCipher.AES)),
-new Setting("encryption_key: a, prev_encryption_key: b, cipher: chachapoly", o -> o.encryption(), new EncryptionOptions("a", "b", StoreCipher.CHACHA)),
-new Setting("extension_hint: WILL_EXTEND", o -> o.extensionHint(), ExtensionHint.WILL_EXTEND),
+                new Setting(
+                        "cipher: AES, prev_ek: b, ek: a",
+                        o -> o.encryption(),
+                        new EncryptionOptions("a", "b", StoreCipher.AES)),
+                new Setting(
+                        "encryption_key: a, prev_encryption_key: b, cipher: chachapoly",
+                        o -> o.encryption(),
+                        new EncryptionOptions("a", "b", StoreCipher.CHACHA)),
+                new Setting("extension_hint: WILL_EXTEND", o -> o.extensionHint(), ExtensionHint.WILL_EXTEND),
                 new Setting("extension_hint: no_extend", o -> o.extensionHint(), ExtensionHint.NO_EXTEND),
                 new Setting(
                         "key: \"\", ek: \"\", prev_key: \"\", tpm {}, max_outstanding_catchup: 1MB,"

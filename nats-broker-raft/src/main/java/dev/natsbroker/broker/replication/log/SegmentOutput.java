@@ -9,9 +9,13 @@ import java.nio.file.Path;
 /** Appends to a segment file in whole pages, with direct I/O where supported. Owned by the log's writer. */
 final class SegmentOutput implements AutoCloseable {
     private static final int PAGE_BYTES = 4096;
+    private static final int PAGE_SECTORS = 8;
     private static final int BUFFER_BYTES = 1 << 20;
     private static final int SMALL_WRITE_BYTES = 64 << 10;
     private static final byte[] ZEROS = new byte[PAGE_BYTES];
+
+    /** What a page of the device holds. */
+    private final int pageBytes;
 
     private final DiskFile file;
     private final ByteBuffer buffer;
@@ -23,9 +27,10 @@ final class SegmentOutput implements AutoCloseable {
         try (DiskFile made = disk.open(path)) {
             this.fileBytes = made.size();
         }
-        DiskFile uncached = disk.openUncached(path, PAGE_BYTES);
+        this.pageBytes = PAGE_SECTORS * disk.sectorBytes();
+        DiskFile uncached = disk.openUncached(path, pageBytes);
         this.file = uncached == null ? disk.openExisting(path) : uncached;
-        this.buffer = buffer.clear();
+        this.buffer = buffer.slice(0, buffer.capacity() / pageBytes * pageBytes);
     }
 
     static ByteBuffer newBuffer() {
@@ -52,13 +57,13 @@ final class SegmentOutput implements AutoCloseable {
     /** The last page stays in the buffer if it is not full, and is written again with what follows. */
     private void write() throws IOException {
         int length = buffer.position();
-        buffer.put(ZEROS, 0, -length & (PAGE_BYTES - 1));
+        buffer.put(ZEROS, 0, Math.floorMod(-length, pageBytes));
         if (length < SMALL_WRITE_BYTES && bufferStart + length > fileBytes) {
             addZerosAhead();
         }
         file.write(buffer.flip(), bufferStart);
         fileBytes = Math.max(fileBytes, bufferStart + buffer.limit());
-        int wholePages = length & -PAGE_BYTES;
+        int wholePages = length / pageBytes * pageBytes;
         buffer.limit(length).position(wholePages).compact();
         bufferStart += wholePages;
     }
@@ -67,7 +72,7 @@ final class SegmentOutput implements AutoCloseable {
     private void addZerosAhead() {
         long end = Math.min(buffer.capacity(), SMALL_WRITE_BYTES + fileBytes);
         while (buffer.position() < end) {
-            buffer.put(ZEROS);
+            buffer.put(ZEROS, 0, pageBytes);
         }
     }
 

@@ -1,11 +1,10 @@
 package dev.natsbroker.broker.config.reader;
 
-import dev.natsbroker.broker.config.EncryptionOptions;
-import dev.natsbroker.broker.config.StoreCipher;
-
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
+import dev.natsbroker.broker.config.EncryptionOptions;
 import dev.natsbroker.broker.config.ExtensionHint;
 import dev.natsbroker.broker.config.JetStreamOptions;
+import dev.natsbroker.broker.config.StoreCipher;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.config.value.ConfigScalars;

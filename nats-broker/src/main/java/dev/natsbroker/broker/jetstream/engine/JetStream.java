@@ -14,6 +14,7 @@ import dev.natsbroker.broker.jetstream.engine.disk.StoreProblems;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreRoot;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreSizes;
 import dev.natsbroker.broker.jetstream.engine.disk.UnreadableStream;
+import dev.natsbroker.broker.jetstream.engine.encryption.StoreEncryption;
 import dev.natsbroker.broker.jetstream.engine.limits.StorageUsage;
 import dev.natsbroker.broker.jetstream.engine.log.LaneLog;
 import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
@@ -85,7 +86,24 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
             ServerLog log,
             Disk disk,
             StorageParts storage,
-            Supplier<@Nullable Account> systemAccount) {}
+            Supplier<@Nullable Account> systemAccount) {
+        private Setup withDisk(Disk other) {
+            return new Setup(
+                    options,
+                    server,
+                    limits,
+                    control,
+                    controlIntake,
+                    laneFactory,
+                    acksOfSecondForm,
+                    clock,
+                    random,
+                    log,
+                    other,
+                    storage,
+                    systemAccount);
+        }
+    }
 
     /** The reserve must hold the streams' unwritten data, in whole pages, plus what a checkpoint writes. */
     private static final int RESERVE_PARTS = 4;
@@ -110,7 +128,8 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     private List<UnreadableStream> unreadable = List.of();
     private volatile boolean isClustered;
 
-    private JetStream(Setup setup, StoreRoot root, StoreSizes sizes, MessageHeap heap) {
+    /** @param plainDisk the disk below the encryption, if there is any */
+    private JetStream(Setup setup, Disk plainDisk, StoreRoot root, StoreSizes sizes, MessageHeap heap) {
         this.heap = heap;
         this.setup = setup;
         this.options = setup.options();
@@ -123,7 +142,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                 root,
                 setup.disk(),
                 setup.storage().background(),
-                setup.storage().files(),
+                setup.storage().files().alignedTo(setup.disk()),
                 setup.random(),
                 setup.server(),
                 setup.limits(),
@@ -132,7 +151,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         stores.limitBatches(options.limits().batch());
         this.maintenance = new LaneMaintenance(stores, setup.clock(), setup.log(), this::adviseOutOfSpace);
         JournalOptions journal = setup.storage().journal().forDiskOf(usableBytes());
-        this.reserve = new SpaceReserve(setup.disk(), root.reserve(), journal.reserveBytes());
+        this.reserve = new SpaceReserve(plainDisk, root.reserve(), journal.reserveBytes());
         this.unwrittenMax = journal.reserveBytes() / RESERVE_PARTS / lanes.size();
         SyncPolicy policy = options.syncAlways() ? SyncPolicy.ALWAYS : SyncPolicy.every(options.syncInterval());
         this.logs = setup.storage()
@@ -162,11 +181,12 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
 
     private static JetStream open(Setup setup) throws IOException {
         StoreRoot root = StoreRoot.open(setup.disk(), setup.options().dataDirectory());
+        StoreEncryption.Opened opened = openEncryption(setup, root);
         MessageHeap heap = MessageHeap.ofProcess();
         StoreSizes sizes = StoreSizes.of(setup.options(), root, heap);
-        StartReport.print(setup.log(), setup.options(), sizes, root.path());
+        StartReport.print(setup.log(), setup.options(), sizes, root.path(), opened.cipher());
         sizes.warnIfBeyond(heap, setup.log());
-        JetStream jetStream = new JetStream(setup, root, sizes, heap);
+        JetStream jetStream = new JetStream(setup.withDisk(opened.disk()), setup.disk(), root, sizes, heap);
         try {
             jetStream.recover();
         } catch (IOException | RuntimeException e) {
@@ -174,6 +194,15 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
             throw e;
         }
         return jetStream;
+    }
+
+    private static StoreEncryption.Opened openEncryption(Setup setup, StoreRoot root) throws IOException {
+        try {
+            return new StoreEncryption(setup.disk(), root, setup.options().encryption(), setup.log()).open();
+        } catch (IOException | RuntimeException e) {
+            root.close();
+            throw e;
+        }
     }
 
     private void recover() throws IOException {
@@ -297,7 +326,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
 
     /** Whether the store has belonged to a cluster. */
     public boolean hasClusterData() {
-        return setup.disk().isDirectory(root.cluster());
+        return setup.disk().exists(root.cluster().resolve("identity"));
     }
 
     /** Lets the cluster decide which streams are served, including those already stored here. Called before any account is enabled. */
@@ -308,7 +337,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         return new StreamHosting(setup, stores, lanes, stored, root.cluster());
     }
 
-    /** What the engine was started with. */
+    /** What the engine was started with; its disk encrypts if a key is configured. */
     public Setup setup() {
         return setup;
     }

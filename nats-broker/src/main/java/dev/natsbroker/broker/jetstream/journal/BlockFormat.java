@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.jetstream.journal;
 
+import dev.natsbroker.broker.disk.Disk;
+import java.nio.ByteBuffer;
+
 /**
  * The layout of a journal's files, version 1. All numbers are big-endian.
  *
@@ -85,7 +88,25 @@ final class BlockFormat {
         return (offset + SECTOR_BYTES - 1) & -SECTOR_BYTES;
     }
 
-    static long pageUp(long offset) {
-        return (offset + PAGE_BYTES - 1) & -PAGE_BYTES;
+    /** The unit of direct I/O on {@code disk}: the content of the fewest pages of the device after which a block can begin. */
+    static int pageBytes(Disk disk) {
+        int content = PAGE_BYTES / SECTOR_BYTES * disk.sectorBytes();
+        int bytes = content;
+        while (bytes % SECTOR_BYTES != 0) {
+            bytes += content;
+        }
+        return bytes;
+    }
+
+    /** Allocates aligned memory in whole pages, as direct I/O requires. */
+    static ByteBuffer allocatePages(int bytes, int pageBytes) {
+        int length = (int) pageUp(bytes, pageBytes);
+        return ByteBuffer.allocateDirect((int) pageUp(length, PAGE_BYTES) + PAGE_BYTES)
+                .alignedSlice(PAGE_BYTES)
+                .slice(0, length);
+    }
+
+    static long pageUp(long offset, int pageBytes) {
+        return (offset + pageBytes - 1) / pageBytes * pageBytes;
     }
 }

@@ -17,6 +17,7 @@ final class BlockReader implements AutoCloseable {
     private final FileId id;
     private final DiskFile file;
     private final long size;
+    private final int diskSectorBytes;
     private final CRC32C crc = new CRC32C();
     private ByteBuffer window;
     private long windowFrom;
@@ -40,6 +41,7 @@ final class BlockReader implements AutoCloseable {
         this.id = id;
         this.file = disk.openExisting(path);
         this.size = file.size();
+        this.diskSectorBytes = disk.sectorBytes();
         this.window = ByteBuffer.allocate((int) Math.min(WINDOW_BYTES, size));
     }
 
@@ -92,7 +94,8 @@ final class BlockReader implements AutoCloseable {
         long end = last == null
                 ? BlockFormat.FILE_HEADER_BYTES
                 : last.offset() + BlockFormat.BLOCK_HEADER_BYTES + last.length();
-        return size % BlockFormat.SECTOR_BYTES != 0 && size != end && !endsWithZeros(BlockFormat.alignUp(end));
+        boolean endsWithASector = size % BlockFormat.SECTOR_BYTES == 0 || size % diskSectorBytes == 0;
+        return !endsWithASector && size != end && !endsWithZeros(BlockFormat.alignUp(end));
     }
 
     private boolean endsWithZeros(long from) throws IOException {

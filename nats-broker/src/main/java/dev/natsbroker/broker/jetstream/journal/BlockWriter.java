@@ -14,9 +14,9 @@ final class BlockWriter {
     /** The most that may be buffered while waiting for disk space: the largest entry, and many small ones. */
     private static final int GATHERED_BYTES_MAX = 2 * BlockFormat.ENTRY_BYTES_MAX;
 
-    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(BlockFormat.PAGE_BYTES);
-
     private final int usualBytes;
+    private final int pageBytes;
+    private final byte[] zeros;
     private ByteBuffer buffer;
     private int capacity;
     private final CRC32C crc = new CRC32C();
@@ -26,17 +26,17 @@ final class BlockWriter {
     private long offset;
     private long position;
 
-    BlockWriter(int blockBytes) {
+    BlockWriter(int blockBytes, int pageBytes) {
+        this.pageBytes = pageBytes;
+        zeros = new byte[pageBytes];
         usualBytes = blockBytes;
         capacity = blockBytes;
         buffer = allocate(blockBytes);
     }
 
-    /** Allocates page-aligned memory in whole pages, as direct I/O requires. */
-    private static ByteBuffer allocate(int bytes) {
-        int page = BlockFormat.PAGE_BYTES;
-        return ByteBuffer.allocateDirect((int) BlockFormat.pageUp(bytes) + 2 * page)
-                .alignedSlice(page);
+    /** Has a page more, for the padding of a block that begins within a page. */
+    private ByteBuffer allocate(int bytes) {
+        return BlockFormat.allocatePages(bytes + pageBytes, pageBytes);
     }
 
     boolean isEmpty() {
@@ -64,7 +64,7 @@ final class BlockWriter {
             return false;
         }
         int wanted = (int) Math.min(GATHERED_BYTES_MAX, Math.max(needed, capacity * 2L));
-        if (wanted > buffer.capacity()) {
+        if (wanted + pageBytes > buffer.capacity()) {
             buffer = allocate(wanted).put(0, buffer, 0, end); // may fail: nothing has changed then
         }
         capacity = wanted;
@@ -134,14 +134,14 @@ final class BlockWriter {
      */
     void write() throws IOException {
         int padding = (int) (Objects.requireNonNull(file).endOfWrite(offset + end) - offset) - end;
-        buffer.put(end, ZEROS, 0, padding);
+        buffer.put(end, zeros, 0, padding);
         write(end + padding, false);
     }
 
     /** Writes the block in whole pages, with direct I/O if the file supports it. */
     void writeThrough() throws IOException {
-        int padding = (int) BlockFormat.pageUp(end) - end;
-        buffer.put(end, ZEROS, 0, padding);
+        int padding = (int) BlockFormat.pageUp(end, pageBytes) - end;
+        buffer.put(end, zeros, 0, padding);
         write(end + padding, true);
     }
 

@@ -7,7 +7,7 @@ import java.util.zip.CRC32C;
  * and the computed checksum identifies it. Heavier damage matches a single bit in only one case in thousands, so a corrected block must also
  * be validated structurally.
  */
-final class FlippedBit {
+public final class FlippedBit {
     /** The CRC-32C polynomial, least significant bit first. */
     private static final int POLYNOMIAL = 0x82F63B78;
 
@@ -24,7 +24,7 @@ final class FlippedBit {
      * @param to the end of the covered bytes, exclusive
      * @return whether a flipped bit was found
      */
-    static boolean mend(byte[] bytes, int checksumAt, int from, int to) {
+    public static boolean mend(byte[] bytes, int checksumAt, int from, int to) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, from, to - from);
         int difference = (int) crc.getValue() ^ checksum(bytes, checksumAt);

@@ -19,6 +19,7 @@ final class GroupCommit {
     private final JournalSetup setup;
     private final JournalStatus status;
     private final LongConsumer onForced;
+    private final int pageBytes;
     private final Runnable force = this::force;
     private final Runnable forceDone = this::forceDone;
     private final List<BlockWriter> spares = new ArrayList<>();
@@ -43,7 +44,8 @@ final class GroupCommit {
     private long reached;
 
     /** @param onForced gets the synced position at the end of each sync, unless the journal has failed */
-    GroupCommit(JournalSetup setup, JournalStatus status, LongConsumer onForced, long position) {
+    GroupCommit(JournalSetup setup, JournalStatus status, LongConsumer onForced, long position, int pageBytes) {
+        this.pageBytes = pageBytes;
         this.setup = setup;
         this.status = status;
         this.onForced = onForced;
@@ -102,7 +104,7 @@ final class GroupCommit {
     /** A buffer for the next block. */
     BlockWriter nextBlock() {
         if (spares.isEmpty()) {
-            return new BlockWriter(setup.options().blockBytes());
+            return new BlockWriter(setup.options().blockBytes(), pageBytes);
         }
         BlockWriter spare = spares.remove(spares.size() - 1);
         spareBytes -= spare.bufferBytes();

@@ -41,7 +41,7 @@ public final class Journal implements SharedLog {
         options = setup.options();
         status = new JournalStatus(setup, directory, this::onFailed);
         files = new JournalFiles(disk, directory, options, setup.salts(), start);
-        group = new GroupCommit(setup, status, this::onForced, start);
+        group = new GroupCommit(setup, status, this::onForced, start, files.pageBytes());
         Preallocation preallocation = new Preallocation(setup, status, files, this::onPreallocationRejected);
         pendingBlock = new PendingBlock(files, group, preallocation, start);
         space = new SpaceStatus(setup.reserve(), preallocation, setup.listener());

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class JournalFile {
     private final Disk disk;
     private final DiskFile file;
+    private final int pageBytes;
     /** The same file opened for direct I/O; null if it is not or cannot be. */
     private final @Nullable DiskFile uncached;
 
@@ -49,9 +50,10 @@ final class JournalFile {
         this.path = path;
         this.id = id;
         this.capacity = capacity;
+        this.pageBytes = BlockFormat.pageBytes(disk);
         this.file = disk.open(path);
         endWithASector(Long.MAX_VALUE);
-        this.uncached = through ? disk.openUncached(path, BlockFormat.PAGE_BYTES) : null;
+        this.uncached = through ? disk.openUncached(path, pageBytes) : null;
         this.writtenTo = alignUp(file.size(), true);
     }
 
@@ -66,7 +68,7 @@ final class JournalFile {
 
     /** The next offset at which a block can begin or end, depending on whether it uses direct I/O. */
     private long alignUp(long at, boolean through) {
-        return through && uncached != null ? BlockFormat.pageUp(at) : BlockFormat.alignUp(at);
+        return through && uncached != null ? BlockFormat.pageUp(at, pageBytes) : BlockFormat.alignUp(at);
     }
 
     /**
@@ -96,6 +98,16 @@ final class JournalFile {
         return capacity;
     }
 
+    /** The offset up to which the file has ever been written. */
+    long writtenTo() {
+        return writtenTo;
+    }
+
+    /** Whether it was once a larger file, for a single large entry. */
+    boolean isOversized() {
+        return writtenTo > alignUp(capacity, true);
+    }
+
     /** The offset of the next block. */
     long offset() {
         return offset;
@@ -104,11 +116,6 @@ final class JournalFile {
     /** The position after the last block. */
     long endPosition() {
         return endPosition;
-    }
-
-    /** The offset up to which the file has ever been written. */
-    long writtenTo() {
-        return writtenTo;
     }
 
     /**
@@ -133,7 +140,7 @@ final class JournalFile {
 
     /** The end of the buffered write of a block that ends at {@code end}. */
     long endOfWrite(long end) {
-        return uncached != null ? BlockFormat.pageUp(end) : end;
+        return uncached != null ? BlockFormat.pageUp(end, pageBytes) : end;
     }
 
     /** Writes a block into the page cache. */

@@ -38,7 +38,7 @@ final class JournalFiles {
         for (Path path : disk.list(directory)) {
             String name = String.valueOf(path.getFileName());
             FileId id = FileId.parse(path);
-            if (id == null) {
+            if (id == null || DowngradeGuard.isAt(path)) {
                 continue;
             }
             if (name.endsWith(BlockFormat.IN_USE)) {
@@ -53,7 +53,7 @@ final class JournalFiles {
 
     private void openSpare(Path path, FileId id) throws IOException {
         JournalFile file = new JournalFile(disk, path, id, options.fileBytes(), through);
-        if (spares.size() < options.sparesMax() && file.writtenTo() <= options.fileBytes()) {
+        if (spares.size() < options.sparesMax() && !file.isOversized()) {
             spares.add(file);
         } else {
             file.delete();
@@ -70,6 +70,11 @@ final class JournalFiles {
     boolean areWrittenPastCache(boolean forceRuns) {
         JournalFile current = current();
         return current != null && current.isWrittenPastCache(forceRuns);
+    }
+
+    /** The unit of direct I/O. */
+    int pageBytes() {
+        return BlockFormat.pageBytes(disk);
     }
 
     int inUseCount() {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.LongFunction;
 import java.util.regex.Matcher;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JournalRecovery implements LogRecovery {
     private static final Pattern LANE = Pattern.compile("lane-(\\d{1,9})");
+
+    /** The last two are of nats-server, if it had an account named "journal". */
+    private static final Set<String> NO_LANES = Set.of(BootMarker.NAME, "streams", "_js_");
 
     /** Each start begins at a multiple of this, far beyond what a crash can have hidden: no position is used twice. */
     private static final long START_STEP = 1L << 40;
@@ -100,12 +104,15 @@ public final class JournalRecovery implements LogRecovery {
         scanned = true;
         boolean isOfThisBoot = BootMarker.isOfThisBoot(disk, directory);
         for (Path path : disk.list(directory)) {
+            if (NO_LANES.contains(String.valueOf(path.getFileName()))) {
+                continue;
+            }
             Matcher lane = LANE.matcher(String.valueOf(path.getFileName()));
             if (lane.matches() && disk.isDirectory(path)) {
                 int number = Integer.parseInt(lane.group(1));
                 lanes.add(new LaneRecovery(disk, path, isOfThisBoot));
                 laneNumbers.add(number);
-            } else if (!path.endsWith(BootMarker.NAME)) {
+            } else {
                 foreign.add(path);
             }
         }

@@ -109,7 +109,9 @@ final class LaneRecovery {
     /** Finds the blocks to replay. */
     void scan() throws IOException {
         long checkpoint = CheckpointMarker.read(disk, directory);
-        List<Path> names = disk.list(directory);
+        List<Path> names = disk.list(directory).stream()
+                .filter(path -> !DowngradeGuard.isAt(path))
+                .toList();
         for (Path path : names) {
             scanName(path);
         }

@@ -27,9 +27,7 @@ final class Preallocation {
         this.files = files;
         this.onRejected = onRejected;
         chunkBytes = setup.options().zeroChunkBytes();
-        int page = BlockFormat.PAGE_BYTES;
-        int bytes = (int) BlockFormat.pageUp(Math.min(chunkBytes, ONE_WRITE));
-        zeros = ByteBuffer.allocateDirect(bytes + page).alignedSlice(page);
+        zeros = BlockFormat.allocatePages(Math.min(chunkBytes, ONE_WRITE), files.pageBytes());
     }
 
     /** How much preallocated space is kept after the blocks. */

@@ -24,18 +24,24 @@ class DamagedStoreTest {
     @Tag("full")
     @Sweep(1)
     void shouldCostWhatWasDamagedAfterAStop(long seed) throws IOException {
-        assertThat(failuresOfAllDamage(seed, false)).isEmpty();
+        assertThat(failuresOfAllDamage(seed, false, false)).isEmpty();
     }
 
     @Tag("full")
     @Sweep(1)
     void shouldCostWhatWasDamagedAfterAKill(long seed) throws IOException {
-        assertThat(failuresOfAllDamage(seed, true)).isEmpty();
+        assertThat(failuresOfAllDamage(seed, true, false)).isEmpty();
     }
 
-    private static List<String> failuresOfAllDamage(long seed, boolean killed) throws IOException {
+    @Tag("full")
+    @Sweep(2)
+    void shouldCostTheDamagedSectorsWhenEncrypted(long seed) throws IOException {
+        assertThat(failuresOfAllDamage(seed, seed % 2 == 1, true)).isEmpty();
+    }
+
+    private static List<String> failuresOfAllDamage(long seed, boolean killed, boolean isEncrypted) throws IOException {
         List<String> failures = new ArrayList<>();
-        DamagedStores stores = new DamagedStores(seed, killed);
+        DamagedStores stores = new DamagedStores(seed, killed, isEncrypted);
         Random random = new Random(seed);
         String name = "seed " + seed + (killed ? ", killed, " : ", stopped, ");
         for (Kind kind : Kind.values()) {
@@ -64,7 +70,8 @@ class DamagedStoreTest {
         StoreWound wound = StoreWound.make(disk, kind, place, how, random);
         if (wound != null) {
             try {
-                new DamageCheck(stores, wound).run(disk, random.nextBoolean());
+                new DamageCheck(stores, stores.isEncrypted ? wound.ofEncrypted() : wound)
+                        .run(disk, random.nextBoolean());
             } catch (AssertionError | RuntimeException e) {
                 failures.add(name + wound + ": " + shortened(e));
             }
@@ -79,7 +86,7 @@ class DamagedStoreTest {
     @Test
     void shouldKnowEachFileOfAStore() throws IOException {
         for (boolean killed : new boolean[] {false, true}) {
-            SimulatedDisk disk = new DamagedStores(1, killed).left();
+            SimulatedDisk disk = new DamagedStores(1, killed, false).left();
             List<Path> files = disk.files(path -> !disk.isDirectory(path));
 
             assertThat(files).allMatch(path -> Arrays.stream(Kind.values()).anyMatch(kind -> kind.fits(path)));

@@ -1,6 +1,9 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedDisks;
 import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -32,6 +35,7 @@ final class DamagedStores {
     private static final Map<String, String> FREE_SUBJECTS = new LinkedHashMap<>(Map.of(
             "LOG", "log.new", "KV_B", "$KV.B.new", "OBJ_O", "$O.O.C.new", "WORK", "work.new", "IDLE", "idle.new"));
 
+    final boolean isEncrypted;
     private final SampleStore sample;
     private final SimulatedDisk left;
 
@@ -49,10 +53,11 @@ final class DamagedStores {
     /** The content of the files that hold messages. */
     private final Map<Path, String> contents = new HashMap<>();
 
-    DamagedStores(long seed, boolean killed) throws IOException {
+    DamagedStores(long seed, boolean killed, boolean isEncrypted) throws IOException {
+        this.isEncrypted = isEncrypted;
         Random random = new Random(seed);
         SimulatedDisk disk = new SimulatedDisk(seed);
-        sample = new SampleStore(disk, Instant.parse("2026-11-25T12:00:00Z"), seed);
+        sample = new SampleStore(disk, Instant.parse("2026-11-25T12:00:00Z"), seed, isEncrypted);
         sample.createStreams();
         sample.work(0, 100 + random.nextInt(50));
         sample.clock.setBy(Duration.ofMinutes(-10)); // which the streams note
@@ -68,8 +73,12 @@ final class DamagedStores {
         left = server.disk.image(false);
         noteCheckpoints();
         for (Path path : left.files(DamagedStores::holdsMessages)) {
-            contents.put(path, new String(StoreWound.read(left, path), StandardCharsets.ISO_8859_1));
+            contents.put(path, new String(StoreWound.read(contentOf(left), path), StandardCharsets.ISO_8859_1));
         }
+    }
+
+    private Disk contentOf(SimulatedDisk disk) throws IOException {
+        return isEncrypted ? EncryptedDisks.ofStore(disk, EngineLife.STORE.resolve("jetstream")) : disk;
     }
 
     /** A segment that is rewritten counts from the next checkpoint on. */
@@ -83,9 +92,13 @@ final class DamagedStores {
         SimulatedDisk stopped = disk.image(false);
         for (Path path : stopped.files(file ->
                 file.toString().contains("+l+o+g/msgs") && file.toString().endsWith(".seg"))) {
-            int at = new String(StoreWound.read(stopped, path), StandardCharsets.ISO_8859_1).indexOf("log message 7;");
+            int at = new String(StoreWound.read(contentOf(stopped), path), StandardCharsets.ISO_8859_1)
+                    .indexOf("log message 7;");
             if (at >= 0) {
-                stopped.flipBit(path, at, 3);
+                try (DiskFile file = contentOf(stopped).open(path)) {
+                    file.write(ByteBuffer.wrap(new byte[] {'d'}), at);
+                    file.force();
+                }
             }
         }
         sample.restart(stopped);

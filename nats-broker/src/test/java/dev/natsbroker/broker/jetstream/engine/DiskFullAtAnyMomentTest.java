@@ -15,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,6 +35,7 @@ class DiskFullAtAnyMomentTest {
     private SimulatedDisk disk = new SimulatedDisk(1);
     private EngineLife server = new EngineLife(disk, clock, SHAPE, 1, this::hear);
     private int asked;
+    private boolean isEncrypted;
     private String where = "it begins";
 
     private void hear(EngineLife.Heard message) {
@@ -45,7 +48,7 @@ class DiskFullAtAnyMomentTest {
 
     private void start(SimulatedDisk on, boolean syncAlways) throws IOException {
         disk = on;
-        server = new EngineLife(disk, clock, shape(syncAlways), 1, this::hear);
+        server = new EngineLife(disk, clock, shape(syncAlways).encrypted(isEncrypted), 1, this::hear);
         server.start();
     }
 
@@ -121,6 +124,13 @@ class DiskFullAtAnyMomentTest {
             disk.fillAfter(moment);
             filled = live(moment);
         }
+    }
+
+    @Test
+    @Tag("full")
+    void shouldDoSoWhenEncrypted() throws IOException {
+        isEncrypted = true;
+        shouldAnswerMakeSpaceAndGoOn(true);
     }
 
     private void prepare(boolean syncAlways) throws IOException {

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.config.EncryptionOptions;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.LimitOptions;
@@ -9,6 +10,7 @@ import dev.natsbroker.broker.jetstream.api.ApiContext;
 import dev.natsbroker.broker.jetstream.api.JetStreamApi;
 import dev.natsbroker.broker.jetstream.engine.disk.StorageParts;
 import dev.natsbroker.broker.jetstream.engine.disk.UnreadableStream;
+import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedDisks;
 import dev.natsbroker.broker.jetstream.engine.storage.FileStorage;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.LogSource;
@@ -63,7 +65,15 @@ final class EngineLife implements AutoCloseable {
     record Heard(String subject, @Nullable String reply, String headers, String payload) {}
 
     /** What stays the same in all lives of a history, or changes between them. */
-    record Shape(int lanes, boolean syncAlways, JournalOptions journal, FileStoreOptions files) {}
+    record Shape(int lanes, boolean syncAlways, JournalOptions journal, FileStoreOptions files, boolean isEncrypted) {
+        Shape(int lanes, boolean syncAlways, JournalOptions journal, FileStoreOptions files) {
+            this(lanes, syncAlways, journal, files, false);
+        }
+
+        Shape encrypted(boolean encrypts) {
+            return new Shape(lanes, syncAlways, journal, files, encrypts);
+        }
+    }
 
     final SimulatedDisk disk;
     final List<String> troubles = new ArrayList<>();
@@ -110,6 +120,7 @@ final class EngineLife implements AutoCloseable {
         JetStreamOptions options = JetStreamOptions.builder()
                 .enabled(true)
                 .storeDirectory(STORE)
+                .encryption(shape.isEncrypted() ? EncryptedDisks.OPTIONS : EncryptionOptions.NONE)
                 .maxFileBytes(1L << 40)
                 .maxMemoryBytes(1L << 30)
                 .build();

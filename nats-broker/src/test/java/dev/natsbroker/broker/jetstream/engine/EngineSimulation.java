@@ -30,7 +30,7 @@ final class EngineSimulation {
     private final Random random;
     private final ManualClock clock = new ManualClock(TrueTime.START);
     private final Map<String, StreamModel> streams = new TreeMap<>();
-    private final EngineLife.Shape shape;
+    private EngineLife.Shape shape;
     private final EngineClient client;
     private SimulatedDisk disk;
     private boolean faulty;
@@ -70,7 +70,13 @@ final class EngineSimulation {
     }
 
     void run() throws IOException {
+        runEncryptedFrom(LIVES);
+    }
+
+    /** The lives before {@code firstEncrypted} have no key. */
+    void runEncryptedFrom(int firstEncrypted) throws IOException {
         for (int life = 0; life < LIVES; life++) {
+            shape = shape.encrypted(life >= firstEncrypted);
             try (EngineLife server = start()) {
                 compare(server);
                 live(server);

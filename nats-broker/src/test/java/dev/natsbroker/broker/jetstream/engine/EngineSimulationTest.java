@@ -10,6 +10,16 @@ class EngineSimulationTest {
         new EngineSimulation(seed).run();
     }
 
+    @Sweep(20)
+    void shouldKeepItWhenEncrypted(long seed) throws Exception {
+        new EngineSimulation(seed).runEncryptedFrom(0);
+    }
+
+    @Sweep(10)
+    void shouldKeepItWhenItBecomesEncrypted(long seed) throws Exception {
+        new EngineSimulation(seed).runEncryptedFrom(2);
+    }
+
     /** The log's port is enough: nothing of the engine needs the local journal. */
     @Sweep(20)
     void shouldAnswerTheSameOnLogsInMemory(long seed) throws Exception {

@@ -11,7 +11,8 @@ import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A kill leaves nothing that a start takes for damage, also not between two files of the journal. */
 class KilledAtAnyMomentTest {
@@ -24,9 +25,10 @@ class KilledAtAnyMomentTest {
 
     private final ManualClock clock = new ManualClock(Instant.parse("2026-11-25T12:00:00Z"));
     private int acknowledged;
+    private boolean isEncrypted;
 
     private EngineLife start(SimulatedDisk disk) throws IOException {
-        EngineLife server = new EngineLife(disk, clock, SHAPE, 1, heard -> {
+        EngineLife server = new EngineLife(disk, clock, SHAPE.encrypted(isEncrypted), 1, heard -> {
             if (heard.payload().contains("\"seq\"")) {
                 acknowledged++;
             }
@@ -63,8 +65,10 @@ class KilledAtAnyMomentTest {
         return killed;
     }
 
-    @Test
-    void shouldFindNoDamage() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldFindNoDamage(boolean encrypts) throws IOException {
+        isEncrypted = encrypts;
         long operations = 0;
         while (killAfter(operations)) {
             operations++;

@@ -30,6 +30,7 @@ final class SampleStore {
 
     final ManualClock clock;
     private final Random random;
+    private final boolean isEncrypted;
     private final List<EngineLife.Heard> delivered = new ArrayList<>();
     private EngineLife server;
 
@@ -38,6 +39,11 @@ final class SampleStore {
 
     /** Starts a server over a store, which may be empty. */
     SampleStore(SimulatedDisk disk, Instant now, long seed) throws IOException {
+        this(disk, now, seed, false);
+    }
+
+    SampleStore(SimulatedDisk disk, Instant now, long seed, boolean isEncrypted) throws IOException {
+        this.isEncrypted = isEncrypted;
         clock = new ManualClock(now);
         random = new Random(seed);
         disk.createDirectories(EngineLife.STORE);
@@ -47,7 +53,7 @@ final class SampleStore {
 
     /** Another server at the same time. */
     EngineLife start(SimulatedDisk disk) throws IOException {
-        EngineLife started = new EngineLife(disk, clock, SHAPE, 1, delivered::add);
+        EngineLife started = new EngineLife(disk, clock, SHAPE.encrypted(isEncrypted), 1, delivered::add);
         started.start();
         return started;
     }

@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.jetstream.journal.DowngradeGuard;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -75,7 +77,7 @@ record StoreWound(Path path, How how, long from, long to) {
     /** Damages one of the files of a kind; null if there is none with any content. */
     static @Nullable StoreWound make(SimulatedDisk disk, Kind kind, Place place, How how, Random random)
             throws IOException {
-        List<Path> files = disk.files(path -> kind.fits(path) && !disk.isDirectory(path));
+        List<Path> files = disk.files(path -> kind.fits(path) && !DowngradeGuard.isAt(path) && !disk.isDirectory(path));
         if (files.isEmpty()) {
             return null;
         }
@@ -119,7 +121,7 @@ record StoreWound(Path path, How how, long from, long to) {
         }
     }
 
-    static byte[] read(SimulatedDisk disk, Path path) throws IOException {
+    static byte[] read(Disk disk, Path path) throws IOException {
         try (DiskFile file = disk.openExisting(path)) {
             byte[] bytes = new byte[(int) file.size()];
             file.read(ByteBuffer.wrap(bytes), 0);
@@ -139,6 +141,14 @@ record StoreWound(Path path, How how, long from, long to) {
             case LAST_RECORD -> Math.max(0, used - 1 - random.nextInt(100));
             case LAST_BYTES -> Math.max(0, used - 1 - random.nextInt(8));
         };
+    }
+
+    /** What it costs of an encrypted file's content: all of each sector that it hits, unless it is one bit. */
+    StoreWound ofEncrypted() {
+        int content = 480;
+        return how == How.BIT
+                ? new StoreWound(path, how, 0, 0)
+                : new StoreWound(path, how, from / SECTOR * content, (to + SECTOR - 1) / SECTOR * content);
     }
 
     /** Whether nothing from {@code begin} to before {@code end} of a file is hit. */

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -21,7 +22,21 @@ class ClusterSimulationTest {
 
     @Sweep(40)
     void shouldKeepWhatWasAcknowledgedOnEveryReplica(long seed) {
+        run(new ClusterSimulation(seed), seed);
+    }
+
+    @Tag("full")
+    @Sweep(4)
+    void shouldKeepItWhenSomeServersEncrypt(long seed) {
         ClusterSimulation simulation = new ClusterSimulation(seed);
+        simulation.world.encrypting.addAll(List.of("S1", "S2"));
+        run(simulation, seed);
+        assertThat(simulation.world.servers.values())
+                .anyMatch(server ->
+                        !server.disk.files(path -> path.endsWith("store.keys")).isEmpty());
+    }
+
+    private static void run(ClusterSimulation simulation, long seed) {
         try {
             simulation.run();
         } catch (RuntimeException | AssertionError e) {

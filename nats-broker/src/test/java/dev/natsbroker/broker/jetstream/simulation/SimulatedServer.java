@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.config.EncryptionOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.disk.SimulatedDisk;
@@ -127,6 +128,8 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
 
     void start(Consensus consensus, int expected, Consumer<Message> client) throws IOException {
         JetStreamOptions options = JetStreamOptions.builder()
+                .encryption(
+                        new EncryptionOptions(world.encrypting.contains(name) ? "key of " + name : null, null, null))
                 .enabled(true)
                 .storeDirectory(STORE)
                 .maxFileBytes(1L << 40)

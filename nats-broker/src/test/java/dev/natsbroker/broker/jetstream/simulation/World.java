@@ -29,6 +29,9 @@ final class World implements ClusterClock {
     /** These servers reach each other, and no others. */
     final Set<String> cutOff = new TreeSet<>();
 
+    /** These servers have a key from their next start on. */
+    final Set<String> encrypting = new TreeSet<>();
+
     final List<String> story = new ArrayList<>();
     final List<String> faults = new ArrayList<>();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedDisks;
 import dev.natsbroker.broker.replication.CompactedException;
 import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.runtime.Sweep;
@@ -17,9 +18,10 @@ class LogStoreTest {
     private static final Path PATH = Path.of("/store/group");
 
     private SimulatedDisk disk = new SimulatedDisk(1);
+    private boolean isEncrypted;
 
     private LogDirectory directory() {
-        return new LogDirectory(disk, PATH, "owner", 4000);
+        return new LogDirectory(isEncrypted ? EncryptedDisks.over(disk) : disk, PATH, "owner", 4000);
     }
 
     private LogStore create() throws IOException {
@@ -55,6 +57,12 @@ class LogStoreTest {
         for (int life = 0; life < 4; life++) {
             store = liveUntilCrash(store, random);
         }
+    }
+
+    @Sweep(20)
+    void shouldKeepWhatWasSyncedWhenEncrypted(long seed) throws IOException {
+        isEncrypted = true;
+        shouldKeepWhatWasSyncedWheneverThePowerIsCut(seed);
     }
 
     @Test

@@ -1,11 +1,13 @@
 package dev.natsbroker.broker.jetstream.engine.disk;
 
 import dev.natsbroker.broker.config.JetStreamOptions;
+import dev.natsbroker.broker.config.StoreCipher;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.runtime.Durations;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.file.Path;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Logs the startup lines that operators know from nats-server, and the durability of acknowledged messages. */
 public final class StartReport {
@@ -14,7 +16,8 @@ public final class StartReport {
 
     private StartReport() {}
 
-    public static void print(ServerLog log, JetStreamOptions options, StoreSizes sizes, Path store) {
+    public static void print(
+            ServerLog log, JetStreamOptions options, StoreSizes sizes, Path store, @Nullable StoreCipher cipher) {
         log.info("---------------- JETSTREAM ----------------");
         log.info("  Strict:          " + options.strict());
         log.info("  Max Memory:      " + size(sizes.memoryBytes()));
@@ -22,6 +25,9 @@ public final class StartReport {
         log.info("  Store Directory: \"" + store + '"');
         if (options.domain() != null) {
             log.info("  Domain:          " + options.domain());
+        }
+        if (cipher != null) {
+            log.info("  Encryption:      " + cipher.text());
         }
         log.info("  API Level:       " + ApiLevel.CURRENT);
         log.info("  Sync:            " + sync(options));
@@ -36,7 +42,7 @@ public final class StartReport {
     }
 
     /** A size with two decimals, as nats-server writes it. */
-    static String size(long bytes) {
+    public static String size(long bytes) {
         if (bytes < STEP) {
             return bytes + " B";
         }

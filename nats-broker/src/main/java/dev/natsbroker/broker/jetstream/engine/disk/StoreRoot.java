@@ -15,12 +15,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JetStream's data directory, and the only class that knows its layout:
+ * JetStream's data directory, whose layout only this class and {@link OwnFiles} know:
  *
  * <pre>
  *   &lt;store_dir&gt;/jetstream/
  *     lock                                   held by the server that uses the directory
  *     reserve                                reserved space, freed when the disk is full
+ *     store.keys, store.keys.copy            the keys of an encrypted store
  *     journal/lane-0/…                       the lanes' changes since the last checkpoint
  *     accounts/&lt;account&gt;/streams/&lt;stream&gt;/   one directory for each file stream
  *     cluster/…                              the server's cluster data
@@ -62,6 +63,10 @@ public final class StoreRoot implements AutoCloseable {
 
     public Path path() {
         return root;
+    }
+
+    public OwnFiles ownFiles() {
+        return new OwnFiles(disk, root);
     }
 
     public Path journal() {
@@ -119,7 +124,7 @@ public final class StoreRoot implements AutoCloseable {
     /** Saves a copy of the journal under a name derived from {@code position}; returns its path. */
     public Path keepJournal(long position) throws IOException {
         Path kept = root.resolve("journal-kept-" + Long.toHexString(position));
-        for (Path lane : disk.list(journal())) {
+        for (Path lane : ownFiles().journals()) {
             Path target = kept.resolve(lane.getFileName());
             disk.createDirectories(target);
             for (Path file : disk.list(lane)) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.store.file;
 
+import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
 
 /**
@@ -14,6 +15,8 @@ import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
 public record FileStoreOptions(
         int segmentBytes, int tailBytes, long indexBytesMax, int compactionsMax, DiskIndexOptions diskIndexes) {
     private static final int SEGMENT_BYTES_MAX = 1 << 30;
+    private static final int SECTOR_BYTES = 512;
+    private static final int PAGE_BYTES = 4096;
 
     /** Segments of 16 MiB, a tail of 256 KiB, 48 MiB of indexes, 4 compactions. */
     public static final FileStoreOptions DEFAULT =
@@ -28,5 +31,11 @@ public record FileStoreOptions(
         if (tailBytes < 128 || tailBytes > segmentBytes * 2) {
             throw new IllegalArgumentException("tailBytes is " + tailBytes + ", must be 128 to two segments");
         }
+    }
+
+    /** Adapts a tail of whole pages to what as many pages of {@code disk} hold. */
+    public FileStoreOptions alignedTo(Disk disk) {
+        int tail = tailBytes % PAGE_BYTES == 0 ? tailBytes / SECTOR_BYTES * disk.sectorBytes() : tailBytes;
+        return new FileStoreOptions(segmentBytes, tail, indexBytesMax, compactionsMax, diskIndexes);
     }
 }

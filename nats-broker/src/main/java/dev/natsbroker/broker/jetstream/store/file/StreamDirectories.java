@@ -37,7 +37,7 @@ public final class StreamDirectories {
             disk.syncDirectory(parent); // a deleted stream must not come back without its files
         }
         List<Path> found = new ArrayList<>();
-        for (Path path : disk.list(parent)) {
+        for (Path path : list(disk, parent)) {
             if (StreamFiles.isTrash(path) || isHalfMade(disk, path)) {
                 remove(disk, path);
             } else if (disk.isDirectory(path)) {
@@ -45,6 +45,21 @@ public final class StreamDirectories {
             }
         }
         return found;
+    }
+
+    /** What is ours below {@code parent}, including remains. */
+    public static List<Path> list(Disk disk, Path parent) throws IOException {
+        List<Path> all = disk.list(parent);
+        return isOfNatsServer(disk, parent)
+                ? all.stream()
+                        .filter(path -> disk.exists(new StreamFiles(path).meta()))
+                        .toList()
+                : all;
+    }
+
+    /** Whether it is the directory of nats-server's stream "streams" in its account "accounts", which has the path of a parent. */
+    public static boolean isOfNatsServer(Disk disk, Path parent) {
+        return disk.exists(parent.resolve("meta.inf"));
     }
 
     /** Whether the directory is left over from an interrupted creation. A directory with any other content is not touched. */
