@@ -8,7 +8,11 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.CommandLine;
 import dev.natsbroker.broker.config.LoadedConfig;
 import dev.natsbroker.broker.config.SignalRequest;
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.jetstream.engine.disk.StoreProblems;
+import dev.natsbroker.broker.jetstream.takeover.DryRun;
 import dev.natsbroker.broker.text.UrlSecrets;
+import java.io.IOException;
 
 /** Executes the command line. */
 final class ServerCommand {
@@ -26,7 +30,7 @@ final class ServerCommand {
         CommandLine commandLine = CommandLine.parse(TrainingRun.isWanted() ? TrainingRun.prepare() : args);
         try {
             return switch (commandLine.action()) {
-                case RUN -> runServer(commandLine);
+                case RUN -> commandLine.isTakeoverDryRun() ? dryRun(commandLine) : runServer(commandLine);
                 case TEST_CONFIG -> testConfig(commandLine);
                 case SIGNAL -> signal(commandLine.signal());
                 case VERSION -> print("nats-server: v" + BrokerVersion.COMPATIBLE + "\n" + BrokerVersion.product());
@@ -63,6 +67,18 @@ final class ServerCommand {
         console.complain("configuration file " + commandLine.configFile() + " is valid ("
                 + loaded.options().process().configDigest() + ")");
         return DONE;
+    }
+
+    private int dryRun(CommandLine commandLine) {
+        BrokerOptions options =
+                new OptionsSource(commandLine).load(BrokerOptions.defaults()).options();
+        try {
+            return new DryRun(console.out()::println).run(Disk.system(), options.jetStream()) ? DONE : FAILED;
+        } catch (IOException e) {
+            return fail(
+                    String.valueOf(StoreProblems.explain(e, options.jetStream().dataDirectory())
+                            .getMessage()));
+        }
     }
 
     private int signal(SignalRequest request) {

@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,8 @@ import org.jspecify.annotations.Nullable;
  * threads.
  */
 final class ServerProcess {
+    private static final int START_GRACE_SECONDS = 5;
+
     private final OptionsSource source;
     private final Console console;
     private final IntConsumer exit;
@@ -203,12 +206,28 @@ final class ServerProcess {
             case TERM -> {
                 // A supervisor that started lame duck mode may also send this signal; clients keep the time they were
                 // given.
-                if (!ready.join().view().isLameDuck()) {
+                if (awaitStartOrExit() && !ready.join().view().isLameDuck()) {
                     stop(ready.join());
                 }
             }
-            case INT -> stop(ready.join());
+            case INT -> {
+                if (awaitStartOrExit()) {
+                    stop(ready.join());
+                }
+            }
         }
+    }
+
+    /** A start that converts a store can take hours, and continues where it was ended. Returns whether the broker has started. */
+    private boolean awaitStartOrExit() {
+        boolean hasStarted = ready.thenApply(started -> true)
+                .completeOnTimeout(false, START_GRACE_SECONDS, TimeUnit.SECONDS)
+                .join();
+        if (!hasStarted) {
+            log().info("Server Exiting before its start is complete");
+            exit.accept(0);
+        }
+        return hasStarted;
     }
 
     private void stop(NatsBroker running) {

@@ -112,6 +112,11 @@ public final class CommandLine {
         return message;
     }
 
+    /** Whether {@link Action#RUN} only reports what it would take over from nats-server's store. */
+    public boolean isTakeoverDryRun() {
+        return flags.on(FlagDefinition.TAKEOVER_DRY_RUN);
+    }
+
     /** The configuration file; null if none is given. */
     public @Nullable String configFile() {
         return flags.nonEmpty(FlagDefinition.CONFIG);

@@ -40,6 +40,7 @@ final class HelpText {
                 -js, --jetstream                 Enable JetStream; --js=false overrides the configuration file
                 -sd, --store_dir <dir>           Store directory; the data is stored in <dir>/jetstream
                                                  (default: nats/jetstream in the temporary directory)
+                    --takeover_dry_run           Read nats-server's files in the store, report streams and damage, and exit
 
             Authorization:
                     --user <user>                User that clients must authenticate as

@@ -47,4 +47,14 @@ public interface JetStreamView extends FirstJetStreamView {
     default @Nullable ClusterNode cluster() {
         return null;
     }
+
+    /**
+     * Why a standalone server does not serve all streams that nats-server has left; null if it does.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default @Nullable String takeoverProblem() {
+        return null;
+    }
 }

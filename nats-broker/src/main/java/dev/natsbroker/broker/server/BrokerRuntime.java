@@ -130,6 +130,9 @@ public final class BrokerRuntime {
         if (options.monitor().enabled()) {
             state.show(services.add(MonitoringPort.open(server, pages)));
         }
+        if (jetStream != null) {
+            jetStream.takeOver(options);
+        }
         logins.connect(server);
         SystemService system = services.add(new SystemService(server, pages, auth.administration(reloadOnRequest)));
         services.add(auth);

@@ -72,6 +72,7 @@ final class PackageTable {
         clusterRow("cluster.gateway", "cluster");
         row("json", "text");
         row("jwt", "auth", "config", "disk", "json", "message", "subject", "runtime", "text");
+        row("s2");
         row("disk");
         row("replication");
         row(
@@ -159,15 +160,27 @@ final class PackageTable {
                 "jetstream.stream.core",
                 "jetstream.stream.read");
         replicaRow("jetstream.meta");
+        streamRow("jetstream.takeover.format", "jetstream.store.file.format", "s2");
+        streamRow(
+                "jetstream.takeover",
+                "jetstream.takeover.format",
+                "jetstream.engine",
+                "jetstream.peer",
+                "jetstream.store.file",
+                "jetstream.store.file.format",
+                "jetstream.store.file.metadata",
+                "jetstream.stream.core");
         streamRow("jetstream.move", "jetstream.engine");
         replicaRow(
                 "jetstream.cluster",
                 "jetstream.group",
                 "jetstream.meta",
                 "jetstream.move",
+                "jetstream.takeover",
+                "jetstream.takeover.format",
                 "jetstream.stream",
                 "account");
-        row("jetstream.api.archive");
+        row("jetstream.api.archive", "s2", "disk", "text", "jetstream.store");
         streamRow(
                 "jetstream.api",
                 with(
@@ -176,6 +189,7 @@ final class PackageTable {
                         "jetstream.consumer",
                         "jetstream.engine",
                         "jetstream.api.archive",
+                        "jetstream.takeover.format",
                         "jetstream.cluster",
                         "jetstream.meta",
                         "jetstream.peer",
@@ -205,6 +219,7 @@ final class PackageTable {
         serviceRow(
                 "server.jetstream",
                 "events",
+                "jetstream.takeover",
                 "jetstream.api",
                 "jetstream.cluster",
                 "jetstream.engine",

@@ -253,7 +253,7 @@ class JetStreamHealthTest {
     }
 
     @Test
-    void shouldWarnOfStreamsThatNatsServerHasLeft() throws IOException {
+    void shouldNotBeHealthyBesideAnUnreadableStreamOfNatsServer() throws IOException {
         // given
         Path stream = Files.createDirectories(folder.resolve("jetstream/$G/streams/ORDERS"));
         Files.writeString(stream.resolve("meta.inf"), "{}");
@@ -261,9 +261,10 @@ class JetStreamHealthTest {
         // when
         try (MonitoredBroker broker = MonitoredBroker.startWithJetStream(folder)) {
             // then
-            assertThat(broker.logLines())
-                    .anyMatch(line -> line.startsWith("[WRN] The directory \"" + folder.resolve("jetstream")
-                            + "\" also holds 1 stream of nats-server"));
+            assertThat(broker.get("/healthz").statusCode()).isEqualTo(503);
+            assertThat(broker.get("/healthz").body())
+                    .contains("ORDERS' of nats-server cannot be taken over", "is not a valid configuration");
+            assertThat(broker.get("/healthz?js-enabled-only=true").statusCode()).isEqualTo(200);
             assertThat(stream.resolve("meta.inf")).exists();
         }
     }

@@ -32,6 +32,7 @@ public enum FlagDefinition {
     DEBUG_VERBOSE_TRACE(Kind.SWITCH, "DVV"),
     JETSTREAM(Kind.SWITCH, "jetstream", "js"),
     STORE_DIR(Kind.TEXT, "store_dir", "sd"),
+    TAKEOVER_DRY_RUN(Kind.SWITCH, "takeover_dry_run"),
     USER(Kind.TEXT, "user"),
     PASSWORD(Kind.TEXT, "pass"),
     TOKEN(Kind.TEXT, "auth"),

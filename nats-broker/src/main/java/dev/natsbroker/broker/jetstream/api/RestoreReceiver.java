@@ -135,7 +135,7 @@ final class RestoreReceiver {
             archive.add(buffer, offset, length);
             for (ArchiveEntry entry = archive.next(); entry != null; entry = archive.next()) {
                 if (entry.isMessage()) {
-                    messages.add(messageOf(entry));
+                    messages.add(entry.toMessage());
                 } else if (entry.text().equals(ArchiveEntry.STATE)) {
                     restore.requireSpaceFor(StreamState.read(entry.payload()).bytes());
                 } else if (entry.text().startsWith(ArchiveEntry.CONSUMERS)) {
@@ -152,16 +152,6 @@ final class RestoreReceiver {
                 : restore.run(stream -> append(stream, messages));
     }
 
-    private static NewMessage messageOf(ArchiveEntry entry) {
-        NewMessage message = new NewMessage();
-        message.sequence = entry.sequence();
-        message.timeNanos = entry.timeNanos();
-        message.subject(entry.name(), 0, entry.name().length);
-        message.headers(entry.headers(), 0, entry.headers().length);
-        message.payload(entry.payload(), 0, entry.payload().length);
-        return message;
-    }
-
     private static void append(Stream stream, List<NewMessage> messages) {
         messages.forEach(message -> StreamRestore.append(stream, message));
     }
@@ -169,7 +159,7 @@ final class RestoreReceiver {
     private void finish(byte[] reply) {
         close();
         if (problem == null && !archive.isComplete()) {
-            problem = JetStreamError.STREAM_RESTORE.with(archive.isEmpty() ? "EOF" : "s2: corrupt input");
+            problem = JetStreamError.STREAM_RESTORE.with(archive.problemAtEnd());
         }
         if (problem != null) {
             request.account().restores().abort(restore);

@@ -177,10 +177,11 @@ public final class ClusterMember implements MetaGroup.Listener {
 
     /** Hands a stream that this server has restored to the cluster for adoption. */
     public CompletableFuture<Void> adopt(StreamEntry restored) {
-        return cluster.onControl(cluster.hosting().takeOver(restored)).thenAccept(copy -> {
-            streamOwners.local().add(copy);
-            reconciler.review(List.of(StreamOwner.keyOf(copy)));
-        });
+        return cluster.onControl(cluster.hosting().takeOver(restored)).thenAccept(intake()::offer);
+    }
+
+    StreamIntake intake() {
+        return new StreamIntake(cluster, streamOwners.local(), reconciler);
     }
 
     boolean lacksSpace() {

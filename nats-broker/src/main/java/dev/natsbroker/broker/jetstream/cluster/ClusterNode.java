@@ -18,6 +18,7 @@ import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
+import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -52,6 +53,7 @@ public final class ClusterNode {
     private final Bootstrap bootstrap;
     private final PeerClocks clocks;
     private final OtherClusters others;
+    private final ClusterTakeover takeover;
     private final Map<String, Long> warnedAt = new HashMap<>();
     private Runnable listening = () -> {};
     private @Nullable ClusterMember member;
@@ -63,9 +65,10 @@ public final class ClusterNode {
     /**
      * Takes over the streams of {@code engine}, before any account is enabled. Blocks on disk I/O; any thread may call it.
      *
+     * @param foreignFiles the files of nats-server to take over, if any
      * @throws IOException if the store belongs to another server, or cannot be written
      */
-    public ClusterNode(JetStream engine, ClusterParts parts) throws IOException {
+    public ClusterNode(JetStream engine, ClusterParts parts, @Nullable MemberTakeover foreignFiles) throws IOException {
         this.engine = engine;
         this.hosting = engine.joinCluster();
         this.setup = hosting.setup();
@@ -73,6 +76,7 @@ public final class ClusterNode {
         this.self = setup.server().name();
         this.identity = StoreIdentity.open(setup.disk(), hosting.directory(), self, setup.random());
         this.livePeers = new LivePeers(parts.clusterClock());
+        this.takeover = new ClusterTakeover(foreignFiles, livePeers);
         this.bootstrap = new Bootstrap(self, parts.clusterClock(), setup.random());
         this.others = new OtherClusters(parts.clusterClock());
         this.clocks = new PeerClocks(setup.clock(), parts.clusterClock(), setup.log());
@@ -119,9 +123,10 @@ public final class ClusterNode {
                         : member.monitor().figures(conflict()));
     }
 
-    /** Why this server rejects requests that another cluster also receives; null if there is no conflict. */
+    /** Why this server rejects requests: another cluster also receives them, or a takeover is in progress. Null if it does not. */
     public @Nullable String conflict() {
-        return others.conflict(livePeers);
+        String withOthers = others.conflict(livePeers);
+        return withOthers != null ? withOthers : takeover.obstacle();
     }
 
     /** Whether the conflicting cluster answers the requests. */
@@ -159,6 +164,7 @@ public final class ClusterNode {
         }
         report(present, ++ticks % USAGE_TICKS == 0);
         present.heard();
+        takeover.review(present.intake());
         String conflict = conflict();
         if (conflict != null) {
             warn(" conflict", conflict.substring("JetStream ".length()));
@@ -218,12 +224,13 @@ public final class ClusterNode {
     private RecoveryStatus recoveryStatus() {
         ClusterMember present = member;
         return present == null
-                ? RecoveryStatus.NONE
+                ? RecoveryStatus.beforeJoining(takeover.phase())
                 : new RecoveryStatus(
                         identity.epoch(),
                         present.meta().catalog().rescuedAt(),
                         others.includesAnyOf(present::serverNames),
-                        conflict() != null);
+                        conflict() != null,
+                        takeover.phase());
     }
 
     private void hear(String from, byte[] message) {
@@ -348,10 +355,10 @@ public final class ClusterNode {
                 setup.storage().background(),
                 parts.checkpointBytes(),
                 setup.log());
-        member = new ClusterMember(
-                new ClusterContext(engine, hosting, parts, bootstrapRecord, replicas, new Catalog(), livePeers),
-                identity,
-                this::beatSoon);
+        ClusterContext cluster =
+                new ClusterContext(engine, hosting, parts, bootstrapRecord, replicas, new Catalog(), livePeers);
+        member = new ClusterMember(cluster, identity, this::beatSoon);
+        takeover.start(cluster);
         member.start();
     }
 
@@ -377,7 +384,7 @@ public final class ClusterNode {
         leave();
         return member == null
                 ? CompletableFuture.completedFuture(true).thenRun(this::go)
-                : member.close().whenComplete((done, failure) -> go());
+                : CompletableFuture.allOf(takeover.stop(), member.close()).whenComplete((done, failure) -> go());
     }
 
     private void go() {

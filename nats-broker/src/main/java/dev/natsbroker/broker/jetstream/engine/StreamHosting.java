@@ -4,7 +4,6 @@ import dev.natsbroker.broker.jetstream.engine.log.BacklogSpace;
 import dev.natsbroker.broker.jetstream.engine.log.LaneLog;
 import dev.natsbroker.broker.jetstream.engine.log.LogScheduler;
 import dev.natsbroker.broker.jetstream.engine.log.LogWindow;
-import dev.natsbroker.broker.jetstream.engine.storage.FileStorage;
 import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamStorage;
@@ -89,12 +88,10 @@ public final class StreamHosting {
     /** The streams recovered from the local journals at startup; called once. */
     public List<StreamReplica> takeStored() {
         List<StreamReplica> copies = stored.stream()
-                .map(each -> new StreamReplica(
-                        stores, new FileStorage(each.lane(), each.lane().local(), each.store()), each.definition()))
+                .map(each -> StreamReplica.ofRecovered(stores, each))
                 .toList();
         stored.clear();
-        copies.forEach(
-                copy -> copy.change(() -> copy.storage().begin(copy.definition().config())));
+
         return copies;
     }
 

@@ -1,8 +1,90 @@
 package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.engine.disk.StoreRoot;
+import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
+import dev.natsbroker.broker.jetstream.journal.CommandLog;
+import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
+import dev.natsbroker.broker.jetstream.store.file.metadata.ConsumerStates;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Objects;
 
-/** Adds streams whose files are written without a journal. */
+/**
+ * Adds file streams that are written outside of the store, without a journal. All their log positions are 0, so that every entry of a lane's journal
+ * is new to them. Thread-safe; blocks on disk I/O.
+ */
 public final class StreamImports {
-    StreamImports(JetStream engine, StoreRoot root, LaneStores stores, UnusedStreams unused) {}
+    private static final CommandLog NO_LOG = new CommandLog() {
+        @Override
+        public long append(long asset, byte type, byte[] bytes, int offset, int length) {
+            return 0;
+        }
+
+        @Override
+        public long position() {
+            return 0;
+        }
+    };
+
+    private final JetStream.Setup setup;
+    private final StoreRoot root;
+    private final LaneStores stores;
+    private final UnusedStreams unused;
+
+    StreamImports(JetStream engine, StoreRoot root, LaneStores stores, UnusedStreams unused) {
+        this.setup = engine.setup();
+        this.root = root;
+        this.stores = stores;
+        this.unused = unused;
+    }
+
+    /** Whether the store has files of this stream. */
+    public boolean exists(String account, String stream) {
+        return setup.disk().exists(root.stream(account, stream));
+    }
+
+    /** Creates a store in {@code directory}, or opens the one that is there. Only its checkpoints are durable. */
+    public FileStreamStore stage(Path directory, StreamDefinition definition) throws IOException {
+        if (setup.disk().exists(directory)) {
+            FileStreamStore store = open(directory, NO_LOG);
+            store.asset().secure();
+            return store;
+        }
+        long asset = setup.random().nextLong() & Long.MAX_VALUE;
+        return FileStreamStore.create(
+                stores.fileContext(NO_LOG),
+                directory,
+                asset,
+                definition.config().name(),
+                definition.toBytes());
+    }
+
+    private FileStreamStore open(Path directory, CommandLog log) throws IOException {
+        FileStreamStore store = FileStreamStore.open(stores.fileContext(log), directory, ConsumerStates.USUAL, true);
+        store.asset().endReplay(false, 0, false);
+        return store;
+    }
+
+    /** Moves a closed store into the store of a standalone server, which serves it when its account is enabled. */
+    public void install(Path staged, String account, String stream) throws IOException {
+        unused.add(move(staged, account, stream));
+    }
+
+    /** Moves a closed store into the store of a cluster member, for the cluster to adopt. */
+    public StreamReplica installReplica(Path staged, String account, String stream) throws IOException {
+        return StreamReplica.ofRecovered(stores, move(staged, account, stream));
+    }
+
+    private JetStreamRecovery.Recovered move(Path staged, String account, String stream) throws IOException {
+        Path directory = root.stream(account, stream);
+        root.makeAccount(account);
+        setup.disk().move(staged, directory);
+        setup.disk().syncDirectory(Objects.requireNonNull(directory.getParent()));
+        setup.disk().syncDirectory(Objects.requireNonNull(staged.getParent()));
+        LaneResources lane = stores.leastLoaded();
+        FileStreamStore store = open(directory, lane.local().commands());
+        lane.streams().incrementAndGet();
+        return new JetStreamRecovery.Recovered(directory, store, StreamDefinition.fromBytes(store.meta()), lane);
+    }
 }

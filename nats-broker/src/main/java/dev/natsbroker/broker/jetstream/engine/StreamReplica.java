@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
+import dev.natsbroker.broker.jetstream.engine.storage.FileStorage;
 import dev.natsbroker.broker.jetstream.engine.storage.StoppedConsumer;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamStorage;
@@ -52,6 +53,14 @@ public final class StreamReplica {
         this.created = definition.created();
         this.isMemory = definition.config().storage() == StorageType.MEMORY;
         this.assignment = definition.assignment();
+    }
+
+    /** A stopped stream whose store was opened for its lane's journal. Thread-safe. */
+    static StreamReplica ofRecovered(LaneStores stores, JetStreamRecovery.Recovered recovered) {
+        FileStorage storage = new FileStorage(recovered.lane(), recovered.lane().local(), recovered.store());
+        StreamReplica copy = new StreamReplica(stores, storage, recovered.definition());
+        copy.change(() -> storage.begin(copy.definition().config()));
+        return copy;
     }
 
     /** Stops a stream of a registry. Called on the control lane. */

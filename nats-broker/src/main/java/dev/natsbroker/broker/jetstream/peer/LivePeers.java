@@ -120,4 +120,14 @@ public final class LivePeers {
                 .flatMap(heard -> heard.usage.stream())
                 .toList();
     }
+
+    /** Whether a server that is online takes over the store of nats-server. */
+    public boolean isAnyTakingOver() {
+        for (Heard heard : servers.values()) {
+            if (heard.heartbeat.recovery().takeover() != TakeoverPhase.NONE && isRecent(heard)) {
+                return true;
+            }
+        }
+        return false;
+    }
 }

@@ -9,14 +9,22 @@ import java.util.Objects;
  * @param rescuedAt the revision of the last rescue in its catalog; 0 for none. An older catalog may name replicas that were abandoned
  * @param missesMembers whether it hears servers of its own cluster that belong to another one now
  * @param refusesRequests whether it rejects requests because of another cluster
+ * @param takeover its part in the takeover of a nats-server cluster
  */
-public record RecoveryStatus(MetaEpoch epoch, long rescuedAt, boolean missesMembers, boolean refusesRequests) {
+public record RecoveryStatus(
+        MetaEpoch epoch, long rescuedAt, boolean missesMembers, boolean refusesRequests, TakeoverPhase takeover) {
 
     /** The status without any rescue or conflict. */
-    public static final RecoveryStatus NONE = new RecoveryStatus(MetaEpoch.FIRST, 0, false, false);
+    public static final RecoveryStatus NONE = beforeJoining(TakeoverPhase.NONE);
 
     /** Rejects an incomplete status. */
     public RecoveryStatus {
         Objects.requireNonNull(epoch);
+        takeover = Objects.requireNonNullElse(takeover, TakeoverPhase.NONE);
+    }
+
+    /** The status of a server that is no member yet. */
+    public static RecoveryStatus beforeJoining(TakeoverPhase takeover) {
+        return new RecoveryStatus(MetaEpoch.FIRST, 0, false, false, takeover);
     }
 }

@@ -60,9 +60,8 @@ public final class ConsumerStateJson implements JsonWritable {
 
     /** Captures a consumer's current state. Called on its lane. */
     public static ConsumerStateJson of(ConsumerState state) {
-        ConsumerStateJson json = new ConsumerStateJson();
-        json.delivered = new Pair(state.deliveredConsumer(), state.deliveredStream());
-        json.floor = new Pair(state.floorConsumer(), state.floorStream());
+        ConsumerStateJson json =
+                at(state.deliveredConsumer(), state.deliveredStream(), state.floorConsumer(), state.floorStream());
         PendingMessages messages = state.pending();
         for (int entry = messages.first(); entry != PendingMessages.NONE; entry = messages.next(entry)) {
             String sequence = Long.toUnsignedString(messages.sequence(entry));
@@ -78,6 +77,26 @@ public final class ConsumerStateJson implements JsonWritable {
             }
         }
         return json;
+    }
+
+    /** A state with these positions, to which pending messages and redeliveries can be added. */
+    public static ConsumerStateJson at(
+            long deliveredConsumer, long deliveredStream, long floorConsumer, long floorStream) {
+        ConsumerStateJson json = new ConsumerStateJson();
+        json.delivered = new Pair(deliveredConsumer, deliveredStream);
+        json.floor = new Pair(floorConsumer, floorStream);
+        return json;
+    }
+
+    /** @param dueNanos when a delayed NAK ends, or 0; the JSON does not have it */
+    public void addPending(long sequence, long consumerSequence, long timeNanos, long dueNanos) {
+        Pending message = new Pending(consumerSequence, timeNanos);
+        message.due = dueNanos;
+        pending.put(Long.toString(sequence), message);
+    }
+
+    public void addRedelivered(long sequence, long count) {
+        redelivered.put(Long.toString(sequence), count);
     }
 
     /** Reads a state. */
@@ -113,7 +132,7 @@ public final class ConsumerStateJson implements JsonWritable {
         writer.head(delivered.consumer, delivered.stream, floor.consumer, floor.stream, 0);
         sorted.forEach((sequence, one) -> {
             long count = redelivered.getOrDefault(Long.toUnsignedString(sequence), 0L);
-            writer.message(sequence, one.sequence, one.sequence == 0 ? count : count + 1, one.time, 0);
+            writer.message(sequence, one.sequence, one.sequence == 0 ? count : count + 1, one.time, one.due);
         });
         return writer.toBytes();
     }
@@ -138,6 +157,7 @@ public final class ConsumerStateJson implements JsonWritable {
     private static final class Pending {
         private long sequence;
         private long time;
+        private long due;
 
         Pending() {}
 

@@ -60,6 +60,7 @@ public final class JetStreamProblems {
         JetStream engine = view.engine();
         List<JetStreamProblem> problems = new ArrayList<>(failedWrites(engine));
         problems.addAll(ofCluster(inquiry.cluster(view), (account, stream) -> true));
+        problems.addAll(ofTakeover(view));
         problems.addAll(fullDisk(lanes));
         problems.addAll(unreadable(engine, (account, stream) -> true));
         problems.addAll(ofStreams(figures));
@@ -89,6 +90,17 @@ public final class JetStreamProblems {
             }
         });
         return problems;
+    }
+
+    /**
+     * A takeover of nats-server's store that is in progress, or has left a stream out.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public static List<JetStreamProblem> ofTakeover(JetStreamView view) {
+        String problem = view.takeoverProblem();
+        return problem == null ? List.of() : List.of(JetStreamProblem.ofServer(problem, ""));
     }
 
     /**

@@ -55,10 +55,15 @@ public final class HealthCheck {
         if (isGiven(query, "consumer") && !isGiven(query, "stream")) {
             return incomplete("stream", "consumer", details);
         }
+        JetStreamView jetStream = view.jetStream();
+        List<JetStreamProblem> ofTakeover = jetStream == null ? List.of() : JetStreamProblems.ofTakeover(jetStream);
+        if (!ofTakeover.isEmpty() && !(view.isRunning() && (enabledOnly || serverOnly || isGiven(query, "account")))) {
+            return answer(ofTakeover, details);
+        }
         if (!view.isRunning() || view.isLameDuck()) {
             return failed(NOT_READY, "CONNECTION", "failed to be ready for connections after 1ms: server", details);
         }
-        JetStreamView jetStream = view.jetStream();
+
         if (jetStream == null) {
             return answer(ofMemory(), details);
         }

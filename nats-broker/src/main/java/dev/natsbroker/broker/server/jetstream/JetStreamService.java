@@ -19,6 +19,8 @@ import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.peer.Topology;
+import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
+import dev.natsbroker.broker.jetstream.takeover.StandaloneTakeover;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.RelocatableHost;
 import dev.natsbroker.broker.link.LanePublisher;
@@ -36,7 +38,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -54,6 +55,7 @@ public final class JetStreamService implements JetStreamView, Service {
     private final DefaultStore defaultStore;
     private final @Nullable Replication replication;
     private final @Nullable ClusterNode node;
+    private final @Nullable StandaloneTakeover takeover;
 
     private JetStreamService(ServerContext server, Supplier<Topology> topology, Consumer<String> accountLookup)
             throws IOException {
@@ -70,12 +72,21 @@ public final class JetStreamService implements JetStreamView, Service {
             defaultStore.close();
             throw e;
         }
-        this.replication = options.hasJetStreamCluster() ? new Replication(server, engine.setup().disk()) : null;
+        this.replication = options.hasJetStreamCluster()
+                ? new Replication(server, engine.setup().disk())
+                : null;
         try {
-            this.node =
-                    replication == null ? null : new ClusterNode(engine, replication.parts(topology, accountLookup));
+            this.takeover = replication == null ? StandaloneTakeover.check(engine, environment.disk()) : null;
+            this.node = replication == null
+                    ? null
+                    : new ClusterNode(
+                            engine,
+                            replication.parts(topology, accountLookup),
+                            MemberTakeover.check(engine, environment.disk()));
         } catch (IOException | RuntimeException e) {
-            Objects.requireNonNull(replication).close();
+            if (replication != null) {
+                replication.close();
+            }
             engine.stop();
             defaultStore.close();
             throw e;
@@ -85,7 +96,7 @@ public final class JetStreamService implements JetStreamView, Service {
     }
 
     /**
-     * Recovers what is stored and serves the accounts.
+     * Recovers what is stored, and serves the accounts unless {@link #takeOver} has to come first.
      *
      * @param topology what is known of the other servers
      * @param accountLookup fetches an account that has streams but is not known here
@@ -100,16 +111,31 @@ public final class JetStreamService implements JetStreamView, Service {
         }
         long begin = System.nanoTime();
         JetStreamService service = new JetStreamService(server, topology, accountLookup);
-        service.apply(server.options());
+        if (service.takeover == null) {
+            service.apply(server.options());
+        }
         Path store = service.engine.options().dataDirectory();
         if (service.node == null && service.engine.hasClusterData()) {
             log.warn("JetStream: the store in " + store
                     + " has belonged to a cluster. Its replicated streams are not served without"
                     + " cluster, server_name and a system account in the configuration");
         }
-        NatsServerStore.warnIfPresent(store, server.environment().disk(), log);
+
         log.info("Took " + Durations.text(System.nanoTime() - begin) + " to start JetStream");
         return service;
+    }
+
+    /** Converts what nats-server has left in the store of a standalone server, and serves the accounts. A separate step, so that health can show its progress. */
+    public void takeOver(BrokerOptions options) throws IOException {
+        if (takeover != null) {
+            takeover.run();
+            apply(options);
+        }
+    }
+
+    @Override
+    public @Nullable String takeoverProblem() {
+        return takeover == null ? null : takeover.problem();
     }
 
     private static JetStream.Setup setupOf(ServerContext server, DefaultStore defaultStore) {

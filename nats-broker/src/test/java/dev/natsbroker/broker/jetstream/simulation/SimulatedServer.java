@@ -168,7 +168,8 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                         () -> topology(expected),
                         List::of,
                         unknown -> {},
-                        (in, advisory) -> {}));
+                        (in, advisory) -> {}),
+                null);
         control.execute(() -> {
             RouterPublishers publishers = new RouterPublishers(router(2));
             ApiContext context =

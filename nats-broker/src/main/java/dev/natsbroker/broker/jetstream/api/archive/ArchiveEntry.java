@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.jetstream.api.archive;
 
+import dev.natsbroker.broker.jetstream.store.NewMessage;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * One entry of an archive: a message, or a file of JSON.
@@ -27,6 +29,30 @@ public record ArchiveEntry(byte[] name, long timeNanos, long sequence, byte[] he
     /** A file. */
     public static ArchiveEntry file(String name, long timeNanos, byte[] json) {
         return new ArchiveEntry(name.getBytes(StandardCharsets.UTF_8), timeNanos, 0, NOTHING, json);
+    }
+
+    /** A message with its own copy of the bytes. */
+    public static ArchiveEntry copyOf(NewMessage message) {
+        return new ArchiveEntry(
+                Arrays.copyOfRange(
+                        message.subject, message.subjectOffset, message.subjectOffset + message.subjectLength),
+                message.timeNanos,
+                message.sequence,
+                Arrays.copyOfRange(
+                        message.headers, message.headersOffset, message.headersOffset + message.headersLength),
+                Arrays.copyOfRange(
+                        message.payload, message.payloadOffset, message.payloadOffset + message.payloadLength));
+    }
+
+    /** A view of this message for a store. */
+    public NewMessage toMessage() {
+        NewMessage message = new NewMessage();
+        message.sequence = sequence;
+        message.timeNanos = timeNanos;
+        message.subject(name, 0, name.length);
+        message.headers(headers, 0, headers.length);
+        message.payload(payload, 0, payload.length);
+        return message;
     }
 
     /** Whether it is a message. */

@@ -2,17 +2,14 @@ package dev.natsbroker.broker.jetstream.api.archive;
 
 import dev.natsbroker.broker.s2.S2Exception;
 import dev.natsbroker.broker.s2.S2Reader;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Reads an archive that arrives in chunks. Not thread-safe. */
 public final class ArchiveReader {
     private static final int VARINT_MAX = 10;
+    private static final String UNEXPECTED = "unexpected archive format";
     private static final long PART_MAX = 64L << 20;
-
-    /** A tar file of nats-server's store begins with the name of its first file. */
-    private static final byte[] OLD_FORMAT = "meta.inf".getBytes(StandardCharsets.US_ASCII);
 
     private final S2Reader packed = new S2Reader();
     private byte[] bytes = new byte[0];
@@ -20,6 +17,7 @@ public final class ArchiveReader {
     private int end;
     private boolean begun;
     private boolean ended;
+    private boolean isTar;
     private int at;
 
     /** Adds the next chunk. */
@@ -27,9 +25,24 @@ public final class ArchiveReader {
         packed.add(piece, offset, length);
     }
 
-    /** Whether nothing was read yet. */
-    public boolean isEmpty() {
-        return !begun;
+    /** Whether {@link #next} has found the tar file of a nats-server before 2.15, which {@link #nextOfTar} reads. */
+    public boolean isTar() {
+        return isTar;
+    }
+
+    /** The next decompressed bytes of a tar file; none if more input is needed. */
+    public byte[] nextOfTar() {
+        byte[] buffered = Arrays.copyOfRange(bytes, start, end);
+        start = end;
+        return buffered.length > 0 ? buffered : unpack();
+    }
+
+    /** The error for an archive that ends here, before it is complete. */
+    public String problemAtEnd() {
+        if (begun) {
+            return "s2: corrupt input";
+        }
+        return end - start < ArchiveWriter.MAGIC.length ? "EOF" : UNEXPECTED;
     }
 
     /** Whether the end of the archive was read. */
@@ -49,7 +62,7 @@ public final class ArchiveReader {
                 ended = entry.isEnd();
                 return ended ? null : entry;
             }
-            byte[] more = unpack();
+            byte[] more = isTar ? new byte[0] : unpack();
             if (more.length == 0) {
                 return null;
             }
@@ -82,13 +95,12 @@ public final class ArchiveReader {
         if (end - start < length) {
             return false;
         }
-        if (Arrays.equals(bytes, start, start + length, OLD_FORMAT, 0, OLD_FORMAT.length)) {
-            throw new ArchiveException(
-                    "the archive has the format of nats-server before 2.15, which this server cannot read:"
-                            + " restore it with nats-server 2.15 or later, and take a new backup there");
-        }
         if (!Arrays.equals(bytes, start, start + length, ArchiveWriter.MAGIC, 0, length)) {
-            throw new ArchiveException("unexpected archive format");
+            isTar = end - start >= TarUnpacker.BLOCK;
+            if (isTar && !TarUnpacker.isHeader(bytes, start)) {
+                throw new ArchiveException(UNEXPECTED);
+            }
+            return false;
         }
         start += length;
         begun = true;

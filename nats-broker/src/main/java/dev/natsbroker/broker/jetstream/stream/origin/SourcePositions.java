@@ -27,6 +27,10 @@ final class SourcePositions {
     private final StreamStore store;
     private final Collection<SourceLink> links;
     private final Runnable saving = this::saveIfDue;
+
+    /** Whether nats-server has left positions, which it keeps for all streams: they may be beyond the stored messages. */
+    private final boolean isInherited;
+
     private boolean isDue;
 
     /** @param links a view of the stream's sources */
@@ -34,10 +38,12 @@ final class SourcePositions {
         this.context = context;
         this.store = context.store();
         this.links = links;
+        this.isInherited = context.config().retention() == RetentionPolicy.LIMITS
+                && !StreamNote.of(store).sources().isEmpty();
     }
 
     private boolean areKept() {
-        return context.config().retention() != RetentionPolicy.LIMITS;
+        return isInherited || context.config().retention() != RetentionPolicy.LIMITS;
     }
 
     /** Restores the persisted positions of new links. */

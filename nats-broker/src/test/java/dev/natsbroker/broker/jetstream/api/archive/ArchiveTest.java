@@ -1,13 +1,11 @@
 package dev.natsbroker.broker.jetstream.api.archive;
 
-import dev.natsbroker.broker.s2.S2Exception;
-import dev.natsbroker.broker.s2.S2Reader;
-import dev.natsbroker.broker.s2.S2Block;
-import dev.natsbroker.broker.s2.S2Frame;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.runtime.Seeds;
+import dev.natsbroker.broker.s2.S2Block;
+import dev.natsbroker.broker.s2.S2Frame;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -29,16 +27,16 @@ class ArchiveTest {
                     + "73756d65725f636f756e74223a307d01fcb6a489abfdb0eb310100025368690000000000");
 
     @Test
-    void shouldSayWhatToDoWithATarFileOfAnOlderNatsServer() {
-        byte[] tar = Arrays.copyOf("meta.inf".getBytes(StandardCharsets.US_ASCII), 100);
-        ByteBuffer framed = ByteBuffer.allocate(118).order(ByteOrder.LITTLE_ENDIAN);
+    void shouldRejectWhatIsNeitherAnArchiveNorATarFile() {
+        byte[] tar = Arrays.copyOf("meta.inf".getBytes(StandardCharsets.US_ASCII), 512);
+        ByteBuffer framed = ByteBuffer.allocate(530).order(ByteOrder.LITTLE_ENDIAN);
         framed.putInt(S2Frame.STREAM_ID | S2Frame.S2_ID.length << 8).put(S2Frame.S2_ID);
         framed.putInt(S2Frame.AS_IT_IS | (S2Frame.CHECKSUM_LENGTH + tar.length) << 8);
         framed.putInt(S2Frame.checksum(tar, 0, tar.length)).put(tar);
         ArchiveReader reader = new ArchiveReader();
         reader.add(framed.array(), 0, framed.position());
 
-        assertThatThrownBy(reader::next).hasMessageContaining("restore it with nats-server 2.15 or later");
+        assertThatThrownBy(reader::next).hasMessageContaining("unexpected archive format");
     }
 
     @Test

@@ -1,0 +1,143 @@
+package dev.natsbroker.broker.jetstream.takeover;
+
+import dev.natsbroker.broker.jetstream.model.ShortHash;
+import dev.natsbroker.broker.jetstream.takeover.format.AssignedStream;
+import dev.natsbroker.broker.jetstream.takeover.format.ForeignCatalog;
+import dev.natsbroker.broker.jetstream.takeover.format.ForeignConsumer;
+import dev.natsbroker.broker.jetstream.takeover.format.ForeignConsumerState;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the newest copy of each stream and consumer of a stopped nats-server cluster. The newest catalog says which exist. Used once. */
+final class ReplicaComparison {
+    /** @param isCataloged whether its member has a readable catalog; otherwise it may know more than the newest one */
+    private record Held(String server, MemberReport.Copy copy, boolean isCataloged) {
+        AssignedStream stream() {
+            return copy.stream();
+        }
+    }
+
+    private static final Comparator<Held> NEWEST = Comparator.<Held>comparingLong(held -> held.copy.lastSequence())
+            .thenComparing(held -> !held.copy.isDamaged());
+    private static final Comparator<ForeignConsumer> MOST_ADVANCED = Comparator.comparing(
+            consumer -> Objects.requireNonNullElse(consumer.state(), ForeignConsumerState.NONE),
+            ForeignConsumerState.PROGRESS);
+
+    private final SortedMap<String, MemberReport> reports = new TreeMap<>();
+    private final Map<String, AssignedStream> catalog = new TreeMap<>();
+    private final Map<String, List<Held>> copies = new TreeMap<>();
+    private final Map<String, List<AssignedStream>> chosen = new TreeMap<>();
+    private final List<String> remarks = new ArrayList<>();
+
+    ReplicaComparison(Map<String, MemberReport> all) {
+        Set<String> peers = peersOf(all);
+        all.forEach((server, report) -> {
+            if (peers.contains(ShortHash.of(server)) && !report.equals(MemberReport.EMPTY)) {
+                reports.put(server, report);
+            }
+        });
+        newestCatalog(all).ifPresent(newest -> newest.streams().forEach(stream -> catalog.put(stream.label(), stream)));
+        catalog.keySet().forEach(label -> copies.put(label, new ArrayList<>()));
+        reports.forEach((server, report) -> report.copies()
+                .forEach(copy -> copies.computeIfAbsent(copy.stream().label(), label -> new ArrayList<>())
+                        .add(new Held(server, copy, report.catalog() != null))));
+    }
+
+    private static Optional<ForeignCatalog> newestCatalog(Map<String, MemberReport> reports) {
+        return reports.values().stream()
+                .flatMap(report -> Stream.ofNullable(report.catalog()))
+                .max(ForeignCatalog.AGE);
+    }
+
+    /** The members according to the newest catalogs, and to those whose age is unknown. */
+    static Set<String> peersOf(Map<String, MemberReport> reports) {
+        Set<String> peers = new TreeSet<>();
+        for (MemberReport report : reports.values()) {
+            if (report.catalog() == null
+                    || ForeignCatalog.AGE.compare(
+                                    report.catalog(), newestCatalog(reports).orElseThrow())
+                            == 0) {
+                peers.addAll(report.peers());
+            }
+        }
+        return peers;
+    }
+
+    TakeoverPlan plan() {
+        copies.forEach(this::decide);
+        return new TakeoverPlan(List.copyOf(reports.keySet()), chosen, remarks, false);
+    }
+
+    private void decide(String label, List<Held> all) {
+        AssignedStream assigned = catalog.get(label);
+        List<Held> current = all.stream()
+                .filter(held -> exists(held, held.stream().created(), assigned == null ? null : assigned.created()))
+                .toList();
+        if (assigned != null && assigned.isInMemory() && !reports.isEmpty()) {
+            choose(reports.firstKey(), assigned.with(consumersOf(assigned, List.of())));
+        } else if (!current.isEmpty()) {
+            Held best = best(current);
+            choose(best.server, (assigned == null ? best.stream() : assigned).with(consumersOf(assigned, current)));
+        } else {
+            remarks.add("stream " + label + " is not taken over, because "
+                    + (assigned == null ? "the nats-server cluster had deleted it" : "no member has its files"));
+        }
+    }
+
+    /** A member that was down may still have an asset that was deleted, or an earlier one of the same name. */
+    private static boolean exists(Held held, Instant created, @Nullable Instant assignedAt) {
+        return !held.isCataloged || assignedAt != null && !created.isBefore(assignedAt);
+    }
+
+    /** Among the longest copies, one may have missed a deletion, and one may have lost messages, so the median wins. Equal ones share the work. */
+    private Held best(List<Held> candidates) {
+        Held newest = Collections.max(candidates, NEWEST);
+        List<Held> longest = candidates.stream()
+                .filter(held -> NEWEST.compare(held, newest) == 0)
+                .sorted(Comparator.comparingLong(held -> held.copy.messages()))
+                .toList();
+        long messages = longest.get((longest.size() - 1) / 2).copy.messages();
+        return longest.stream()
+                .filter(held -> held.copy.messages() == messages)
+                .min(Comparator.comparingInt(
+                        held -> chosen.getOrDefault(held.server, List.of()).size()))
+                .orElseThrow();
+    }
+
+    /** A durable consumer without files was in memory, and starts over as it would on nats-server. */
+    private static Collection<ForeignConsumer> consumersOf(@Nullable AssignedStream assigned, List<Held> current) {
+        Map<String, ForeignConsumer> known = assigned == null ? Map.of() : assigned.consumersByName();
+        Map<String, ForeignConsumer> consumers = new TreeMap<>(known);
+        consumers.values().removeIf(consumer -> !consumer.config().isDurable());
+        for (Held held : current) {
+            for (ForeignConsumer stored : held.stream().consumers()) {
+                ForeignConsumer entry = known.get(stored.name());
+                if (exists(held, stored.created(), entry == null ? null : entry.created())) {
+                    consumers.merge(
+                            stored.name(),
+                            entry == null ? stored : entry.with(stored.state()),
+                            BinaryOperator.maxBy(MOST_ADVANCED));
+                }
+            }
+        }
+        return consumers.values();
+    }
+
+    private void choose(String server, AssignedStream stream) {
+        chosen.computeIfAbsent(server, name -> new ArrayList<>()).add(stream);
+    }
+}

@@ -1,0 +1,64 @@
+package dev.natsbroker.broker.jetstream.takeover;
+
+import dev.natsbroker.broker.jetstream.takeover.format.ForeignConsumer;
+import dev.natsbroker.broker.jetstream.takeover.format.ForeignDamageException;
+import dev.natsbroker.broker.jetstream.takeover.format.ForeignFolder;
+import dev.natsbroker.broker.jetstream.takeover.format.ForeignStream;
+import dev.natsbroker.broker.jetstream.takeover.format.TakeoverException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The streams of nats-server that are to be converted, checked before anything is written.
+ *
+ * @param streams those whose configuration is readable
+ * @param unreadable a sentence for each of the others
+ * @param neededBytes an estimate of the space that the conversion takes
+ */
+record Survey(List<ForeignStream> streams, List<String> unreadable, long neededBytes) {
+    private static final long MIB = 1 << 20;
+
+    /** @throws TakeoverException if a stream or a consumer has another key or a later version */
+    static Survey of(List<ForeignFolder> folders) throws IOException {
+        List<ForeignStream> streams = new ArrayList<>();
+        List<String> unreadable = new ArrayList<>();
+        long total = 0;
+        long largestReplicated = 0;
+        for (ForeignFolder folder : folders) {
+            try {
+                ForeignStream stream = ForeignStream.open(folder);
+                ForeignConsumer.allOf(folder, reportedLater -> {});
+                long bytes = stream.neededBytes();
+                total += bytes;
+                largestReplicated = Math.max(largestReplicated, stream.config().numReplicas() > 1 ? bytes : 0);
+                streams.add(stream);
+            } catch (ForeignDamageException e) {
+                unreadable.add(
+                        "stream " + folder.label() + " of nats-server cannot be taken over, because " + e.getMessage()
+                                + ": restore the file, or delete meta.sum if meta.inf is right, or move the directory out of the store; then restart");
+            }
+        }
+        // A converted stream stays until its replicas are complete.
+        return new Survey(streams, unreadable, total + largestReplicated);
+    }
+
+    /** The survey of a conversion that has already written this much. */
+    Survey less(long writtenBytes) {
+        return new Survey(streams, unreadable, neededBytes - writtenBytes);
+    }
+
+    void requireSpace(Path root, long usableBytes) throws TakeoverException {
+        if (neededBytes > usableBytes) {
+            throw new TakeoverException("the streams of nats-server need about " + size(neededBytes)
+                    + " beside its own files, but " + root + " has " + size(usableBytes)
+                    + " free: enlarge the volume, or copy the streams to another one with 'nats-server migrate'");
+        }
+    }
+
+    static String size(long bytes) {
+        return String.format(Locale.ROOT, "%,.1f MiB", (double) bytes / MIB);
+    }
+}

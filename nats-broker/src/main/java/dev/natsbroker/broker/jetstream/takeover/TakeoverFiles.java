@@ -1,0 +1,136 @@
+package dev.natsbroker.broker.jetstream.takeover;
+
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.disk.Folders;
+import dev.natsbroker.broker.disk.SmallFiles;
+import dev.natsbroker.broker.jetstream.peer.Codec;
+import dev.natsbroker.broker.jetstream.store.file.format.StoreNames;
+import dev.natsbroker.broker.jetstream.takeover.format.ForeignFolder;
+import dev.natsbroker.broker.jetstream.takeover.format.ForeignStream;
+import dev.natsbroker.broker.jetstream.takeover.format.TakeoverException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a takeover stores, in a directory whose name no account can have. Blocks on disk I/O.
+ *
+ * <pre>
+ * .takeover/streams/ACCOUNT/STREAM/fingerprint   of nats-server's files when they were read
+ *                                  staged/       the converted stream, until it moves into the store
+ *                                  taken         the conversion is complete, and is never repeated
+ *           cluster/plan                         which member converts which stream
+ * </pre>
+ */
+final class TakeoverFiles {
+    private final Disk disk;
+    private final Path directory;
+
+    TakeoverFiles(Disk disk, Path root) {
+        this.disk = disk;
+        this.directory = root.resolve(".takeover");
+    }
+
+    boolean hasBegun(boolean inCluster) {
+        return disk.isDirectory(cluster()) ? inCluster : !inCluster && disk.isDirectory(directory);
+    }
+
+    void begin(boolean inCluster) throws IOException {
+        Folders.make(disk, inCluster ? cluster() : directory);
+    }
+
+    Path staged(ForeignFolder stream) {
+        return folderOf(stream).resolve("staged");
+    }
+
+    boolean isStaged(ForeignFolder stream) {
+        return disk.isDirectory(staged(stream));
+    }
+
+    long stagedBytes(ForeignFolder stream) throws IOException {
+        long bytes = 0;
+        for (Path path : Folders.files(disk, staged(stream))) {
+            try (DiskFile file = disk.openExisting(path)) {
+                bytes += file.size();
+            }
+        }
+        return bytes;
+    }
+
+    /** Whether nats-server has written to the stream since {@link #prepare}. */
+    boolean hasChanged(ForeignFolder stream) throws IOException {
+        Path file = folderOf(stream).resolve("fingerprint");
+        return disk.exists(file) && !Arrays.equals(disk.read(file), fingerprintOf(stream));
+    }
+
+    /** Records the state of nats-server's files, and discards what was converted from another state. */
+    void prepare(ForeignFolder stream) throws IOException {
+        Path file = folderOf(stream).resolve("fingerprint");
+        if (!disk.exists(file) || hasChanged(stream)) {
+            Folders.make(disk, folderOf(stream));
+            Folders.remove(disk, staged(stream));
+            disk.syncDirectory(folderOf(stream));
+            write(file, ByteBuffer.wrap(fingerprintOf(stream)));
+        }
+    }
+
+    private static byte[] fingerprintOf(ForeignFolder stream) throws IOException {
+        return ForeignStream.fingerprintOf(stream).getBytes(StandardCharsets.US_ASCII);
+    }
+
+    boolean isTaken(ForeignFolder stream) {
+        return disk.exists(folderOf(stream).resolve("taken"));
+    }
+
+    void markTaken(ForeignFolder stream) throws IOException {
+        write(folderOf(stream).resolve("taken"), ByteBuffer.allocate(0));
+    }
+
+    /** Syncs what a killed process may have left unsynced, before anything is built on it. */
+    void sync() throws IOException {
+        Folders.sync(disk, directory);
+    }
+
+    boolean hasPlan() {
+        return disk.exists(plan());
+    }
+
+    @Nullable
+    TakeoverPlan readPlan() throws IOException {
+        if (!hasPlan()) {
+            return null;
+        }
+        ByteBuffer content = SmallFiles.readVerified(disk, plan(), Disk.READ_BYTES_MAX);
+        if (content == null) {
+            throw new TakeoverException(plan() + " is damaged: delete it, and this server fetches it from the others");
+        }
+        return Codec.decode(content, TakeoverPlan.class);
+    }
+
+    void writePlan(TakeoverPlan plan) throws IOException {
+        write(plan(), SmallFiles.withChecksum(ByteBuffer.wrap(Codec.encode(plan))));
+    }
+
+    private void write(Path file, ByteBuffer content) throws IOException {
+        SmallFiles.replaceDurably(disk, file, ".tmp", content);
+    }
+
+    private Path cluster() {
+        return directory.resolve("cluster");
+    }
+
+    private Path plan() {
+        return cluster().resolve("plan");
+    }
+
+    private Path folderOf(ForeignFolder stream) {
+        return directory
+                .resolve("streams")
+                .resolve(StoreNames.encode(stream.account()))
+                .resolve(StoreNames.encode(stream.name()));
+    }
+}
