@@ -122,6 +122,7 @@ final class PackageTable {
         streamRow("jetstream.stream.read", "jetstream.stream.core");
         streamRow("jetstream.stream", STREAM_PARTS);
         streamRow("jetstream.consumer", with(STREAM_PARTS, "jetstream.stream"));
+        jetStreamRow("jetstream.engine.encryption", "jetstream.engine.disk", "jetstream.journal");
         streamRow("jetstream.engine.limits", "jetstream.stream.core");
         streamRow("jetstream.engine.disk", "jetstream.store.file", "jetstream.store.file.format");
         streamRow(

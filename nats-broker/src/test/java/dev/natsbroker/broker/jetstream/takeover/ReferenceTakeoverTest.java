@@ -78,6 +78,20 @@ class ReferenceTakeoverTest {
         return served;
     }
 
+    /** nats-server deletes what it does not expect at the top of the store directory. */
+    @Test
+    void shouldKeepAnEncryptedStoreOnWhichNatsServerHasRun() throws Exception {
+        try (NatsBroker broker = deployment.encrypted(KEYS.get(1)).start("S");
+                AccountClient client = AccountClient.of(broker.port(), "a")) {
+            client.api("STREAM.CREATE.OWN", "{'name':'OWN'}");
+            client.publish("OWN", "kept");
+        }
+
+        deployment.stop(deployment.startReference("S"), false);
+
+        assertThat(AccountClient.describeAll(deployment.start("S").port())).containsOnlyKeys("OWN", "OWN 1");
+    }
+
     @Test
     void shouldContinueMirrorsAndSources() throws Exception {
         History history = new History(0, 1);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   &lt;store_dir&gt;/jetstream/
  *     lock                                   held by the server that uses the directory
  *     reserve                                reserved space, freed when the disk is full
- *     store.keys, store.keys.copy            the keys of an encrypted store
+ *     .keys/store.keys, store.keys.copy      the keys of an encrypted store
  *     journal/lane-0/…                       the lanes' changes since the last checkpoint
  *     accounts/&lt;account&gt;/streams/&lt;stream&gt;/   one directory for each file stream
  *     cluster/…                              the server's cluster data

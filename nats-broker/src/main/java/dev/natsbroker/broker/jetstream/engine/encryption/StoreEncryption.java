@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks the configured keys against a store, and converts the store to them. Used once, by the thread that starts the server. */
 public final class StoreEncryption {
     private static final String KEYS_LOST =
-            "its files store.keys and store.keys.copy are both missing or damaged: restore one of them"
+            "its files .keys/store.keys and store.keys.copy are both missing or damaged: restore one of them"
                     + " from a backup, or start with an empty store_dir";
 
     private final Disk disk;

@@ -6,6 +6,7 @@ import static dev.natsbroker.broker.jetstream.engine.encryption.SectorCipher.SEC
 
 import dev.natsbroker.broker.config.StoreCipher;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.SmallFiles;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
@@ -18,22 +19,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file {@code store.keys} and its copy: a checksum, a version, and the {@link StoreKeys} as one sector that is encrypted with the
- * configured key. Both are durable before anything depends on them, so either one opens the store. Blocks on disk I/O.
+ * configured key. Both are durable before anything depends on them, so either one opens the store. They have a directory, because nats-server deletes
+ * the files at the top of the store directory when it starts there. Blocks on disk I/O.
  */
 final class StoreKeyFile {
     private static final byte VERSION = 1;
     private static final int BYTES_MAX = 1 << 16;
 
     private final Disk disk;
-    private final Path root;
+    private final Path directory;
     private final ServerLog log;
     private final List<Path> paths;
 
     StoreKeyFile(Disk disk, Path root, ServerLog log) {
         this.disk = disk;
-        this.root = root;
+        this.directory = root.resolve(".keys");
         this.log = log;
-        this.paths = List.of(root.resolve("store.keys"), root.resolve("store.keys.copy"));
+        this.paths = List.of(directory.resolve("store.keys"), directory.resolve("store.keys.copy"));
     }
 
     boolean exists() {
@@ -65,6 +67,7 @@ final class StoreKeyFile {
                 .put(VERSION)
                 .put(cipher.sector)
                 .flip();
+        Folders.make(disk, directory);
         replace(paths.get(1), bytes);
         replace(paths.get(0), bytes);
     }
@@ -72,7 +75,7 @@ final class StoreKeyFile {
     /** Makes both files equal and durable, after damage or an interrupted {@link #write}. */
     void repair() throws IOException {
         ByteBuffer bytes = Objects.requireNonNull(firstIntact());
-        disk.syncDirectory(root);
+        disk.syncDirectory(directory);
         for (Path path : paths) {
             ByteBuffer found = contentOf(path);
             if (found == null) {
@@ -85,10 +88,8 @@ final class StoreKeyFile {
     }
 
     void delete() throws IOException {
-        for (Path path : paths) {
-            disk.delete(path);
-        }
-        disk.syncDirectory(root);
+        Folders.remove(disk, directory);
+        disk.syncDirectory(Objects.requireNonNull(directory.getParent()));
     }
 
     private void replace(Path path, ByteBuffer bytes) throws IOException {

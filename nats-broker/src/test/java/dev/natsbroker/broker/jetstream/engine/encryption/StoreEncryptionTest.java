@@ -187,9 +187,9 @@ class StoreEncryptionTest {
         write(open(FIRST).disk(), OURS);
         Map<Path, String> before = stored();
 
-        device.flipRandomBit(ROOT.resolve("store.keys"));
+        device.flipRandomBit(ROOT.resolve(".keys/store.keys"));
         open(FIRST);
-        device.delete(ROOT.resolve("store.keys.copy"));
+        device.delete(ROOT.resolve(".keys/store.keys.copy"));
         open(FIRST);
 
         assertThat(stored()).isEqualTo(before);
@@ -199,8 +199,8 @@ class StoreEncryptionTest {
     @Test
     void shouldNotTakeAStoreWithoutItsKeyFilesForPlain() throws IOException {
         write(open(FIRST).disk(), OURS);
-        device.delete(ROOT.resolve("store.keys"));
-        device.delete(ROOT.resolve("store.keys.copy"));
+        device.delete(ROOT.resolve(".keys/store.keys"));
+        device.delete(ROOT.resolve(".keys/store.keys.copy"));
 
         assertRefused(EncryptionOptions.NONE, "restore one of them");
         assertRefused(FIRST, "restore one of them");
@@ -210,7 +210,7 @@ class StoreEncryptionTest {
 
     @Test
     void shouldReadFilesOfFormatVersionOne() throws IOException {
-        for (String name : List.of("store.keys", META)) {
+        for (String name : List.of(".keys/store.keys", META)) {
             Path path = ROOT.resolve(name);
             Folders.make(device, Objects.requireNonNull(path.getParent()));
             try (InputStream kept =
