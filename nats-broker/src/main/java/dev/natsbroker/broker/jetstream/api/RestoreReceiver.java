@@ -48,6 +48,7 @@ final class RestoreReceiver {
     private final StreamAdmin.Restore admitted;
     private final Instant start;
     private final ArchiveReader archive = new ArchiveReader();
+    private @Nullable StoreArchiveRestore storeFiles;
     private @Nullable Subscription subscription;
     private Timers.@Nullable Timer timer;
     private @Nullable ApiError problem;
@@ -85,6 +86,9 @@ final class RestoreReceiver {
 
     private void giveUp() {
         close();
+        if (storeFiles != null) {
+            storeFiles.close();
+        }
         request.account().restores().abort(restore);
     }
 
@@ -116,10 +120,14 @@ final class RestoreReceiver {
                 .whenCompleteAsync((done, failure) -> taken(reply, failure), context.lane());
     }
 
-    private void taken(byte[] reply, @Nullable Throwable failure) {
+    private void note(@Nullable Throwable failure) {
         if (failure != null && problem == null) {
             problem = errorOf(failure);
         }
+    }
+
+    private void taken(byte[] reply, @Nullable Throwable failure) {
+        note(failure);
         if (reply.length > 0) {
             request.served().publish(reply, NOTHING, NOTHING);
         }
@@ -129,6 +137,9 @@ final class RestoreReceiver {
     private CompletableFuture<Void> take(byte[] buffer, int offset, int length) {
         if (problem != null) {
             return CompletableFuture.completedFuture(null);
+        }
+        if (storeFiles != null) {
+            return storeFiles.add(Arrays.copyOfRange(buffer, offset, offset + length));
         }
         List<NewMessage> messages = new ArrayList<>();
         try {
@@ -147,6 +158,10 @@ final class RestoreReceiver {
         } catch (ArchiveException | GoJsonException e) {
             problem = errorOf(e);
         }
+        if (problem == null && archive.isTar()) {
+            storeFiles = new StoreArchiveRestore(context, request.account(), name, restore, archive);
+            return storeFiles.add(NOTHING);
+        }
         return messages.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : restore.run(stream -> append(stream, messages));
@@ -158,9 +173,25 @@ final class RestoreReceiver {
 
     private void finish(byte[] reply) {
         close();
+        if (storeFiles != null) {
+            storeFiles
+                    .finish()
+                    .whenCompleteAsync(
+                            (done, failure) -> {
+                                note(failure);
+                                complete(reply);
+                            },
+                            context.lane());
+            storeFiles.close();
+            return;
+        }
         if (problem == null && !archive.isComplete()) {
             problem = JetStreamError.STREAM_RESTORE.with(archive.problemAtEnd());
         }
+        complete(reply);
+    }
+
+    private void complete(byte[] reply) {
         if (problem != null) {
             request.account().restores().abort(restore);
             answer(reply, failure(problem));

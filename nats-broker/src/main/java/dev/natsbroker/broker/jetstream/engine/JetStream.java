@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.events.OutOfSpace;
 import dev.natsbroker.broker.jetstream.engine.disk.MessageHeap;
@@ -207,6 +208,9 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
 
     private void recover() throws IOException {
         reserve.giveUp(); // a recovery may need the space
+        if (setup.disk().exists(root.scratch())) {
+            Folders.remove(setup.disk(), root.scratch());
+        }
         JetStreamRecovery recovery = new JetStreamRecovery(
                 root, logs.recovery(), stores, lanes.size(), setup.storage().background(), setup.log());
         try {

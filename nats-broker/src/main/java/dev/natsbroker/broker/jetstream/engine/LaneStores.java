@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.engine.disk.MessageHeap;
+import dev.natsbroker.broker.jetstream.engine.disk.ScratchSpace;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreRoot;
 import dev.natsbroker.broker.jetstream.engine.log.LaneLog;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
@@ -100,6 +101,11 @@ final class LaneStores implements StreamStores {
     /** The context for a file store that writes to {@code log}. */
     FileStoreContext fileContext(CommandLog log) {
         return new FileStoreContext(disk, log, background, options, indexMemory);
+    }
+
+    @Override
+    public ScratchSpace scratch() {
+        return new ScratchSpace(disk, root.scratch(), background);
     }
 
     /** The lane with the fewest streams. */

@@ -74,6 +74,19 @@ public final class StreamRestore {
         return steps;
     }
 
+    /** Like {@link #run}, and waits for the disk, so that a caller that no client paces does not outrun the journal. */
+    public CompletableFuture<Void> runDurably(Consumer<Stream> step) {
+        return run(step)
+                .thenCompose(done -> opened)
+                .thenCompose(stream -> stream.services()
+                        .lane()
+                        .ask(() -> stream.services()
+                                .commits()
+                                .future(stream.store().position(), true)))
+                .thenCompose(durable -> durable)
+                .thenAccept(durable -> {});
+    }
+
     /** Appends a message at its original sequence, or fails if the stream may not store it. Called on the stream's lane. */
     public static void append(Stream stream, NewMessage message) {
         RestoreChecks.requireStorable(stream, message);

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.jetstream.engine.disk.ScratchSpace;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
@@ -28,4 +29,7 @@ public interface StreamStores {
 
     /** Creates the store of a new consumer; its creation counts as its first change ({@link ConsumerStore#position}). Called on the stream's lane. */
     ConsumerStore consumerStore(Stream stream, ConsumerDefinition meta, DurableState state);
+
+    /** Where a restore unpacks files. Thread-safe. */
+    ScratchSpace scratch();
 }

@@ -1,8 +1,10 @@
 package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.config.JetStreamBatchOptions;
+import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamStores;
+import dev.natsbroker.broker.jetstream.engine.disk.ScratchSpace;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
@@ -12,6 +14,7 @@ import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,5 +55,10 @@ final class MemoryStores implements StreamStores {
     @Override
     public ConsumerStore consumerStore(Stream stream, ConsumerDefinition meta, DurableState state) {
         return ConsumerStore.NONE;
+    }
+
+    @Override
+    public ScratchSpace scratch() {
+        return new ScratchSpace(new SimulatedDisk(1), Path.of("/scratch"), Runnable::run);
     }
 }

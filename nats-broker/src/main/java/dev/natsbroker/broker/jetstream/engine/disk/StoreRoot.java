@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     journal/lane-0/…                       the lanes' changes since the last checkpoint
  *     accounts/&lt;account&gt;/streams/&lt;stream&gt;/   one directory for each file stream
  *     cluster/…                              the server's cluster data
+ *     .restore/…                             unpacked archives, deleted at the next start
  * </pre>
  */
 public final class StoreRoot implements AutoCloseable {
@@ -75,6 +76,10 @@ public final class StoreRoot implements AutoCloseable {
 
     public Path cluster() {
         return root.resolve("cluster");
+    }
+
+    public Path scratch() {
+        return root.resolve(".restore");
     }
 
     public Path reserve() {
