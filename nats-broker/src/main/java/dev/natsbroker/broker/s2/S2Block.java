@@ -6,18 +6,28 @@ package dev.natsbroker.broker.s2;
  * @see <a href="https://github.com/google/snappy/blob/main/format_description.txt">Snappy format description</a>
  */
 public final class S2Block {
-    private static final int LITERAL = 0;
-    private static final int COPY_1 = 1;
-    private static final int COPY_2 = 2;
+    static final int LITERAL = 0;
+    static final int COPY_1 = 1;
+    static final int COPY_2 = 2;
+
+    /** Up to this length, moving two words is cheaper than moving the exact number of bytes. */
+    private static final int SHORT_RUN = 2 * Long.BYTES;
+
+    private static final byte[] NONE = {};
 
     private final byte[] in;
     private final int end;
     private int at;
-    private byte[] out = new byte[0];
-    private int length;
+    private byte[] out = NONE;
+    private int outStart;
+    private int outEnd;
+    private int outAt;
     private int lastOffset;
 
     private S2Block(byte[] in, int offset, int end) {
+        if (offset < 0 || end > in.length) {
+            throw new S2Exception();
+        }
         this.in = in;
         this.at = offset;
         this.end = end;
@@ -30,15 +40,22 @@ public final class S2Block {
 
     /** The same for a block outside of a frame, which may have up to {@code sizeMax} bytes. */
     public static byte[] unpack(byte[] in, int offset, int end, int sizeMax) {
-        S2Block block = new S2Block(in, offset, end);
-        try {
-            return block.unpack(sizeMax);
-        } catch (IndexOutOfBoundsException e) {
-            throw new S2Exception();
-        }
+        byte[] out = new byte[size(in, offset, end, sizeMax)];
+        unpackInto(in, offset, end, out, 0);
+        return out;
     }
 
-    private byte[] unpack(int sizeMax) {
+    /** The decompressed size that the block announces. */
+    static int size(byte[] in, int offset, int end, int sizeMax) {
+        return new S2Block(in, offset, end).readSize(sizeMax);
+    }
+
+    /** Writes exactly {@link #size} bytes. */
+    static void unpackInto(byte[] in, int offset, int end, byte[] out, int outOffset) {
+        new S2Block(in, offset, end).unpackTags(out, outOffset);
+    }
+
+    private int readSize(int sizeMax) {
         long size = 0;
         int shift = 0;
         int b;
@@ -47,17 +64,23 @@ public final class S2Block {
             size |= (long) (b & 0x7f) << shift;
             shift += 7;
         } while (b >= 0x80 && shift < Integer.SIZE);
-        if (size > sizeMax) {
+        if (b >= 0x80 || size > sizeMax) {
             throw new S2Exception();
         }
-        out = new byte[(int) size];
+        return (int) size;
+    }
+
+    private void unpackTags(byte[] target, int offset) {
+        out = target;
+        outStart = offset;
+        outAt = offset;
+        outEnd = offset + readSize(target.length - offset);
         while (at < end) {
             unpackTag(next());
         }
-        if (length != out.length) {
+        if (outAt != outEnd) {
             throw new S2Exception();
         }
-        return out;
     }
 
     private void unpackTag(int tag) {
@@ -72,19 +95,23 @@ public final class S2Block {
                     copy(offset, 4 + size);
                 }
             }
-            case COPY_2 -> copy(number(2), 1 + (tag >>> 2));
+            case COPY_2 -> copy(next() | next() << 8, 1 + (tag >>> 2));
             default -> copy(number(4), 1 + (tag >>> 2));
         }
     }
 
     private void literal(int code) {
         int size = (code < 60 ? code : number(code - 59)) + 1;
-        if (size <= 0 || size > end - at || size > out.length - length) {
+        if (size <= 0 || size > end - at || size > outEnd - outAt) {
             throw new S2Exception();
         }
-        System.arraycopy(in, at, out, length, size);
+        if (size <= SHORT_RUN && end - at >= SHORT_RUN && outEnd - outAt >= SHORT_RUN) {
+            moveShortRun(in, at);
+        } else {
+            System.arraycopy(in, at, out, outAt, size);
+        }
         at += size;
-        length += size;
+        outAt += size;
     }
 
     /** S2's extension: a copy with the same offset as the last one, with a length of up to three bytes. */
@@ -98,14 +125,28 @@ public final class S2Block {
     }
 
     private void copy(int offset, int size) {
-        if (offset <= 0 || offset > length || size > out.length - length) {
+        if (offset <= 0 || offset > outAt - outStart || size > outEnd - outAt) {
             throw new S2Exception();
         }
         lastOffset = offset;
-        for (int i = 0; i < size; i++) { // the ranges may overlap, which repeats a pattern
-            out[length] = out[length - offset];
-            length++;
+        int from = outAt - offset;
+        if (size <= SHORT_RUN && offset >= Long.BYTES && outEnd - outAt >= SHORT_RUN) {
+            moveShortRun(out, from);
+            outAt += size;
+            return;
         }
+        // Overlapping ranges repeat a pattern, which each step doubles.
+        int to = outAt + size;
+        while (outAt < to) {
+            int step = Math.min(outAt - from, to - outAt);
+            System.arraycopy(out, from, out, outAt, step);
+            outAt += step;
+        }
+    }
+
+    private void moveShortRun(byte[] source, int from) {
+        Unaligned.putLong(out, outAt, Unaligned.getLong(source, from));
+        Unaligned.putLong(out, outAt + Long.BYTES, Unaligned.getLong(source, from + Long.BYTES));
     }
 
     private int number(int bytes) {
