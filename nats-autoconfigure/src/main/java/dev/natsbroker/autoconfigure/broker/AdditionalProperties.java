@@ -51,9 +51,9 @@ record AdditionalProperties(
         @DefaultValue Tls tls,
         @DefaultValue JetStream jetstream,
         @DefaultValue Port websocket,
-        @DefaultValue Port cluster,
+        @DefaultValue ServerPort cluster,
         @DefaultValue Port leafNodes,
-        @DefaultValue Port gateway) {
+        @DefaultValue ServerPort gateway) {
 
     /** Omits the sentinel, which is sufficient to authenticate. */
     @Override
@@ -204,6 +204,24 @@ record AdditionalProperties(
      * @param ocspPeer OCSP verification of peer certificates.
      */
     record Tls(@NestedConfigurationProperty @Nullable OcspPeer ocspPeer) {}
+
+    /**
+     * Listener for routes or gateways.
+     *
+     * @param tls TLS settings of the port.
+     */
+    record ServerPort(
+            @DefaultValue @NestedConfigurationProperty ServerTls tls) {}
+
+    /**
+     * TLS settings of a listener for routes or gateways.
+     *
+     * @param ocspPeer OCSP verification of peer certificates.
+     * @param verifyCertAndCheckKnownUrls Whether servers authenticate by a certificate for the host of a configured URL.
+     */
+    record ServerTls(
+            @NestedConfigurationProperty @Nullable OcspPeer ocspPeer,
+            @DefaultValue("false") boolean verifyCertAndCheckKnownUrls) {}
 
     /**
      * OCSP revocation check of peer certificates.

@@ -31,6 +31,7 @@ import org.springframework.boot.context.properties.bind.Name;
  * @param writeDeadline Timeout of a write. Defaults to the write deadline of clients.
  * @param connectRetries Number of retries for a discovered route. Use 0 for the default of 120.
  * @param writeTimeout Action when the write deadline passes. Routes always retry, so close only causes a warning.
+ * @param compression Compression of routes.
  */
 public record ClusterProperties(
         @Nullable String name,
@@ -51,7 +52,8 @@ public record ClusterProperties(
         @DefaultValue("0") int pingMax,
         @Nullable Duration writeDeadline,
         @DefaultValue("0") int connectRetries,
-        @DefaultValue("default") WriteTimeoutPolicy writeTimeout) {
+        @DefaultValue("default") WriteTimeoutPolicy writeTimeout,
+        @NestedConfigurationProperty @Nullable CompressionProperties compression) {
 
     /** The constructor that Spring Boot binds. */
     @ConstructorBinding
@@ -96,7 +98,8 @@ public record ClusterProperties(
                 pingMax,
                 writeDeadline,
                 0,
-                WriteTimeoutPolicy.DEFAULT);
+                WriteTimeoutPolicy.DEFAULT,
+                null);
     }
 
     /**

@@ -53,7 +53,6 @@ final class ConfNames {
     private static final Pattern WITHOUT_EFFECT = Pattern.compile(String.join(
             "|",
             "/(re)?connecterrorreports",
-            "(/cluster|" + LEAF_NODES + "|" + REMOTE + ")/compression(/.*)?",
             "(/gateway|" + LEAF_NODES + ")/writetimeout",
             "/gateway/connectretries",
             REMOTE + "/(wscompress|wscompression|wsnomasking|(jetstream|js)clustermigrate(/.*)?)",

@@ -25,6 +25,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param account Account of leaf nodes that connect without authentication. The default account if not set.
  * @param dialTimeout Timeout of a connection attempt to a remote. One second by default.
  * @param writeDeadline Timeout of a write. Defaults to the write deadline of clients.
+ * @param compression Compression of inbound connections.
  */
 public record LeafNodesProperties(
         @DefaultValue("0.0.0.0") String host,
@@ -40,7 +41,8 @@ public record LeafNodesProperties(
         @DefaultValue List<Remote> remotes,
         @Nullable String account,
         @Nullable Duration dialTimeout,
-        @Nullable Duration writeDeadline) {
+        @Nullable Duration writeDeadline,
+        @NestedConfigurationProperty @Nullable CompressionProperties compression) {
 
     /** The constructor that Spring Boot binds. */
     @ConstructorBinding
@@ -72,6 +74,7 @@ public record LeafNodesProperties(
                 reconnect,
                 minVersion,
                 remotes,
+                null,
                 null,
                 null,
                 null);
@@ -134,6 +137,8 @@ public record LeafNodesProperties(
      * @param disabled Whether to validate the remote without connecting to it.
      * @param dialTimeout Timeout of a connection attempt. Defaults to the dial timeout of all remotes.
      * @param firstInfoTimeout Additional time to wait for the remote's first INFO.
+     * @param compression Compression of the connection.
+     * @param proxy HTTP proxy to connect through. None by default.
      */
     public record Remote(
             @DefaultValue List<String> urls,
@@ -150,7 +155,9 @@ public record LeafNodesProperties(
             @DefaultValue("false") boolean ignoreDiscoveredServers,
             @DefaultValue("false") boolean disabled,
             @Nullable Duration dialTimeout,
-            @Nullable Duration firstInfoTimeout) {
+            @Nullable Duration firstInfoTimeout,
+            @Nullable CompressionProperties compression,
+            @Nullable Proxy proxy) {
 
         /** The constructor that Spring Boot binds. */
         @ConstructorBinding
@@ -186,12 +193,33 @@ public record LeafNodesProperties(
                     ignoreDiscoveredServers,
                     false,
                     null,
+                    null,
+                    null,
                     null);
         }
 
         @Override
         public String toString() {
             return "Remote[account=" + account + ", hub=" + hub + "]";
+        }
+    }
+
+    /**
+     * HTTP proxy of a remote. Its string form omits secrets.
+     *
+     * @param url URL of the proxy, as http://host:port.
+     * @param username User name for Basic authentication.
+     * @param password Password for Basic authentication.
+     * @param timeout Timeout for connecting to the proxy, and for its response. Defaults to the dial timeout.
+     */
+    public record Proxy(
+            @Nullable String url,
+            @Nullable String username,
+            @Nullable String password,
+            @Nullable Duration timeout) {
+        @Override
+        public String toString() {
+            return "Proxy[username=" + username + "]";
         }
     }
 }

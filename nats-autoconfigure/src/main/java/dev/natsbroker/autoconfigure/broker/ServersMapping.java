@@ -4,7 +4,10 @@ import static dev.natsbroker.autoconfigure.broker.NatsBrokerOptionsMapper.durati
 import static dev.natsbroker.autoconfigure.broker.NatsBrokerOptionsMapper.textOrNull;
 
 import dev.natsbroker.broker.config.ClusterOptions;
+import dev.natsbroker.broker.config.CompressionMode;
+import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.config.GatewayOptions;
+import dev.natsbroker.broker.config.HttpProxyOptions;
 import dev.natsbroker.broker.config.LeafNodeOptions;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.LeafUser;
@@ -27,7 +30,7 @@ final class ServersMapping {
     }
 
     ClusterOptions.Builder cluster(
-            ClusterOptions.Builder options, ClusterProperties properties, AdditionalProperties.Port additional) {
+            ClusterOptions.Builder options, ClusterProperties properties, AdditionalProperties.ServerPort additional) {
         return options.name(textOrNull(properties.name()))
                 .host(properties.host())
                 .port(properties.port())
@@ -36,11 +39,13 @@ final class ServersMapping {
                 .routes(urls("cluster.routes", properties.routes()))
                 .login(login("cluster", properties.user(), properties.password()))
                 .timeout(properties.authTimeout())
-                .tls(ofServers(tls.ofPort("cluster.tls", properties.tls(), additional.tls())))
+                .tls(ofServers("cluster.tls", properties.tls(), additional.tls()))
                 .importSubjects(SecurityMapping.rules(properties.permissions().imported()))
                 .exportSubjects(SecurityMapping.rules(properties.permissions().exported()))
                 .poolSize(properties.poolSize())
                 .accounts(properties.accounts())
+                .compression(compression(
+                        "cluster", properties.compression(), CompressionMode.ACCEPT, CompressionMode.S2_FAST))
                 .connectBackoff(properties.connectBackoff())
                 .pingInterval(properties.pingInterval())
                 .pingMax(properties.pingMax())
@@ -50,14 +55,14 @@ final class ServersMapping {
     }
 
     GatewayOptions.Builder gateway(
-            GatewayOptions.Builder options, GatewayProperties properties, AdditionalProperties.Port additional) {
+            GatewayOptions.Builder options, GatewayProperties properties, AdditionalProperties.ServerPort additional) {
         return options.name(textOrNull(properties.name()))
                 .host(properties.host())
                 .port(properties.port())
                 .advertise(textOrNull(properties.advertise()))
                 .login(login("gateway", properties.user(), properties.password()))
                 .timeout(properties.authTimeout())
-                .tls(ofServers(tls.ofPort("gateway.tls", properties.tls(), additional.tls())))
+                .tls(ofServers("gateway.tls", properties.tls(), additional.tls()))
                 .rejectsUnknown(properties.rejectUnknownCluster())
                 .connectBackoff(properties.connectBackoff())
                 .writeDeadline(durationOrNull(properties.writeDeadline()))
@@ -82,6 +87,7 @@ final class ServersMapping {
                 .minVersion(textOrNull(properties.minVersion()))
                 .account(textOrNull(properties.account()))
                 .writeDeadline(durationOrNull(properties.writeDeadline()))
+                .compression(leafCompression("leaf-nodes", properties.compression()))
                 .remotes(leafRemotes(properties));
     }
 
@@ -123,6 +129,8 @@ final class ServersMapping {
                 .seed(textOrNull(remote.nkey()))
                 .tls(remote.tls() == null ? null : tls.map("leaf-nodes.remotes.tls", remote.tls()))
                 .hub(remote.hub())
+                .compression(leafCompression("leaf-nodes.remotes", remote.compression()))
+                .proxy(proxy(remote.proxy()))
                 .denyImports(remote.denyImports())
                 .denyExports(remote.denyExports())
                 .shuffles(!remote.noRandomize())
@@ -145,8 +153,53 @@ final class ServersMapping {
     }
 
     /** As in nats.conf, every server must present a certificate. */
-    private static @Nullable TlsOptions ofServers(@Nullable TlsOptions tls) {
-        return tls == null ? null : tls.toBuilder().verify(true).build();
+    private @Nullable TlsOptions ofServers(
+            String path, NatsBrokerProperties.@Nullable Tls properties, AdditionalProperties.ServerTls additional) {
+        TlsOptions options = tls.ofPort(path, properties, new AdditionalProperties.Tls(additional.ocspPeer()));
+        boolean checksUrls = additional.verifyCertAndCheckKnownUrls();
+        if (options == null && checksUrls) {
+            throw problem(
+                    path + ".verify-cert-and-check-known-urls",
+                    "it is set for a port without TLS; set " + path + ".bundle, or cert-file and key-file");
+        }
+        return options == null
+                ? null
+                : options.toBuilder().verify(true).checkKnownUrls(checksUrls).build();
+    }
+
+    private static CompressionOptions leafCompression(String path, @Nullable CompressionProperties properties) {
+        return compression(path, properties, CompressionMode.S2_AUTO, CompressionMode.S2_AUTO);
+    }
+
+    private static CompressionOptions compression(
+            String path,
+            @Nullable CompressionProperties properties,
+            CompressionMode byDefault,
+            CompressionMode enabled) {
+        if (properties == null) {
+            return CompressionOptions.of(byDefault);
+        }
+        String mode = textOrNull(properties.mode());
+        try {
+            return new CompressionOptions(
+                    mode == null ? byDefault : CompressionMode.parse(mode.replace('-', '_'), enabled),
+                    properties.rttThresholds());
+        } catch (IllegalArgumentException e) {
+            throw problem(path + ".compression", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static @Nullable HttpProxyOptions proxy(LeafNodesProperties.@Nullable Proxy proxy) {
+        String url = proxy == null ? null : textOrNull(proxy.url());
+        if (proxy == null || url == null) {
+            return null;
+        }
+        try {
+            return HttpProxyOptions.of(
+                    url, textOrNull(proxy.username()), textOrNull(proxy.password()), proxy.timeout());
+        } catch (IllegalArgumentException e) {
+            throw problem("leaf-nodes.remotes.proxy", String.valueOf(e.getMessage()));
+        }
     }
 
     private static @Nullable ServerLogin login(String path, @Nullable String user, @Nullable String password) {

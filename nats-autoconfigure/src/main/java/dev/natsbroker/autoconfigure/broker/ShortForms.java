@@ -23,6 +23,8 @@ final class ShortForms {
     private static final Pattern JETSTREAM = Pattern.compile("(" + ACCOUNT + ")?/jetstream");
     private static final Pattern LISTEN = Pattern.compile("(" + PORT + ")?/listen");
     private static final Pattern OCSP_PEER = Pattern.compile("(" + PORT + ")?/tls/ocsppeer");
+    private static final Pattern COMPRESSION =
+            Pattern.compile("(/cluster|" + LEAF_NODES + "|" + ConfNames.REMOTE + ")/compression");
     private static final Pattern EMPTY_ACCOUNT = Pattern.compile(ACCOUNT);
     private static final Pattern TRACE = Pattern.compile(ACCOUNT + "/msgtrace");
     private static final Pattern LATENCY = Pattern.compile(ACCOUNT + "/exports/\\d+/latency");
@@ -64,6 +66,8 @@ final class ShortForms {
             return jetStream();
         } else if (is(OCSP_PEER)) {
             return child("verify", property.getValue());
+        } else if (is(COMPRESSION)) {
+            return child("mode", text());
         } else if (path.equals("/ocsp")) {
             return child("mode", staplingMode());
         } else if (is(EMPTY_ACCOUNT) && text().isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.auth;
 
+import java.net.URI;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -40,9 +41,9 @@ public final class CertificateNames {
     private final List<String> subjectTexts = new ArrayList<>();
 
     CertificateNames(X509Certificate certificate) {
-        addAlternativeNames(certificate, EMAIL);
-        addAlternativeNames(certificate, DNS);
-        addAlternativeNames(certificate, URI);
+        alternativeNames.addAll(namesOfType(certificate, EMAIL));
+        alternativeNames.addAll(namesOfType(certificate, DNS));
+        alternativeNames.addAll(namesOfType(certificate, URI));
         DistinguishedName full =
                 DistinguishedName.parse(certificate.getSubjectX500Principal().getName(X500Principal.RFC2253, KEYWORDS));
         subject = full == null || !full.hasOnly(KEYWORDS.values()) ? null : full;
@@ -62,6 +63,14 @@ public final class CertificateNames {
         return names.alternativeNames.contains(name) || names.subjectTexts.contains(name);
     }
 
+    /** Whether a DNS name of {@code certificate} is {@code host}; a wildcard stands for the whole first label. */
+    public static boolean isForHost(X509Certificate certificate, String host) {
+        int dot = host.indexOf('.');
+        String wildcard = dot < 0 ? host : "*" + host.substring(dot);
+        return namesOfType(certificate, DNS).stream()
+                .anyMatch(name -> name.equalsIgnoreCase(host) || name.equalsIgnoreCase(wildcard));
+    }
+
     List<String> alternativeNames() {
         return alternativeNames;
     }
@@ -77,21 +86,23 @@ public final class CertificateNames {
         return subjectTexts;
     }
 
-    private void addAlternativeNames(X509Certificate certificate, int wanted) {
+    private static List<String> namesOfType(X509Certificate certificate, int wanted) {
         Collection<List<?>> names;
         try {
             names = certificate.getSubjectAlternativeNames();
         } catch (CertificateParsingException malformed) {
-            return;
+            return List.of();
         }
         if (names == null) {
-            return;
+            return List.of();
         }
+        List<String> found = new ArrayList<>();
         for (List<?> name : names) {
             if (name.get(0).equals(wanted) && name.get(1) instanceof String text) {
-                alternativeNames.add(text);
+                found.add(text);
             }
         }
+        return found;
     }
 
     private static String text(DistinguishedName name) {

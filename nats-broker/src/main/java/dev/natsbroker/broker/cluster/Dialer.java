@@ -1,7 +1,9 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.config.HttpProxyOptions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.runtime.Timers;
+import dev.natsbroker.broker.transport.HttpTunnel;
 import dev.natsbroker.broker.transport.Network;
 import io.netty.channel.Channel;
 import java.time.Duration;
@@ -31,6 +33,11 @@ public final class Dialer {
         /** The timeout of one attempt. */
         default Duration dialTimeout() {
             return TIMEOUT;
+        }
+
+        /** The proxy to connect through; null for none. */
+        default @Nullable HttpProxyOptions proxy() {
+            return null;
         }
 
         /** Whether the remote server is already connected, so that no attempt is needed. */
@@ -109,7 +116,7 @@ public final class Dialer {
             isBusy = false;
             return;
         }
-        network.dial(connections, target.host(), target.port(), target.dialTimeout(), new Network.Caller() {
+        connect(new Network.Caller() {
             @Override
             public void connected(Channel channel, LoopContext loop) {
                 // Must come first: the connection may close immediately, and then has to be redialed.
@@ -122,6 +129,16 @@ public final class Dialer {
                 owner.run(() -> retry(why));
             }
         });
+    }
+
+    private void connect(Network.Caller caller) {
+        HttpProxyOptions proxy = target.proxy();
+        if (proxy == null) {
+            network.dial(connections, target.host(), target.port(), target.dialTimeout(), caller);
+        } else {
+            new HttpTunnel(connections, proxy, target.host(), target.port(), target.dialTimeout(), caller)
+                    .open(network);
+        }
     }
 
     private void succeeded() {

@@ -47,6 +47,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     private final DecoderState decoderState = new DecoderState();
     private final Liveness liveness;
     private final PeerSession session;
+    private final PeerCompression compression;
     private final Moment start;
     private final InetSocketAddress address;
     private Timers.@Nullable Timer handshakeTimer;
@@ -90,6 +91,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         this.start = Moment.now(host.clock());
         this.lastReadNanos = host.clock().nanoTime();
         this.session = sessions.make(this);
+        this.compression = new PeerCompression(this, host, session::compressionOptions);
     }
 
     @Override
@@ -121,9 +123,13 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     @Override
     public void stayPlain() {
-        loop.timers().cancel(handshakeTimer); // an inbound leaf node gets here both before and after TLS
-        handshakeTimer = loop.timers().after(limits.handshakeNanos(), this::handshakeTimeout);
+        restartHandshakeTimer(); // an inbound leaf node gets here both before and after TLS
         flush();
+    }
+
+    void restartHandshakeTimer() {
+        loop.timers().cancel(handshakeTimer);
+        handshakeTimer = loop.timers().after(limits.handshakeNanos(), this::handshakeTimeout);
     }
 
     @Override
@@ -180,6 +186,11 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     /** The negotiated TLS parameters; null without TLS. */
     public @Nullable TlsInfo tls() {
         return tls;
+    }
+
+    /** The compression, which the session negotiates. */
+    public PeerCompression compression() {
+        return compression;
     }
 
     private void handshakeTimeout() {
@@ -252,6 +263,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     /** Handles a PONG from the remote server. */
     public void pong() {
         liveness.pong();
+        compression.measured();
     }
 
     @Override
@@ -389,7 +401,8 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
                 traffic(),
                 subscriptionCount,
                 subscriptions,
-                tls);
+                tls,
+                compression.text());
     }
 
     /** Describes the connection for message traces; {@code peer} is the other server's INFO, if it has arrived. Any thread. */

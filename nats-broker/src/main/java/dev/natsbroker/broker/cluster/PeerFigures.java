@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param subscriptionCount how many subscriptions the remote server has announced
  * @param subscriptions the subscriptions, if requested
  * @param tls the negotiated TLS parameters; null without TLS
+ * @param compression the level of this server's output, {@code off} or {@code not supported}
  */
 public record PeerFigures(
         long id,
@@ -29,4 +30,5 @@ public record PeerFigures(
         PeerTraffic traffic,
         int subscriptionCount,
         List<PeerSubscription> subscriptions,
-        @Nullable TlsInfo tls) {}
+        @Nullable TlsInfo tls,
+        String compression) {}

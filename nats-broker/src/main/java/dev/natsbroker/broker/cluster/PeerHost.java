@@ -7,6 +7,7 @@ import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.protocol.PeerDecoder;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.s2.S2Encoder;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +27,7 @@ public final class PeerHost {
     private final InterestMemory interestMemory =
             new InterestMemory(Runtime.getRuntime().maxMemory() / 2);
     private final Map<LoopContext, PeerDecoder> decoders = new ConcurrentHashMap<>();
+    private final Map<LoopContext, S2Encoder> encoders = new ConcurrentHashMap<>();
 
     /**
      * Creates the shared services.
@@ -53,6 +55,16 @@ public final class PeerHost {
     /** The decoder that the connections of {@code loop} share. */
     public PeerDecoder decoderOf(LoopContext loop) {
         return decoders.computeIfAbsent(loop, each -> new PeerDecoder());
+    }
+
+    /** The encoder that the compressed connections of {@code loop} share. */
+    S2Encoder encoderOf(LoopContext loop) {
+        return encoders.computeIfAbsent(loop, each -> new S2Encoder());
+    }
+
+    /** After a reload, applies the configured compression to the connections of this {@code kind}. */
+    public void reloadCompression(String kind) {
+        statistics.open(kind).forEach(connection -> connection.loop().run(connection.compression()::reload));
     }
 
     /** Counts the traffic of all connections. */

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.config.CompressionMode;
+import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ControlLines;
 import dev.natsbroker.broker.protocol.PeerOperations;
@@ -9,6 +11,11 @@ import dev.natsbroker.broker.protocol.ProtocolError;
 public interface PeerSession extends PeerOperations {
     /** The connection that the operations come from. */
     PeerConnection connection();
+
+    /** The compression that is currently configured for this connection. */
+    default CompressionOptions compressionOptions() {
+        return CompressionOptions.of(CompressionMode.OFF);
+    }
 
     /** The socket is open and TLS, if used, is established, so the first lines may be sent. */
     void opened();

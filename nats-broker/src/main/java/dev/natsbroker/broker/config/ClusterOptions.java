@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param pingMax maximum number of outstanding PINGs; 0 for the default
  * @param writeDeadline how long a write to a route may stall; null for the deadline of clients
  * @param writeTimeout the policy when the write deadline is exceeded
+ * @param compression the compression of routes
  */
 public record ClusterOptions(
         @Nullable String name,
@@ -47,7 +48,8 @@ public record ClusterOptions(
         @Nullable Duration pingInterval,
         int pingMax,
         @Nullable Duration writeDeadline,
-        WriteTimeoutPolicy writeTimeout) {
+        WriteTimeoutPolicy writeTimeout,
+        CompressionOptions compression) {
 
     /** The default number of pooled routes to each server. */
     public static final int DEFAULT_POOL_SIZE = 3;
@@ -60,6 +62,50 @@ public record ClusterOptions(
         }
         routes = List.copyOf(routes);
         accounts = List.copyOf(accounts);
+    }
+
+    /** Creates options from the components of version 0.2.0, with the default compression. */
+    public ClusterOptions(
+            @Nullable String name,
+            String host,
+            int port,
+            @Nullable String advertise,
+            boolean noAdvertise,
+            List<ServerUrl> routes,
+            @Nullable ServerLogin login,
+            @Nullable Duration timeout,
+            @Nullable TlsOptions tls,
+            SubjectRules importSubjects,
+            SubjectRules exportSubjects,
+            int poolSize,
+            List<String> accounts,
+            int connectRetries,
+            boolean connectBackoff,
+            @Nullable Duration pingInterval,
+            int pingMax,
+            @Nullable Duration writeDeadline,
+            WriteTimeoutPolicy writeTimeout) {
+        this(
+                name,
+                host,
+                port,
+                advertise,
+                noAdvertise,
+                routes,
+                login,
+                timeout,
+                tls,
+                importSubjects,
+                exportSubjects,
+                poolSize,
+                accounts,
+                connectRetries,
+                connectBackoff,
+                pingInterval,
+                pingMax,
+                writeDeadline,
+                writeTimeout,
+                CompressionOptions.of(CompressionMode.ACCEPT));
     }
 
     /** Returns the default options. */
@@ -99,6 +145,7 @@ public record ClusterOptions(
         builder.pingMax = pingMax;
         builder.writeDeadline = writeDeadline;
         builder.writeTimeout = writeTimeout;
+        builder.compression = compression;
         return builder;
     }
 
@@ -123,6 +170,7 @@ public record ClusterOptions(
         private int pingMax;
         private @Nullable Duration writeDeadline;
         private WriteTimeoutPolicy writeTimeout = WriteTimeoutPolicy.DEFAULT;
+        private CompressionOptions compression = CompressionOptions.of(CompressionMode.ACCEPT);
 
         private Builder() {}
 
@@ -221,6 +269,11 @@ public record ClusterOptions(
             return this;
         }
 
+        public Builder compression(CompressionOptions compression) {
+            this.compression = compression;
+            return this;
+        }
+
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public ClusterOptions build() {
             return new ClusterOptions(
@@ -242,7 +295,8 @@ public record ClusterOptions(
                     pingInterval,
                     pingMax,
                     writeDeadline,
-                    writeTimeout);
+                    writeTimeout,
+                    compression);
         }
     }
 }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param account the account of leaf nodes if no authentication is required; null for the default account
  * @param authRequired whether leaf nodes must authenticate even if clients need not
  * @param writeDeadline how long a write to a leaf node connection may stall while data is pending; null for the deadline of clients
+ * @param compression the compression of inbound connections
  */
 public record LeafNodeOptions(
         String host,
@@ -40,7 +41,8 @@ public record LeafNodeOptions(
         List<LeafRemoteOptions> remotes,
         @Nullable String account,
         boolean authRequired,
-        @Nullable Duration writeDeadline) {
+        @Nullable Duration writeDeadline,
+        CompressionOptions compression) {
 
     /** The default leaf node port. */
     public static final int DEFAULT_PORT = 7422;
@@ -83,7 +85,8 @@ public record LeafNodeOptions(
                 remotes,
                 null,
                 false,
-                null);
+                null,
+                CompressionOptions.of(CompressionMode.S2_AUTO));
     }
 
     /** Returns the default options. */
@@ -147,6 +150,7 @@ public record LeafNodeOptions(
         builder.account = account;
         builder.authRequired = authRequired;
         builder.writeDeadline = writeDeadline;
+        builder.compression = compression;
         return builder;
     }
 
@@ -166,6 +170,7 @@ public record LeafNodeOptions(
         private @Nullable String account;
         private boolean authRequired;
         private @Nullable Duration writeDeadline;
+        private CompressionOptions compression = CompressionOptions.of(CompressionMode.S2_AUTO);
 
         private Builder() {}
 
@@ -239,6 +244,11 @@ public record LeafNodeOptions(
             return this;
         }
 
+        public Builder compression(CompressionOptions compression) {
+            this.compression = compression;
+            return this;
+        }
+
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public LeafNodeOptions build() {
             return new LeafNodeOptions(
@@ -255,7 +265,8 @@ public record LeafNodeOptions(
                     remotes,
                     account,
                     authRequired,
-                    writeDeadline);
+                    writeDeadline,
+                    compression);
         }
     }
 }

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param ignoresDiscovered whether only {@code urls} are tried, ignoring discovered servers
  * @param dialTimeout the timeout of one connection attempt; null for one second
  * @param firstInfoTimeout the timeout for the remote's first INFO, before the authentication timeout starts; null for no extra time
+ * @param compression the compression of the connection
+ * @param proxy the HTTP proxy to connect through; null for none
  */
 public record LeafRemoteOptions(
         List<ServerUrl> urls,
@@ -37,7 +39,9 @@ public record LeafRemoteOptions(
         boolean requestsIsolation,
         boolean ignoresDiscovered,
         @Nullable Duration dialTimeout,
-        @Nullable Duration firstInfoTimeout) {
+        @Nullable Duration firstInfoTimeout,
+        CompressionOptions compression,
+        @Nullable HttpProxyOptions proxy) {
 
     /** Copies the lists. */
     public LeafRemoteOptions {
@@ -77,6 +81,8 @@ public record LeafRemoteOptions(
                 requestsIsolation,
                 ignoresDiscovered,
                 null,
+                null,
+                CompressionOptions.of(CompressionMode.S2_AUTO),
                 null);
     }
 
@@ -92,6 +98,11 @@ public record LeafRemoteOptions(
 
     /** Returns a copy with the given TLS options; null for none. */
     public LeafRemoteOptions withTls(@Nullable TlsOptions newTls) {
+        return with(newTls, compression);
+    }
+
+    /** Returns a copy with other values for what a reload may change. */
+    LeafRemoteOptions with(@Nullable TlsOptions newTls, CompressionOptions newCompression) {
         return new LeafRemoteOptions(
                 urls,
                 account,
@@ -106,7 +117,9 @@ public record LeafRemoteOptions(
                 requestsIsolation,
                 ignoresDiscovered,
                 dialTimeout,
-                firstInfoTimeout);
+                firstInfoTimeout,
+                newCompression,
+                proxy);
     }
 
     /** Omits the seed. */
@@ -131,6 +144,8 @@ public record LeafRemoteOptions(
         private boolean ignoresDiscovered;
         private @Nullable Duration dialTimeout;
         private @Nullable Duration firstInfoTimeout;
+        private CompressionOptions compression = CompressionOptions.of(CompressionMode.S2_AUTO);
+        private @Nullable HttpProxyOptions proxy;
 
         private Builder(List<ServerUrl> urls) {
             this.urls = urls;
@@ -201,6 +216,16 @@ public record LeafRemoteOptions(
             return this;
         }
 
+        public Builder compression(CompressionOptions compression) {
+            this.compression = compression;
+            return this;
+        }
+
+        public Builder proxy(@Nullable HttpProxyOptions proxy) {
+            this.proxy = proxy;
+            return this;
+        }
+
         /** Builds the options; throws {@link IllegalArgumentException} if there is no URL. */
         public LeafRemoteOptions build() {
             return new LeafRemoteOptions(
@@ -217,7 +242,9 @@ public record LeafRemoteOptions(
                     requestsIsolation,
                     ignoresDiscovered,
                     dialTimeout,
-                    firstInfoTimeout);
+                    firstInfoTimeout,
+                    compression,
+                    proxy);
         }
     }
 }

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Validates options from any source against each other, at startup and before a reload. */
@@ -40,6 +41,19 @@ final class OptionsCheck {
         gateway();
         new WebSocketCheck(options).requireValid();
         tls(options.webSocket().tls());
+        knownUrls();
+    }
+
+    /** Only routes and gateways have URLs to compare a certificate with. */
+    private void knownUrls() {
+        if (Stream.of(
+                        options.tls(),
+                        options.webSocket().tls(),
+                        options.leafNodes().tls())
+                .anyMatch(tls -> tls != null && tls.checkKnownUrls())) {
+            throw new ConfigException(
+                    "verify_cert_and_check_known_urls not supported in this context: use it for cluster or gateway");
+        }
     }
 
     /** Warnings about settings that are valid but should be changed. */

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Compares two sets of options, option by option in the order of nats-server's own list. */
 final class OptionsComparison {
+    private static final CompressionOptions ANY_COMPRESSION = CompressionOptions.of(CompressionMode.OFF);
+
     private final BrokerOptions running;
     private final BrokerOptions wanted;
     private final List<String> reloaded = new ArrayList<>();
@@ -35,6 +37,7 @@ final class OptionsComparison {
         jetStream();
         webSocket();
         cluster();
+        leafNodes();
         rest();
         return new OptionsDifference(reloaded, refused);
     }
@@ -236,32 +239,45 @@ final class OptionsComparison {
                 "cluster permissions",
                 options -> List.of(
                         options.cluster().importSubjects(), options.cluster().exportSubjects()));
+        named("cluster accounts", options -> options.cluster().accounts());
+        named("cluster compression", options -> options.cluster().compression());
         fixed(
                 "Cluster",
                 options -> options.cluster().toBuilder()
                         .tls(null)
                         .routes(List.of())
                         .login(null)
+                        .accounts(List.of())
+                        .compression(ANY_COMPRESSION)
                         .importSubjects(SubjectRules.allowAll())
                         .exportSubjects(SubjectRules.allowAll())
                         .build());
         fixed("Gateway", options -> options.gateway().toBuilder().tls(null).build());
+    }
+
+    private void leafNodes() {
+        named("leafnode compression", options -> options.leafNodes().compression());
+        named(
+                "leafnode remote compression",
+                options -> options.leafNodes().remotes().stream()
+                        .map(LeafRemoteOptions::compression)
+                        .toList());
         fixed(
                 "LeafNode",
                 options -> options.leafNodes().toBuilder()
                         .tls(null)
+                        .compression(ANY_COMPRESSION)
                         .remotes(options.leafNodes().remotes().stream()
-                                .map(OptionsComparison::withoutKeyMaterial)
+                                .map(OptionsComparison::withoutReloadable)
                                 .toList())
                         .build());
     }
 
     /** In-memory key material is renewed by replacing it, just as key files are renewed by changing their content. */
-    private static LeafRemoteOptions withoutKeyMaterial(LeafRemoteOptions remote) {
+    private static LeafRemoteOptions withoutReloadable(LeafRemoteOptions remote) {
         TlsOptions tls = remote.tls();
-        return tls == null
-                ? remote
-                : remote.withTls(tls.toBuilder().keyMaterial(null).build());
+        return remote.with(
+                tls == null ? null : tls.toBuilder().keyMaterial(null).build(), ANY_COMPRESSION);
     }
 
     private void rest() {

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param pinnedCerts SHA-256 of accepted client public keys, lower-case hex; empty for any
  * @param ocspPeer OCSP revocation checking of client certificates; null to disable it
  * @param stapling OCSP stapling of the server's certificate
+ * @param checkKnownUrls whether an inbound route or gateway authenticates by a certificate for the host of a configured URL
  */
 public record TlsOptions(
         @Nullable Path certFile,
@@ -46,7 +47,8 @@ public record TlsOptions(
         long connectionRateLimit,
         Set<String> pinnedCerts,
         @Nullable OcspPeerOptions ocspPeer,
-        StaplingMode stapling) {
+        StaplingMode stapling,
+        boolean checkKnownUrls) {
 
     /** Validates the ranges and copies the collections. */
     public TlsOptions {
@@ -92,7 +94,50 @@ public record TlsOptions(
                 connectionRateLimit,
                 pinnedCerts,
                 null,
-                StaplingMode.OFF);
+                StaplingMode.OFF,
+                false);
+    }
+
+    /** Creates options from the components of version 0.2.0. */
+    public TlsOptions(
+            @Nullable Path certFile,
+            @Nullable Path keyFile,
+            @Nullable Path caFile,
+            List<TlsCertificate> certs,
+            @Nullable TlsKeyMaterial keyMaterial,
+            boolean verify,
+            boolean verifyAndMap,
+            boolean insecure,
+            List<String> cipherSuites,
+            boolean allowInsecureCipherSuites,
+            List<String> curvePreferences,
+            TlsVersion minVersion,
+            Duration timeout,
+            HandshakeFirst handshakeFirst,
+            long connectionRateLimit,
+            Set<String> pinnedCerts,
+            @Nullable OcspPeerOptions ocspPeer,
+            StaplingMode stapling) {
+        this(
+                certFile,
+                keyFile,
+                caFile,
+                certs,
+                keyMaterial,
+                verify,
+                verifyAndMap,
+                insecure,
+                cipherSuites,
+                allowInsecureCipherSuites,
+                curvePreferences,
+                minVersion,
+                timeout,
+                handshakeFirst,
+                connectionRateLimit,
+                pinnedCerts,
+                ocspPeer,
+                stapling,
+                false);
     }
 
     /** Returns the default options. */
@@ -126,6 +171,7 @@ public record TlsOptions(
         builder.pinnedCerts = pinnedCerts;
         builder.ocspPeer = ocspPeer;
         builder.stapling = stapling;
+        builder.checkKnownUrls = checkKnownUrls;
         return builder;
     }
 
@@ -149,6 +195,7 @@ public record TlsOptions(
         private Set<String> pinnedCerts = Set.of();
         private @Nullable OcspPeerOptions ocspPeer;
         private StaplingMode stapling = StaplingMode.OFF;
+        private boolean checkKnownUrls;
 
         private Builder() {}
 
@@ -242,6 +289,11 @@ public record TlsOptions(
             return this;
         }
 
+        public Builder checkKnownUrls(boolean checkKnownUrls) {
+            this.checkKnownUrls = checkKnownUrls;
+            return this;
+        }
+
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public TlsOptions build() {
             return new TlsOptions(
@@ -262,7 +314,8 @@ public record TlsOptions(
                     connectionRateLimit,
                     pinnedCerts,
                     ocspPeer,
-                    stapling);
+                    stapling,
+                    checkKnownUrls);
         }
     }
 }

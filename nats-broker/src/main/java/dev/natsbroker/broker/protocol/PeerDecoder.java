@@ -19,7 +19,7 @@ public final class PeerDecoder extends OperationDecoder<PeerOperations> {
     @Override
     int decodeOperation(PeerOperations peer, byte[] bytes, int at, int to) {
         int first = bytes[at] | 0x20;
-        if (peer.connectRequired() && first != 'c') {
+        if (peer.connectRequired() && first != 'c' && !(first == 'i' && peer.allowsInfoFirst())) {
             return violation(peer, ProtocolError.AUTHORIZATION_VIOLATION);
         }
         return switch (first) {

@@ -11,6 +11,11 @@ public interface PeerOperations extends ConnectionOperations {
     /** Whether only CONNECT is allowed now. */
     boolean connectRequired();
 
+    /** Whether INFO is allowed although CONNECT is required, to negotiate compression. */
+    default boolean allowsInfoFirst() {
+        return false;
+    }
+
     /** RS+ or LS+: remote interest was added or updated. */
     void onInterest(PeerInterest interest);
 

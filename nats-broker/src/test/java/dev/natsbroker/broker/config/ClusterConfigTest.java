@@ -63,6 +63,7 @@ class ClusterConfigTest {
                         .importSubjects(SubjectRules.allow("in.>"))
                         .exportSubjects(new SubjectRules(List.of("out.>"), List.of("out.x")))
                         .poolSize(7)
+                        .compression(CompressionOptions.of(CompressionMode.S2_FAST))
                         .accounts(List.of("A"))
                         .pingInterval(Duration.ofSeconds(10))
                         .pingMax(3)

@@ -63,6 +63,10 @@ final class EmbeddedServer implements TestServer {
         LoopTurns.await(broker);
     }
 
+    NatsBroker broker() {
+        return broker;
+    }
+
     @Override
     public int port() {
         return broker.port();

@@ -34,8 +34,7 @@ class RouteTermsTest {
     @ParameterizedTest
     @ValueSource(strings = {"accept", "s2_auto", "s2_fast", "s2_best"})
     void shouldDeclineCompression(String mode) {
-        try (TestServer server = TestServer.start(
-                        NAMED.replace(" }", TestServer.isReference() ? ", compression: off }" : " }"));
+        try (TestServer server = TestServer.start(NAMED.replace(" }", ", compression: off }"));
                 RawClient client = server.connect();
                 RoutePeer peer = RoutePeer.join(server, "B", ",\"compression\":\"" + mode + "\"")) {
             client.send("SUB foo 1\r\n").expectSilenceUntilPong();

@@ -27,6 +27,11 @@ record GatewaySettings(
 
     /** The authentication of inbound gateway connections. */
     PeerLogin login() {
-        return new PeerLogin(options.login(), options.tls());
+        return new PeerLogin(
+                options.login(),
+                options.tls(),
+                options.remotes().stream()
+                        .flatMap(remote -> remote.urls().stream())
+                        .toList());
     }
 }

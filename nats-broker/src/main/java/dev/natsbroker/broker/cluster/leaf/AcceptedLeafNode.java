@@ -14,6 +14,7 @@ import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.config.AccountLimits;
+import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.SubjectRules;
@@ -55,7 +56,21 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
 
     @Override
     public void opened() {
-        connection().send(introduction().with("nonce", nonce).line("INFO"));
+        connection().send(greeting().line("INFO"));
+    }
+
+    private PeerHandshake greeting() {
+        return connection().compression().addToInfo(introduction().with("nonce", nonce));
+    }
+
+    @Override
+    public CompressionOptions compressionOptions() {
+        return nodes().compression();
+    }
+
+    @Override
+    public boolean allowsInfoFirst() {
+        return connection().compression().isNegotiable();
     }
 
     /** Sends this server's INFO after it has changed. */
@@ -98,7 +113,11 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
 
     @Override
     public void onInfo(byte[] bytes, int offset, int length) {
-        // A leaf node's INFO contains nothing that matters here.
+        // Only the compression mode matters in a leaf node's INFO.
+        PeerHandshake info = connectRequired() ? read("INFO", bytes, offset, length) : null;
+        if (info != null) {
+            connection().compression().negotiate(info, greeting(), false);
+        }
     }
 
     @Override
@@ -110,6 +129,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
         PeerHandshake read = read("CONNECT", bytes, offset, length);
         if (read != null) {
             said = read;
+            connection().compression().connected(read);
             authentication.logIn();
         }
     }

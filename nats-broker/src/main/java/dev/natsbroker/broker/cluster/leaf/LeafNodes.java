@@ -8,6 +8,7 @@ import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
 import dev.natsbroker.broker.cluster.PeerSocket;
+import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.LeafNodeOptions;
 import dev.natsbroker.broker.link.LoopContext;
@@ -51,6 +52,7 @@ public final class LeafNodes {
     private static final int NONCE_LENGTH = 15;
     private static final int LOOP_ID_LENGTH = 22;
     private static final int CLOSED_MAX = 1_000;
+    private static final String KIND = "Leafnode";
 
     private final PeerHost host;
     private final Accounts accounts;
@@ -58,6 +60,7 @@ public final class LeafNodes {
     private final DialerFactory dialers;
     private final LeafSettings settings;
     private volatile @Nullable TlsSetup tls;
+    private volatile CompressionOptions compression;
     private final List<LeafNode> open = new CopyOnWriteArrayList<>();
     private final Queue<ClosedLeafNode> closed = new LinkedBlockingQueue<>(CLOSED_MAX);
     private final Map<Account, String> loopDetection = new ConcurrentHashMap<>();
@@ -87,11 +90,21 @@ public final class LeafNodes {
         this.dialers = new DialerFactory(loops, network, host.random());
         this.settings = settings;
         this.tls = tls;
+        this.compression = settings.options().compression();
     }
 
     /** Applies new certificates to future connections. */
     void use(@Nullable TlsSetup changed) {
         tls = changed;
+    }
+
+    /** Applies the compression of the port and of the {@code configured} remotes, also to open connections. */
+    void reloadCompression(LeafNodeOptions changed, List<LeafRemote> configured) {
+        compression = changed.compression();
+        for (int i = 0; i < configured.size(); i++) {
+            configured.get(i).compression(changed.remotes().get(i).compression());
+        }
+        host.reloadCompression(KIND);
     }
 
     /** Replaces the watcher that is notified when leaf nodes connect and disconnect. */
@@ -139,6 +152,11 @@ public final class LeafNodes {
 
     JetStreamExtension extension() {
         return settings.extension();
+    }
+
+    /** The compression of inbound connections. */
+    CompressionOptions compression() {
+        return compression;
     }
 
     LeafWatcher watcher() {
@@ -244,7 +262,7 @@ public final class LeafNodes {
             InetSocketAddress address, LoopContext loop, @Nullable LeafRemote remote, ConnectionType type) {
         return new PeerConnection(
                 host,
-                "Leafnode",
+                KIND,
                 remote == null ? settings.limits() : remote.limits(settings.limits()),
                 loop,
                 address,

@@ -7,7 +7,9 @@ import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerSocket;
 import dev.natsbroker.broker.cluster.ServerPool;
+import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.config.HandshakeFirst;
+import dev.natsbroker.broker.config.HttpProxyOptions;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.config.TlsOptions;
@@ -33,6 +35,7 @@ final class LeafRemote extends ServerPool {
     private final @Nullable CredentialsFile credentials;
     private final @Nullable NKey key;
     private volatile TlsDialer tls;
+    private volatile CompressionOptions compression;
 
     /** @param credentials the contents of the configured credentials file; null for none */
     LeafRemote(
@@ -53,6 +56,7 @@ final class LeafRemote extends ServerPool {
         String seed = credentials == null ? options.seed() : credentials.seed();
         this.key = seed == null ? null : NKey.ofSeed(seed);
         this.tls = tls;
+        this.compression = options.compression();
     }
 
     private static List<ServerUrl> shuffled(List<ServerUrl> urls, RandomGenerator random) {
@@ -96,6 +100,14 @@ final class LeafRemote extends ServerPool {
     /** Applies new certificates to future connections. */
     void use(TlsDialer changed) {
         tls = changed;
+    }
+
+    CompressionOptions compression() {
+        return compression;
+    }
+
+    void compression(CompressionOptions changed) {
+        compression = changed;
     }
 
     boolean wantsTls() {
@@ -174,6 +186,11 @@ final class LeafRemote extends ServerPool {
     @Override
     public Duration dialTimeout() {
         return Objects.requireNonNullElse(options.dialTimeout(), super.dialTimeout());
+    }
+
+    @Override
+    public @Nullable HttpProxyOptions proxy() {
+        return options.proxy();
     }
 
     @Override

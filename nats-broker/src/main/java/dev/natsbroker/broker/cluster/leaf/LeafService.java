@@ -107,7 +107,7 @@ public final class LeafService implements AutoCloseable {
     }
 
     /**
-     * Loads the reloadable settings: the certificates.
+     * Loads the reloadable settings: certificates and compression.
      *
      * @return the action that applies them
      */
@@ -122,6 +122,7 @@ public final class LeafService implements AutoCloseable {
             nodes.use(ofPort);
             nodes.refresh();
             ofRemotes.forEach(LeafRemote::use);
+            nodes.reloadCompression(options.leafNodes(), remotes);
         };
     }
 

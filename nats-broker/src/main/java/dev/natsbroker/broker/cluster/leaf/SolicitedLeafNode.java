@@ -3,6 +3,7 @@ package dev.natsbroker.broker.cluster.leaf;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.SubjectRules;
@@ -27,6 +28,8 @@ final class SolicitedLeafNode extends LeafNode {
 
     /** Whether this server's CONNECT requested to extend the remote server's JetStream. */
     private boolean asksToExtend;
+    /** Whether compression has begun, and the other server has yet to repeat its INFO. */
+    private boolean awaitsRepeatedInfo;
 
     SolicitedLeafNode(PeerConnection connection, LeafNodes nodes, LeafRemote remote) {
         super(connection, nodes);
@@ -54,6 +57,11 @@ final class SolicitedLeafNode extends LeafNode {
     }
 
     @Override
+    public CompressionOptions compressionOptions() {
+        return remote.compression();
+    }
+
+    @Override
     public boolean connectRequired() {
         return false;
     }
@@ -72,6 +80,9 @@ final class SolicitedLeafNode extends LeafNode {
         if (first == null) {
             first = said;
             introduced(said);
+        } else if (awaitsRepeatedInfo) {
+            awaitsRepeatedInfo = false;
+            signIn(said);
         } else if (peer() == null && said.is("connect_info")) {
             bound(said);
         }
@@ -90,7 +101,7 @@ final class SolicitedLeafNode extends LeafNode {
             decide(); // what follows is encrypted
             remote.startTls(connection());
         } else {
-            signIn(said);
+            negotiate(said);
         }
     }
 
@@ -100,9 +111,16 @@ final class SolicitedLeafNode extends LeafNode {
         PeerHandshake said = first;
         URI webSocket = remote.webSocket();
         if (said != null) {
-            signIn(said);
+            negotiate(said);
         } else if (webSocket != null) {
             connection().startWebSocket(webSocket);
+        }
+    }
+
+    private void negotiate(PeerHandshake said) {
+        awaitsRepeatedInfo = connection().compression().negotiate(said, PeerHandshake.empty(), true);
+        if (!awaitsRepeatedInfo) {
+            signIn(said);
         }
     }
 
@@ -126,7 +144,7 @@ final class SolicitedLeafNode extends LeafNode {
                     .with("jwt", remote.jwt())
                     .with("nkey", remote.jwt().isEmpty() ? key.publicKey() : "");
         }
-        connection().send(connect.line("CONNECT"));
+        connection().send(connection().compression().addToConnect(connect).line("CONNECT"));
         connection().flush();
         if (!said.is("info_on_connect") && !isClosing()) {
             bound(said);

@@ -3,10 +3,12 @@ package dev.natsbroker.broker.cluster.route;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.Hashes;
 import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.protocol.CloseReason;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -110,6 +112,32 @@ final class ClusterPeer {
             routes().forEach(route -> route.release(account));
         }
         return isChange;
+    }
+
+    /** Moves the account {@code name} back to the pool; {@code account} is null if it does not exist here. */
+    void unpin(String name, @Nullable Account account) {
+        if (!pinned.remove(name)) {
+            return;
+        }
+        Route dedicated = at(new RouteSlot(0, name));
+        Route pooled = at(slotOf(name));
+        if (dedicated != null) {
+            dedicated.connection().requestClose(CloseReason.ROUTE_REMOVED);
+        }
+        if (pooled != null && account != null) {
+            // After the close, so that no message arrives over both routes.
+            Objects.requireNonNullElse(dedicated, pooled).connection().loop().run(() -> pooled.added(account, true));
+        }
+    }
+
+    /** Sends {@code news} over a pooled route, if the servers have a pool. */
+    void sendOverPool(PeerHandshake news) {
+        if (isPooled) {
+            routes().stream()
+                    .filter(route -> route.slot().account() == null)
+                    .findFirst()
+                    .ifPresent(route -> route.sendInfo(news));
+        }
     }
 
     /** Derives the request for the next route to open from {@code request}; null if all are open or one is being opened. */

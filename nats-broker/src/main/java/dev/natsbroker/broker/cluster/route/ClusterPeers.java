@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.cluster.route;
 
 import dev.natsbroker.broker.cluster.PeerHandshake;
+import dev.natsbroker.broker.cluster.PeerLogin;
 import dev.natsbroker.broker.protocol.CloseReason;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -74,6 +75,14 @@ final class ClusterPeers {
     /** Sends INFO to each server, over one of its routes. */
     void broadcast(PeerHandshake info) {
         all().forEach(peer -> peer.routes().stream().findFirst().ifPresent(route -> route.sendInfo(info)));
+    }
+
+    /** Closes the inbound routes whose certificate {@code login} no longer admits. */
+    void closeRejectedBy(PeerLogin login) {
+        routes.stream()
+                .filter(route -> route.request() == null
+                        && login.rejectsCertificate(route.connection().tls()))
+                .forEach(route -> route.connection().requestClose(CloseReason.AUTHENTICATION_FAILURE));
     }
 
     void closeAll(CloseReason reason) {

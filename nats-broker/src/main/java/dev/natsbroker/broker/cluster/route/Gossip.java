@@ -87,6 +87,11 @@ final class Gossip {
                 : advertised;
     }
 
+    /** The request for another route to the server at the other end of {@code route}, whose INFO is {@code said}. */
+    static RouteRequest requestBack(Route route, PeerHandshake said, @Nullable ServerLogin login) {
+        return request(said.with("ip", addressOf(route, said)), login);
+    }
+
     /** The route request for the server that the gossip {@code told} describes. */
     static RouteRequest request(PeerHandshake told, @Nullable ServerLogin login) {
         Matcher address = ADDRESS.matcher(told.text("ip"));

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerSession;
 import dev.natsbroker.broker.cluster.PeerSubscription;
 import dev.natsbroker.broker.cluster.UnknownAccounts;
+import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerGrammar;
@@ -76,10 +77,20 @@ final class Route implements PeerSession {
     @Override
     public void opened() {
         if (request == null) {
-            connection.send(routes.introduction().line("INFO"));
+            connection.send(introduction().line("INFO"));
         } else {
             connection.send(routes.credentials(request).line("CONNECT"));
         }
+    }
+
+    private PeerHandshake introduction() {
+        PeerHandshake info = connection.compression().addToInfo(routes.introduction());
+        return request == null ? info : request.addTo(info);
+    }
+
+    @Override
+    public CompressionOptions compressionOptions() {
+        return routes.settings().options().compression();
     }
 
     @Override
@@ -117,7 +128,7 @@ final class Route implements PeerSession {
         } else if (isRegistered) {
             followPermissions(said);
             routes.owner().run(() -> routes.informed(this, said));
-        } else {
+        } else if (!connection.compression().negotiate(said, introduction(), request != null)) {
             introduced(said);
         }
     }
@@ -170,7 +181,7 @@ final class Route implements PeerSession {
         }
         isRegistered = true;
         if (request != null) {
-            connection.send(request.addTo(routes.introduction()).line("INFO"));
+            connection.send(introduction().line("INFO"));
         }
         if (slot.equals(RouteSlot.FIRST)) {
             routes.events().otherClusters().forEach(news -> connection.send(news.line("INFO")));

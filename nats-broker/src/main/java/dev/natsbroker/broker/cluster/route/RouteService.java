@@ -90,7 +90,7 @@ public final class RouteService implements AutoCloseable {
     }
 
     /**
-     * Loads the reloadable settings: the configured routes, credentials, permissions and certificates.
+     * Loads the reloadable settings: the configured routes, credentials, permissions, certificates, compression and pinned accounts.
      *
      * @return the action that applies them
      */

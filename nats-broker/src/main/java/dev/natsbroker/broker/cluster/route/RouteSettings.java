@@ -77,7 +77,7 @@ record RouteSettings(
 
     /** The authentication of inbound routes. */
     PeerLogin login() {
-        return new PeerLogin(options.login(), options.tls());
+        return new PeerLogin(options.login(), options.tls(), options.routes());
     }
 
     /**

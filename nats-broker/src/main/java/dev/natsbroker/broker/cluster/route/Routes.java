@@ -18,7 +18,6 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.runtime.ServerLog;
-import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.Network;
 import java.util.Collection;
 import java.util.List;
@@ -43,9 +42,6 @@ public final class Routes {
     /** The limit for control lines between servers, as a multiple of the limit for clients. */
     private static final int LINE_FACTOR = 16;
 
-    /** The INFO field with which a nats-server requests a dedicated route for an account. */
-    private static final String PIN_REQUEST = "route_acc_add_reqid";
-
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The delay after the other server has rejected a route: it may have been busy, or differ in its configuration. */
     private static final long REJECTED_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -64,6 +60,7 @@ public final class Routes {
     private volatile RouteSettings settings;
     private final ClusterPeers peers;
     private final RouteDialers dialers;
+    private final AccountPins pins;
     private volatile ClusterName name;
     private final AtomicReference<PeerHandshake> info;
     private volatile GatewayReplies.Listener gatewayReplies = GatewayReplies.Listener.NONE;
@@ -92,6 +89,7 @@ public final class Routes {
         this.info = new AtomicReference<>(settings.info());
         this.events = events;
         this.peers = new ClusterPeers(events);
+        this.pins = new AccountPins(accounts, peers, host.log());
         this.dialers = new RouteDialers(this, network);
     }
 
@@ -205,6 +203,10 @@ public final class Routes {
         if (peer == null) {
             peer = new ClusterPeer(said, settings);
         }
+        String account = route.slot().account();
+        if (account != null && settings.pinnedAccounts().contains(account)) {
+            peer.pin(account); // after a reload, the route may overtake the confirmation
+        }
         if (!peer.hasSlot(route.slot())) {
             return RouteChecks.wrongSlot(route.slot(), peer.poolSize());
         }
@@ -308,8 +310,12 @@ public final class Routes {
     private void lookFor(ClusterPeer lost, Route route) {
         boolean isKnown = !dialers.matching(dialer -> dialer.isFor(lost.id())).isEmpty();
         if (!isStopped && !isKnown && !lost.isLeaving()) {
-            PeerHandshake told = lost.info().with("ip", Gossip.addressOf(route, lost.info()));
-            dialers.add(Gossip.request(told, settings.options().login()), lost.id(), settings.implicitAttempts())
+
+            dialers.add(
+                            Gossip.requestBack(
+                                    route, lost.info(), settings.options().login()),
+                            lost.id(),
+                            settings.implicitAttempts())
                     .start(route.request() == null ? OTHERS_TURN_NANOS : 0);
         }
     }
@@ -322,8 +328,8 @@ public final class Routes {
         }
         if (!said.text("gateway").isEmpty()) {
             events.clusterHeard(said.text("gateway"), said.texts("gateway_urls"));
-        } else if (!said.text(PIN_REQUEST).isEmpty()) {
-            pin(route, sender, said);
+        } else if (AccountPins.isAbout(said)) {
+            openNext(pins.informed(route, sender, said, settings), sender, dialer -> dialer.start(0));
         } else if (said.serverId().equals(sender.id())) {
             sender.update(said);
             peers.publishUrls();
@@ -334,21 +340,6 @@ public final class Routes {
             RouteRequest request = Gossip.request(said, settings.options().login());
             dialers.heardOf(request, said.serverId(), settings.implicitAttempts());
         }
-    }
-
-    /** The remote server has reloaded and awaits a response. Whatever the response, it no longer uses the pool for the account. */
-    private void pin(Route route, ClusterPeer sender, PeerHandshake said) {
-        String account = said.text("route_account");
-        if (account.isEmpty()) {
-            return; // a response, not a request
-        }
-        if (accounts.find(account) != null && sender.pin(account)) {
-            log().warn(route.connection().label() + "Account " + Subjects.quote(account)
-                    + " has a dedicated route only until these servers disconnect:"
-                    + " add it to cluster.accounts here, and restart");
-        }
-        route.sendInfo(said.with("route_account", ""));
-        openNext(route.requestToSameServer(), sender, dialer -> dialer.start(0));
     }
 
     // ---- connecting ----
@@ -388,10 +379,13 @@ public final class Routes {
         RouteSettings before = settings;
         settings = changed;
         host.closeUnpinned(KIND, before.options().tls(), changed.options().tls());
+        host.reloadCompression(KIND);
         info.updateAndGet(said -> said.withChangesOf(before.info(), changed.info()));
         owner.run(() -> {
             dialers.retainConfigured(configured).forEach(this::disconnect);
             dialers.addConfigured(configured);
+            pins.reloaded(before.pinnedAccounts(), changed.pinnedAccounts(), introduction());
+            peers.closeRejectedBy(changed.login());
             if (changed.changesRightsOf(before)) {
                 peers.closeAll(CloseReason.AUTHENTICATION_EXPIRED);
             }

@@ -61,7 +61,7 @@ final class ClusterReader {
             case "accounts" -> options.accounts(ConfigScalars.strings("accounts", value, problems));
             case "authorization" -> authorization(options, value);
             case "permissions" -> permissions(options, value);
-            case "compression" -> LinkKeys.compression(key, value, problems);
+            case "compression" -> options.compression(CompressionReader.ofRoutes(value, problems));
             default -> time(options, key, value);
         }
     }

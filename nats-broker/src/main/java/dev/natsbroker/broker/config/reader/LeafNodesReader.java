@@ -89,7 +89,7 @@ final class LeafNodesReader {
             case "isolate_leafnode_interest", "isolate" -> options.isolates(value.bool());
             case "write_deadline" -> options.writeDeadline(ConfigScalars.positiveDuration(key, value, problems));
             case "write_timeout" -> LinkKeys.writeTimeout(key, value, problems);
-            case "compression" -> LinkKeys.compression(key, value, problems);
+            case "compression" -> options.compression(CompressionReader.ofLeafNodes(value, problems));
             case "dial_timeout" -> {} // already read
             default -> problems.unknownField(key, value);
         }

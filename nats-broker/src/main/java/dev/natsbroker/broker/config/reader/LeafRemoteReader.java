@@ -10,7 +10,6 @@ import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import dev.natsbroker.broker.config.value.ConfigScalars;
 import dev.natsbroker.broker.config.value.Problems;
-import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -122,11 +121,13 @@ final class LeafRemoteReader {
             case "disabled" -> draft.isDisabled = value.bool();
             case "dial_timeout" -> draft.dialTimeout = ConfigScalars.positiveDuration(key, value, problems);
             case "first_info_timeout" -> options.firstInfoTimeout(ConfigScalars.positiveDuration(key, value, problems));
-            case "compression", "ws_compress", "ws_compression" -> LinkKeys.compression(key, value, problems);
+            case "compression" -> options.compression(CompressionReader.ofLeafNodes(value, problems));
+            case "ws_compress", "ws_compression" ->
+                problems.withoutEffect(key, value, "the connection is compressed with S2, as compression says");
             case "ws_no_masking" -> problems.withoutEffect(key, value, "frames to the hub are always masked");
             case "jetstream_cluster_migrate", "js_cluster_migrate" ->
                 problems.withoutEffect(key, value, "streams keep their leader when its connection to the hub is lost");
-            case "proxy" -> UnsupportedParts.requireOff(key, value, "leaf nodes do not connect through proxies");
+            case "proxy" -> options.proxy(new HttpProxyReader(problems).read(value));
             default -> problems.unknownField(key, value);
         }
     }

@@ -10,10 +10,6 @@ final class LinkKeys {
 
     private LinkKeys() {}
 
-    static void compression(String key, ConfigValue value, Problems problems) {
-        problems.withoutEffect(key, value, "connections between servers are not compressed");
-    }
-
     /** This server always behaves like {@code retry}, nats-server's default between servers. */
     static void writeTimeout(String key, ConfigValue value, Problems problems) {
         if (LimitKeys.writeTimeout(value) == WriteTimeoutPolicy.CLOSE) {

@@ -33,7 +33,10 @@ final class TlsReader {
 
     /** Reads the options; fails at the first error. */
     TlsOptions read(ConfigValue block) {
-        Draft draft = new Draft();
+        return read(block, new Draft(false));
+    }
+
+    private TlsOptions read(ConfigValue block, Draft draft) {
         Map<String, ConfigValue> fields = block.map();
         fields.forEach((key, value) -> field(draft, key, value));
         TlsOptions tls = draft.options
@@ -56,13 +59,7 @@ final class TlsReader {
 
     /** Reads the options of a listener for other servers, which must all present a certificate. */
     TlsOptions readForServers(ConfigValue block) {
-        block.map().forEach((key, value) -> {
-            if (key.equalsIgnoreCase("verify_cert_and_check_known_urls") && flag(key, value)) {
-                throw value.error(GoFormat.quote(key) + " is not supported by this version:"
-                        + " name the other servers by verify_and_map or pinned_certs instead");
-            }
-        });
-        return read(block).toBuilder().verify(true).build();
+        return read(block, new Draft(true)).toBuilder().verify(true).build();
     }
 
     /** Reads the options of an outbound connection to another server. */
@@ -109,7 +106,7 @@ final class TlsReader {
             case "insecure" -> options.insecure(flag("insecure", value));
             case "verify" -> draft.verify = flag("verify", value);
             case "verify_and_map" -> draft.map = flag("verify_and_map", value);
-            case "verify_cert_and_check_known_urls" -> checkKnownUrls(value);
+            case "verify_cert_and_check_known_urls" -> checkKnownUrls(draft, value);
             case "allow_insecure_cipher_suites" ->
                 options.allowInsecureCipherSuites(flag("allow_insecure_cipher_suites", value));
             case "cipher_suites" ->
@@ -147,10 +144,12 @@ final class TlsReader {
         return flag;
     }
 
-    private static void checkKnownUrls(ConfigValue value) {
-        if (flag("verify_cert_and_check_known_urls", value)) {
+    private static void checkKnownUrls(Draft draft, ConfigValue value) {
+        boolean checks = flag("verify_cert_and_check_known_urls", value);
+        if (checks && !draft.isForServers) {
             throw value.error("verify_cert_and_check_known_urls not supported in this context");
         }
+        draft.options.checkKnownUrls(checks);
     }
 
     private static List<String> names(String key, String unknown, Set<String> known, ConfigValue value) {
@@ -277,7 +276,12 @@ final class TlsReader {
     /** Mutable state of the options being parsed; {@code verify_and_map} implies verification regardless of key order. */
     private static final class Draft {
         private final TlsOptions.Builder options = TlsOptions.builder();
+        private final boolean isForServers;
         private boolean verify;
         private boolean map;
+
+        private Draft(boolean isForServers) {
+            this.isForServers = isForServers;
+        }
     }
 }

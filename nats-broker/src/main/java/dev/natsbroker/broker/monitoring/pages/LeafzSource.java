@@ -50,7 +50,7 @@ final class LeafzSource {
                 traffic.outBytes(),
                 peer.subscriptionCount(),
                 peer.subscriptions().stream().map(PeerSubscription::subject).toList(),
-                "off",
+                peer.compression(),
                 proxy == null ? null : new ProxyKey(proxy));
     }
 }

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects {@link Routez} from a running broker. Thread-safe. */
 final class RoutezSource {
-    private static final String NO_COMPRESSION = "off";
 
     private final BrokerView view;
 
@@ -91,7 +90,7 @@ final class RoutezSource {
                                 .toList()
                         : List.of(),
                 route.account(),
-                NO_COMPRESSION);
+                peer.compression());
     }
 
     private static String uptime(Instant from, Instant now) {
