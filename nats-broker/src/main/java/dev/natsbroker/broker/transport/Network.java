@@ -27,7 +27,7 @@ public interface Network extends AutoCloseable {
     /**
      * Binds {@code port} on {@code host}, or a random free port for 0.
      *
-     * @return the server channel, which accepts connections once reading is enabled
+     * @return the server channel, whose connections are served after {@link SocketListener#accept}
      * @throws RuntimeException if the address cannot be listened on, see {@link BindFailedException}
      */
     Channel listen(String host, int port, SocketListener.Acceptor acceptor);

@@ -9,8 +9,10 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import reactor.netty.NettyPipeline;
 import reactor.netty.tcp.TcpServer;
 
@@ -27,6 +29,9 @@ public final class SocketListener implements AutoCloseable {
     /** For connections whose first handler retains its input until a TLS record or a frame is complete; they cannot use the loop's shared buffer. */
     private static final RecvByteBufAllocator KEPT_READ_BUFFERS =
             new AdaptiveRecvByteBufAllocator(1 << 10, 4 << 10, LoopContext.READ_SIZE).maxMessagesPerRead(1);
+
+    /** Completed by {@link #accept}. Reactor Netty ignores the option that would keep a server channel from accepting until then. */
+    private static final AttributeKey<CompletableFuture<Boolean>> STARTED = AttributeKey.valueOf("nats-started");
 
     private final Channel server;
 
@@ -52,11 +57,12 @@ public final class SocketListener implements AutoCloseable {
 
     /** Binds an operating system socket, see {@link Network#listen}. */
     static Channel open(String host, int port, EventLoops loops, Acceptor acceptor) {
-        Tail tail = new Tail(loops, acceptor);
+        CompletableFuture<Boolean> started = new CompletableFuture<>();
+        Tail tail = new Tail(loops, acceptor, started);
         TcpServer server = TcpServer.create()
                 .runOn(loops.resources(), loops.preferNative())
                 .bindAddress(() -> new InetSocketAddress(host, port))
-                .option(ChannelOption.AUTO_READ, false)
+                .attr(STARTED, started)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.TCP_NODELAY, true)
@@ -73,17 +79,30 @@ public final class SocketListener implements AutoCloseable {
     private static final class Tail extends ChannelInboundHandlerAdapter {
         private final EventLoops loops;
         private final Acceptor acceptor;
+        private final CompletableFuture<Boolean> started;
 
-        Tail(EventLoops loops, Acceptor acceptor) {
+        Tail(EventLoops loops, Acceptor acceptor, CompletableFuture<Boolean> started) {
             this.loops = loops;
             this.acceptor = acceptor;
+            this.started = started;
         }
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
             Channel channel = context.channel();
-            acceptor.accept(channel, loops.contextOf(channel.eventLoop()));
-            channel.config().setAutoRead(true);
+            LoopContext loop = loops.contextOf(channel.eventLoop());
+            if (started.isDone()) {
+                serve(channel, loop);
+            } else {
+                started.thenRun(() -> loop.tryExecute(() -> serve(channel, loop)));
+            }
+        }
+
+        private void serve(Channel channel, LoopContext loop) {
+            if (channel.isActive()) {
+                acceptor.accept(channel, loop);
+                channel.config().setAutoRead(true);
+            }
         }
 
         @Override
@@ -103,9 +122,13 @@ public final class SocketListener implements AutoCloseable {
         return (InetSocketAddress) server.localAddress();
     }
 
-    /** Starts accepting sockets. Connections made since {@link #bind} wait in the accept backlog until then. */
+    /** Starts accepting sockets. Connections made since {@link #bind} wait until then. */
     public void accept() {
         server.config().setAutoRead(true);
+        CompletableFuture<Boolean> started = server.attr(STARTED).get();
+        if (started != null) { // other networks keep the sockets in their backlog
+            started.complete(true);
+        }
     }
 
     /** Stops listening; existing connections stay open. */
