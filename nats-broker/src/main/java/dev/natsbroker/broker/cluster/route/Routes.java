@@ -310,12 +310,9 @@ public final class Routes {
     private void lookFor(ClusterPeer lost, Route route) {
         boolean isKnown = !dialers.matching(dialer -> dialer.isFor(lost.id())).isEmpty();
         if (!isStopped && !isKnown && !lost.isLeaving()) {
-
-            dialers.add(
-                            Gossip.requestBack(
-                                    route, lost.info(), settings.options().login()),
-                            lost.id(),
-                            settings.implicitAttempts())
+            RouteRequest request =
+                    Gossip.requestBack(route, lost.info(), settings.options().login());
+            dialers.add(request, lost.id(), settings.implicitAttempts())
                     .start(route.request() == null ? OTHERS_TURN_NANOS : 0);
         }
     }
