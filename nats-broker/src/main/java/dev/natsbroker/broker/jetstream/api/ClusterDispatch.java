@@ -227,6 +227,6 @@ final class ClusterDispatch {
 
     private static boolean placesStream(ApiEndpoint endpoint) {
         return endpoint.pattern().startsWith("STREAM.CREATE.")
-                || endpoint.pattern().startsWith("STREAM.RESTORE.");
+                || endpoint.pattern().startsWith("STREAM.RESTORE.") && endpoint.scope() == ApiEndpoint.Scope.META;
     }
 }

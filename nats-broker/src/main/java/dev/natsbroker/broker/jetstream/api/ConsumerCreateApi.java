@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.stream.core.StreamNote;
 import dev.natsbroker.broker.json.GoJson;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -144,7 +145,9 @@ final class ConsumerCreateApi {
         }
     }
 
+    /** A migrated stream keeps its identity, or its sources would start again at its first message. */
     private static String identityOf(StreamConsumers consumers) {
-        return ShortHash.of(GoJson.text(consumers.stream().created()));
+        String original = StreamNote.of(consumers.stream().store()).original();
+        return ShortHash.of(original.isEmpty() ? GoJson.text(consumers.stream().created()) : original);
     }
 }

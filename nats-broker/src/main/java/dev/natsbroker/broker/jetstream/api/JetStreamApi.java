@@ -190,7 +190,7 @@ public final class JetStreamApi {
             return;
         }
         if (cluster == null || hasJetStream) {
-            dispatch(endpoint, request);
+            dispatch(MigrationApi.select(endpoint, request), request);
         } else if (!request.answers().isSystem() || !cluster.leavesToMetaLeader()) {
             // All servers receive requests that come through the system account; otherwise only this server does.
             answer(request, endpoint.failure(JetStreamError.NOT_ENABLED_FOR_ACCOUNT.toError()));

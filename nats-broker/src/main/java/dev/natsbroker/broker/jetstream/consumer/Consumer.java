@@ -265,7 +265,7 @@ public final class Consumer implements StreamListener {
             inactivity.acknowledged(context.clock.nanoTime());
             acks.settle();
         }
-        Delivery.End end = pause.isActive() ? Delivery.End.NO_RECEIVER : delivery.round();
+        Delivery.End end = pause.stopsDelivery() ? Delivery.End.NO_RECEIVER : delivery.round();
         state.log(consumerStore);
         answers.answer();
         lacksReceiver = end == Delivery.End.NO_RECEIVER && !context.config().isPush() && requests.isEmpty();
@@ -358,6 +358,9 @@ public final class Consumer implements StreamListener {
     @Override
     public void streamUpdated() {
         delivery.configured();
+        if (pause.streamUpdated()) {
+            schedule();
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.jetstream.model.MigrationMark;
 import dev.natsbroker.broker.runtime.Timers;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,15 +14,29 @@ final class Pause {
     private final Runnable onEnd;
     private Timers.@Nullable Timer timer;
     private boolean active;
+    private boolean isMigrating;
 
     /** @param onEnd is notified when a pause expires */
     Pause(ConsumerContext context, Runnable onEnd) {
         this.context = context;
         this.onEnd = onEnd;
+        this.isMigrating = MigrationMark.isOn(context.stream.config());
     }
 
     boolean isActive() {
         return active;
+    }
+
+    /** Whether nothing may be delivered: also while the stream is still being migrated. */
+    boolean stopsDelivery() {
+        return active || isMigrating;
+    }
+
+    /** Applies the stream's configuration; returns whether it completes a migration. */
+    boolean streamUpdated() {
+        boolean wasMigrating = isMigrating;
+        isMigrating = MigrationMark.isOn(context.stream.config());
+        return wasMigrating && !isMigrating;
     }
 
     /** The remaining pause in nanoseconds; 0 if not paused, even if the wall clock was set back after the pause expired. */

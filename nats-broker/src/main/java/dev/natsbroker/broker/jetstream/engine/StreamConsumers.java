@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.StoppedConsumer;
 import dev.natsbroker.broker.jetstream.model.ConsumerAction;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.MigrationMark;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -159,6 +160,9 @@ public final class StreamConsumers {
 
     /** Creates or updates a consumer, as the action allows. On return it has not delivered anything yet, and is durable at its position. */
     public ConsumerEntry create(ConsumerConfig wanted, ConsumerAction action, boolean pedantic) {
+        if (MigrationMark.isOn(stream.config())) {
+            throw JetStreamError.CONSUMER_CREATE.toException(MigrationMark.IN_PROGRESS);
+        }
         ConsumerConfig requested = wanted;
         if (SourcingConsumers.isOne(wanted)) {
             requested = SourcingConsumers.of(wanted, stream.config().retention(), nuid);

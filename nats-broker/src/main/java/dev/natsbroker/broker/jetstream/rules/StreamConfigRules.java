@@ -87,6 +87,7 @@ public final class StreamConfigRules {
                 limits.accountMaxConsumers() > 0 && config.maxConsumers() > limits.accountMaxConsumers(),
                 JetStreamError.MAXIMUM_CONSUMERS_LIMIT);
         config = StreamTransformRules.checked(config, isPedantic);
+        config = MigrationRules.checked(config);
         return withoutEmptyPlacement(config);
     }
 

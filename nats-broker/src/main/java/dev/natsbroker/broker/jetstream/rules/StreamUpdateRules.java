@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.rules;
 import static dev.natsbroker.broker.jetstream.rules.Rejections.rejectIf;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.MigrationMark;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 
@@ -35,12 +36,13 @@ public final class StreamUpdateRules {
         rejectIf(!config.name().equals(old.name()), "stream configuration name must match original");
         rejectIf(config.numReplicas() > 1 && !limits.isClustered(), JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED);
         rejectIf(config.storage() != old.storage(), CAN_NOT + "change storage type");
+        MigrationRules.checkUpdate(old, request);
         checkRetention(old, config);
         rejectIf(old.sealed() && !config.sealed(), CAN_NOT + "unseal a sealed stream");
         rejectIf(old.denyDelete() && !config.denyDelete(), CAN_NOT + "cancel deny message deletes");
         rejectIf(old.denyPurge() && !config.denyPurge(), CAN_NOT + "cancel deny purge");
         rejectIf(
-                config.mirror() != null && !config.mirror().equals(old.mirror()),
+                config.mirror() != null && !config.mirror().equals(old.mirror()) && !MigrationMark.isOn(old),
                 JetStreamError.STREAM_MIRROR_NOT_UPDATABLE);
         checkFeatures(old, config);
         return ApiLevel.stored(config.inForce());

@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.stream;
 import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.MigrationMark;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
@@ -59,6 +61,7 @@ public final class Stream {
     private final StreamSubscriptions subscriptions;
     private final StreamOrigins origins;
     private final StreamOperations operations;
+    private @Nullable MigrationWriter migration;
 
     /** Creates a stream over {@code store}, whose batches count against {@code quota}. It accepts no messages before {@link #start}. */
     public Stream(
@@ -130,6 +133,7 @@ public final class Stream {
     private void update(StreamConfig next) {
         StreamConfig before = config();
         context.config(next);
+        migration = null;
         ids.window(next.duplicateWindowNanos());
         ingest.configure();
         batches.updated();
@@ -207,6 +211,17 @@ public final class Stream {
     /** Writes messages into the stream. */
     public Intake ingest() {
         return ingest;
+    }
+
+    /** Writes what a migration copies; fails unless the stream has the {@link MigrationMark}. */
+    public MigrationWriter migration() {
+        if (!MigrationMark.isOn(config())) {
+            throw JetStreamError.STREAM_RESTORE.toException("stream is not being migrated");
+        }
+        if (migration == null) {
+            migration = new MigrationWriter(context, ingest, ids, commit, usage);
+        }
+        return migration;
     }
 
     /** Reports the stored bytes to the account. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream;
 
+import dev.natsbroker.broker.jetstream.model.MigrationMark;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.stream.core.CommitState;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
@@ -36,7 +37,7 @@ final class StreamSubscriptions {
     /** Subscribes and unsubscribes according to the configuration. */
     void update() {
         StreamConfig config = context.config();
-        listenTo(new LinkedHashSet<>(config.subjects()));
+        listenTo(MigrationMark.isOn(config) ? Set.of() : new LinkedHashSet<>(config.subjects()));
         Set<String> wantedDirect = new LinkedHashSet<>();
         if (config.allowDirect()) {
             wantedDirect.add(config.name());

@@ -41,6 +41,7 @@ public final class MemoryStreamStore implements StreamStore {
     private final StoredMessage removed = new StoredMessage();
     private @Nullable RemovalListener listener;
     private long bytes;
+    private byte[] note = {};
     private long first;
     private long last;
     private long lastTimeNanos;
@@ -341,6 +342,16 @@ public final class MemoryStreamStore implements StreamStore {
     @Override
     public long deleted(long from, int work, RangeVisitor visitor) {
         return messages() == 0 ? 0 : index.gaps(Math.max(from, first), last, work, visitor);
+    }
+
+    @Override
+    public void note(byte[] bytes) {
+        note = bytes;
+    }
+
+    @Override
+    public byte[] note() {
+        return note;
     }
 
     @Override

@@ -89,6 +89,12 @@ public final class MessageIds {
         }
     }
 
+    /** Records the id of a migrated message, which may be older than the window. */
+    public void copied(PublishHeaders headers, long sequence, long dateNanos) {
+        stored(headers, sequence, dateNanos);
+        expire(times.now());
+    }
+
     /** Records the id of a message that consumed a sequence but was not stored, for lack of interest. */
     public void skipped(PublishHeaders headers, long sequence, long dateNanos) {
         int length = headers.length(PublishHeader.MSG_ID);

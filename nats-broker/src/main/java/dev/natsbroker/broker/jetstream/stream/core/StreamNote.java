@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
  *   note    | {@linkplain ClockSteps step} ... | piece ... |
  *   piece   | 2^63 - 1 | 16 bytes of the sources' text, padded with zeros |
  *           | 2^63 - 2 | the same for the batches' text |
+ *           | 2^63 - 3 | the same for the original's text |
  * </pre>
  *
  * Older versions read an unknown piece as a clock step of lost messages, and ignore it.
@@ -19,10 +20,12 @@ import java.nio.charset.StandardCharsets;
  * @param clock the steps of the wall clock
  * @param sources the positions of the sources
  * @param batches the progress of the open fast batches
+ * @param original when the stream from which this one was migrated was created, in RFC 3339; empty for other streams
  */
-public record StreamNote(byte[] clock, String sources, String batches) {
+public record StreamNote(byte[] clock, String sources, String batches, String original) {
     private static final long SOURCES = Long.MAX_VALUE;
     private static final long BATCHES = Long.MAX_VALUE - 1;
+    private static final long ORIGINAL = Long.MAX_VALUE - 2;
     private static final int TEXT_BYTES = ClockSteps.STEP - Long.BYTES;
 
     /** Reads the note of a store. */
@@ -30,11 +33,12 @@ public record StreamNote(byte[] clock, String sources, String batches) {
         ByteBuffer note = ByteBuffer.wrap(store.note());
         ByteArrayOutputStream clock = new ByteArrayOutputStream();
         for (int at = 0; at + ClockSteps.STEP <= note.limit(); at += ClockSteps.STEP) {
-            if (note.getLong(at) < BATCHES) {
+            if (note.getLong(at) < ORIGINAL) {
                 clock.write(note.array(), at, ClockSteps.STEP);
             }
         }
-        return new StreamNote(clock.toByteArray(), textOf(note, SOURCES), textOf(note, BATCHES));
+        return new StreamNote(
+                clock.toByteArray(), textOf(note, SOURCES), textOf(note, BATCHES), textOf(note, ORIGINAL));
     }
 
     private static String textOf(ByteBuffer note, long kind) {
@@ -48,17 +52,22 @@ public record StreamNote(byte[] clock, String sources, String batches) {
     }
 
     StreamNote withClock(byte[] steps) {
-        return new StreamNote(steps, sources, batches);
+        return new StreamNote(steps, sources, batches, original);
     }
 
     /** Returns a copy with another sources section. */
     public StreamNote withSources(String text) {
-        return new StreamNote(clock, text, batches);
+        return new StreamNote(clock, text, batches, original);
     }
 
     /** Returns a copy with another batches section. */
     public StreamNote withBatches(String text) {
-        return new StreamNote(clock, sources, text);
+        return new StreamNote(clock, sources, text, original);
+    }
+
+    /** Returns a copy with another original section. */
+    public StreamNote withOriginal(String text) {
+        return new StreamNote(clock, sources, batches, text);
     }
 
     /** Replaces the store's note with this one. */
@@ -67,6 +76,7 @@ public record StreamNote(byte[] clock, String sources, String batches) {
         note.writeBytes(clock);
         addPieces(note, SOURCES, sources);
         addPieces(note, BATCHES, batches);
+        addPieces(note, ORIGINAL, original);
         store.note(note.toByteArray());
     }
 
