@@ -59,6 +59,11 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
+    <!-- The client of the command `migrate`. -->
+    <dependency>
+      <groupId>io.nats</groupId>
+      <artifactId>jnats</artifactId>
+    </dependency>
     <!-- Native TLS. The exclusions are the libraries of the other platforms. -->
     <dependency>
       <groupId>io.netty</groupId>
