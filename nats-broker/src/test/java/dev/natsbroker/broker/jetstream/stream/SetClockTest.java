@@ -57,6 +57,7 @@ class SetClockTest {
             s.lane().setClockBy(Duration.ofDays(-3));
             s.publish("s.2", "of the right clock");
             s.advance(Duration.ofSeconds(40));
+            s.store().note(new byte[0]); // as in a restored store, which does not know the step
 
             s.restart();
 
