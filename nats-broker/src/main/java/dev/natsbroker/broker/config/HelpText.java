@@ -41,6 +41,7 @@ final class HelpText {
                 -sd, --store_dir <dir>           Store directory; the data is stored in <dir>/jetstream
                                                  (default: nats/jetstream in the temporary directory)
                     --takeover_dry_run           Read nats-server's files in the store, report streams and damage, and exit
+                migrate --help                   Move the streams of a running system to this server
 
             Authorization:
                     --user <user>                User that clients must authenticate as

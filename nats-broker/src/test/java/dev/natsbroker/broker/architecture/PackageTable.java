@@ -66,7 +66,7 @@ final class PackageTable {
                 "runtime");
         row("transport", "connection", "link", "auth", "protocol", "config", "runtime");
         row("websocket", "transport", "connection", "link", "protocol", "config", "runtime");
-        clusterRow("cluster");
+        clusterRow("cluster", "s2");
         clusterRow("cluster.route", "cluster");
         clusterRow("cluster.leaf", "cluster");
         clusterRow("cluster.gateway", "cluster");

@@ -28,8 +28,8 @@ final class SourcePositions {
     private final Collection<SourceLink> links;
     private final Runnable saving = this::saveIfDue;
 
-    /** Whether nats-server has left positions, which it keeps for all streams: they may be beyond the stored messages. */
-    private final boolean isInherited;
+    /** Whether a takeover or a migration has left positions: they may be beyond the stored messages. */
+    private boolean isInherited;
 
     private boolean isDue;
 
@@ -38,8 +38,6 @@ final class SourcePositions {
         this.context = context;
         this.store = context.store();
         this.links = links;
-        this.isInherited = context.config().retention() == RetentionPolicy.LIMITS
-                && !StreamNote.of(store).sources().isEmpty();
     }
 
     private boolean areKept() {
@@ -48,6 +46,8 @@ final class SourcePositions {
 
     /** Restores the persisted positions of new links. */
     void restore(List<SourceLink> added) {
+        isInherited |= context.config().retention() == RetentionPolicy.LIMITS
+                && !StreamNote.of(store).sources().isEmpty();
         if (!areKept()) {
             return;
         }
