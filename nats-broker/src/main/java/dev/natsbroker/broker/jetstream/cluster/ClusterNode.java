@@ -165,7 +165,7 @@ public final class ClusterNode {
         report(present, ++ticks % USAGE_TICKS == 0);
         present.heard();
         takeover.review(present.intake());
-        String conflict = conflict();
+        String conflict = takeover.isWorking() ? others.conflict(livePeers) : conflict();
         if (conflict != null) {
             warn(" conflict", conflict.substring("JetStream ".length()));
         }

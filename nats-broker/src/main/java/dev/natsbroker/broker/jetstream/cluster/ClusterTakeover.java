@@ -57,6 +57,11 @@ final class ClusterTakeover {
         return phase;
     }
 
+    /** Whether it reads or converts files, and logs its progress itself. */
+    boolean isWorking() {
+        return !step.isDone() || phase == TakeoverPhase.CONVERTING;
+    }
+
     /** Called when the server has joined its cluster. */
     void start(ClusterContext cluster) {
         cluster.answer(CALL, asker -> {
