@@ -143,7 +143,18 @@ final class ClusterTakeover {
             plan = rest;
             phase = TakeoverPhase.NONE;
             reports.clear();
+            warnOfMissingStreams(agreed, cluster);
         });
+    }
+
+    /** A member may have lost its files after the plan was made. */
+    private static void warnOfMissingStreams(TakeoverPlan agreed, ClusterContext cluster) {
+        agreed.streams()
+                .forEach((server, streams) -> streams.stream()
+                        .filter(stream -> cluster.catalog().find(keyOf(stream)) == null)
+                        .forEach(stream -> cluster.log()
+                                .warn("JetStream: stream " + stream.label() + " has not arrived from '" + server
+                                        + "': keep nats-server's files unless the cluster lists it")));
     }
 
     private boolean hasConverted(String server, TakeoverPlan agreed, Catalog catalog) {
