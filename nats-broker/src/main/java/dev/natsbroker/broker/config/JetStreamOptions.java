@@ -90,26 +90,46 @@ public record JetStreamOptions(
     }
 
     /** Creates options without encryption. */
-public JetStreamOptions(
-        boolean enabled,
-        @Nullable Path storeDirectory,
-        long maxMemoryBytes,
-        long maxFileBytes,
-        @Nullable String domain,
-        boolean syncAlways,
-        Duration syncInterval,
-        boolean strict,
-        JetStreamLimitOptions limits,
-        int requestQueueLimit,
-        int infoQueueLimit,
-        int maxBufferedMessages,
-        long maxBufferedBytes,
-        @Nullable String uniqueTag,
-        int lanes,
-        ExtensionHint extensionHint,
-        Map<String, String> defaultDomains) { this(enabled, storeDirectory, maxMemoryBytes, maxFileBytes, domain, syncAlways, syncInterval, strict, limits, requestQueueLimit, infoQueueLimit, maxBufferedMessages, maxBufferedBytes, uniqueTag, lanes, extensionHint, defaultDomains, EncryptionOptions.NONE); }
+    public JetStreamOptions(
+            boolean enabled,
+            @Nullable Path storeDirectory,
+            long maxMemoryBytes,
+            long maxFileBytes,
+            @Nullable String domain,
+            boolean syncAlways,
+            Duration syncInterval,
+            boolean strict,
+            JetStreamLimitOptions limits,
+            int requestQueueLimit,
+            int infoQueueLimit,
+            int maxBufferedMessages,
+            long maxBufferedBytes,
+            @Nullable String uniqueTag,
+            int lanes,
+            ExtensionHint extensionHint,
+            Map<String, String> defaultDomains) {
+        this(
+                enabled,
+                storeDirectory,
+                maxMemoryBytes,
+                maxFileBytes,
+                domain,
+                syncAlways,
+                syncInterval,
+                strict,
+                limits,
+                requestQueueLimit,
+                infoQueueLimit,
+                maxBufferedMessages,
+                maxBufferedBytes,
+                uniqueTag,
+                lanes,
+                extensionHint,
+                defaultDomains,
+                EncryptionOptions.NONE);
+    }
 
-/** Creates options without an extension hint and default domains. */
+    /** Creates options without an extension hint and default domains. */
     public JetStreamOptions(
             boolean enabled,
             @Nullable Path storeDirectory,
@@ -212,7 +232,7 @@ public JetStreamOptions(
         builder.lanes = lanes;
         builder.extensionHint = extensionHint;
         builder.defaultDomains = defaultDomains;
-builder.encryption = encryption;
+        builder.encryption = encryption;
         return builder;
     }
 
@@ -235,7 +255,7 @@ builder.encryption = encryption;
         private int lanes;
         private ExtensionHint extensionHint = ExtensionHint.NONE;
         private Map<String, String> defaultDomains = Map.of();
-private EncryptionOptions encryption = EncryptionOptions.NONE;
+        private EncryptionOptions encryption = EncryptionOptions.NONE;
 
         private Builder() {}
 
@@ -329,9 +349,12 @@ private EncryptionOptions encryption = EncryptionOptions.NONE;
             return this;
         }
 
-        public Builder encryption(EncryptionOptions encryption) { this.encryption = encryption; return this; }
+        public Builder encryption(EncryptionOptions encryption) {
+            this.encryption = encryption;
+            return this;
+        }
 
-/** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public JetStreamOptions build() {
             return new JetStreamOptions(
                     enabled,
@@ -349,7 +372,9 @@ private EncryptionOptions encryption = EncryptionOptions.NONE;
                     maxBufferedBytes,
                     uniqueTag,
                     lanes,
-                    extensionHint, defaultDomains, encryption);
+                    extensionHint,
+                    defaultDomains,
+                    encryption);
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.server.jetstream;
 
-import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.jetstream.cluster.ClusterParts;
@@ -46,8 +46,7 @@ final class Replication implements AutoCloseable {
                 environment.random(),
                 server.log());
         Tuning tuning = Tuning.DEFAULT.withElectionTimeout(environment.machine().electionTimeout());
-        this.consensus = new RatisConsensus(
-                broker.serverName(), network, operatorLogOf(server.log()), tuning, disk);
+        this.consensus = new RatisConsensus(broker.serverName(), network, operatorLogOf(server.log()), tuning, disk);
     }
 
     /** Fails the start before anything is opened if the application has excluded the module that a cluster needs. */

@@ -7,6 +7,4 @@ public final class ArchiveException extends RuntimeException {
     public ArchiveException(String message) {
         super(message, null, false, false);
     }
-
-    
 }
