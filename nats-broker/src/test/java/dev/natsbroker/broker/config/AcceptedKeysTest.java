@@ -37,6 +37,7 @@ class AcceptedKeysTest {
     private static final Set<FlagDefinition> COMMANDS = EnumSet.of(
             FlagDefinition.CONFIG,
             FlagDefinition.TEST,
+            FlagDefinition.TAKEOVER_DRY_RUN,
             FlagDefinition.SIGNAL,
             FlagDefinition.HELP,
             FlagDefinition.VERSION,
