@@ -174,6 +174,7 @@ final class PackageTable {
         streamRow("jetstream.move", "jetstream.engine");
         replicaRow(
                 "jetstream.cluster",
+                "jetstream.consumer",
                 "jetstream.group",
                 "jetstream.meta",
                 "jetstream.move",
@@ -219,6 +220,7 @@ final class PackageTable {
                 "jetstream.peer");
         serviceRow(
                 "server.jetstream",
+                "connection",
                 "events",
                 "jetstream.takeover",
                 "jetstream.api",

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** A hub and a server at its edge, each with JetStream: one reaches the other's by its domain. */
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
@@ -150,6 +151,22 @@ class LeafJetStreamTest {
                                     .build())
                             .getStreamNames())
                     .isEmpty();
+        }
+    }
+
+    @Test
+    void shouldTakeARedriveRequestInOneDomainOnly() throws Exception {
+        try (Connection there = Brokers.connect(hub);
+                Connection here = Brokers.connect(edge)) {
+            new ExtensionClient(there).stream("CREATE", "DEAD", "");
+            ExtensionClient client = new ExtensionClient(here);
+
+            JsonNode local = client.ask("$BROKER.API.REDRIVE.START.DEAD", "");
+            JsonNode ofHub = Await.success(
+                    () -> "the hub responds", () -> client.ask("$BROKER.hub.API.REDRIVE.STATUS.DEAD", ""));
+
+            assertThat(ExtensionClient.errorOf(local)).isEqualTo("stream not found");
+            assertThat(ExtensionClient.errorOf(ofHub)).contains("none was started");
         }
     }
 }

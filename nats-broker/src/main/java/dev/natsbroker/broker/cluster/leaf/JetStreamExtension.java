@@ -23,7 +23,7 @@ public final class JetStreamExtension {
     private static final String AGREED = "jvm_extended";
     private static final String OF_SYSTEM = "system";
     private static final String OF_ACCOUNT = "account";
-    private static final List<String> OF_CLIENTS = List.of("$JS.API.>", "$KV.>", "$OBJ.>");
+    private static final List<String> OF_CLIENTS = List.of("$JS.API.>", "$BROKER.API.>", "$KV.>", "$OBJ.>");
     private static final List<String> OF_SERVERS =
             List.of("$JSC.>", "$NRG.>", "$JS.API.>", "$BROKER.API.>", "$KV.>", "$OBJ.>");
 

@@ -8,16 +8,17 @@ final class ApiEndpoints {
     private ApiEndpoints() {}
 
     /** What the accounts with JetStream may request. */
-    static ApiTable ofAccounts(ApiContext context, StreamAdmin admin) {
+    static ApiTable ofAccounts(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
         return new ApiTable(List.of(
                 new AccountApi(context, admin).endpoints(),
-                new StreamApi(context, admin).endpoints(),
+                new StreamApi(context, guard, admin).endpoints(),
                 new StreamListApi(context, admin).endpoints(),
                 new MessageApi(context, admin).endpoints(),
                 new ConsumerApi(context).endpoints(),
-                new ConsumerCreateApi(context).endpoints(),
+                new ConsumerCreateApi(context, guard).endpoints(),
                 new SnapshotApi(context).endpoints(),
-                new RestoreApi(context, admin).endpoints(),
+                new RedriveApi(context, admin).endpoints(),
+                new RestoreApi(context, guard, admin).endpoints(),
                 new PeerApi(context, admin).endpoints()));
     }
 

@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.StreamQueries;
+import dev.natsbroker.broker.jetstream.consumer.DeadLetter;
+import dev.natsbroker.broker.jetstream.consumer.Redrive;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
@@ -184,5 +186,11 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
 
     private StreamQueries queries() {
         return member().queries();
+    }
+
+    @Override
+    public CompletableFuture<List<Redrive.Outcome>> redrive(
+            JetStreamAccount account, String stream, List<DeadLetter> letters) {
+        return member().redrives().send(new StreamKey(account.name(), stream), letters);
     }
 }

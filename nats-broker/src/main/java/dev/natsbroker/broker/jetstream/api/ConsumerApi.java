@@ -128,7 +128,7 @@ final class ConsumerApi {
 
     /** The consumer info as returned for a single consumer. Called on the stream's lane. */
     static ConsumerInfo shown(ConsumerEntry consumer, ApiContext context) {
-        return consumer.info(ApiLevel.shown(consumer.config(), context.serverVersion()));
+        return consumer.info(ApiLevel.shown(consumer.configInForce(), context.serverVersion()));
     }
 
     private CompletionStage<ApiResponse> delete(ApiRequest request) {

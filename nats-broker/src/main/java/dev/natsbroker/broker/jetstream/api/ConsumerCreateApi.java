@@ -27,9 +27,11 @@ final class ConsumerCreateApi {
     private record Made(ConsumerInfo info, @Nullable String identity) {}
 
     private final ApiContext context;
+    private final ExtensionGuard guard;
 
-    ConsumerCreateApi(ApiContext context) {
+    ConsumerCreateApi(ApiContext context, ExtensionGuard guard) {
         this.context = context;
+        this.guard = guard;
     }
 
     /** The endpoints. */
@@ -103,6 +105,13 @@ final class ConsumerCreateApi {
         if (config.numReplicas() > 1 && !request.account().context().isClustered()) {
             throw JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED.toException();
         }
+        StreamEntry stream = request.account().require(wanted.stream());
+        return guard.admit(request, stream.config(), config)
+                .thenCompose(admitted -> createAdmitted(request, wanted, config));
+    }
+
+    private CompletionStage<ApiResponse> createAdmitted(
+            ApiRequest request, CreateConsumerRequest wanted, ConsumerConfig config) {
         StreamEntry stream = request.account().require(wanted.stream());
         SubjectFilter filter = SubjectFilter.of(config.filters());
         int covered = ConsumerConfigRules.coveredFilter(config);

@@ -4,11 +4,13 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.events.ApiAudit;
 import dev.natsbroker.broker.events.ApiLimitReached;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
+import dev.natsbroker.broker.jetstream.cluster.PublishRights;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
+import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.Publisher;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -34,26 +36,32 @@ public final class JetStreamApi {
     private final ApiTable systemTable;
     private final @Nullable ClusterDispatch cluster;
     private final RequestReports reports;
+    private final ExtensionGuard guard;
     private @Nullable ApiAccount systemAccount;
     private long dropped;
 
     /**
-     * Creates an API that serves no account yet.
+     * Creates an API that serves no account yet, and knows the permissions of no client.
      *
      * @param publishers publish from the control lane to each account
      */
     public JetStreamApi(ApiContext context, Function<Account, Publisher> publishers) {
-        this(context, publishers, null);
+        this(context, publishers, null, sender -> PublishRights.NONE);
     }
 
-    /** Creates the API for a clustered server, or for a standalone one if {@code node} is null. */
-    public JetStreamApi(ApiContext context, Function<Account, Publisher> publishers, @Nullable ClusterNode node) {
+    /** Creates the API for a clustered server, or for a standalone one if {@code node} is null. {@code rights} looks up local clients. */
+    public JetStreamApi(
+            ApiContext context,
+            Function<Account, Publisher> publishers,
+            @Nullable ClusterNode node,
+            Function<MessageSender, PublishRights> rights) {
         this.context = context;
         this.publishers = publishers;
         StreamAdmin admin = node == null
                 ? new LocalStreamAdmin(context, this::accountNamed)
                 : new ClusterStreamAdmin(context, node);
-        this.table = ApiEndpoints.ofAccounts(context, admin);
+        this.guard = new ExtensionGuard(admin, node, rights);
+        this.table = ApiEndpoints.ofAccounts(context, guard, admin);
         this.systemTable = ApiEndpoints.ofSystem(context, admin, node != null);
         this.cluster = node == null ? null : new ClusterDispatch(context, node, this::enqueue);
         this.reports = new RequestReports(context.serverName(), node);
@@ -82,6 +90,9 @@ public final class JetStreamApi {
         systemAccount = account.isSystem() ? account : systemAccount;
         List<String> subjects = cluster == null || account.account() == null ? List.of(">") : ClusterDispatch.SUBJECTS;
         subjects.forEach(subject -> account.subscribe(ApiRequest.PREFIX + subject, sink));
+        if (account.account() != null) {
+            account.subscribe(RedriveApi.PREFIX + "*.*", sink);
+        }
         if (cluster != null && account.isSystem()) {
             account.subscribe(ApiRequest.OWN_PREFIX + "STREAM.RESCUE.*.*", sink);
         }
@@ -157,6 +168,7 @@ public final class JetStreamApi {
             receiveBySystem(request);
         } else {
             reports.arrived(request, systemAccount);
+            guard.arrived(request);
             take(request);
         }
     }

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
+import dev.natsbroker.broker.jetstream.consumer.DeadLetter;
+import dev.natsbroker.broker.jetstream.consumer.Redrive;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
@@ -159,5 +161,13 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
 
     private String json(StreamInfo info) {
         return GoJson.compactText(StreamInfos.withConfig(info, ApiLevel.shown(info.config(), context.serverVersion())));
+    }
+
+    @Override
+    public CompletableFuture<List<Redrive.Outcome>> redrive(
+            JetStreamAccount account, String stream, List<DeadLetter> letters) {
+        return account.require(stream)
+                .ask(consumers -> consumers.redrive(letters))
+                .thenCompose(durable -> durable);
     }
 }

@@ -93,7 +93,7 @@ final class RequestReports {
     }
 
     /** A gateway puts three tokens before the reply subject. */
-    private static String keyOf(ApiRequest request) {
+    static String keyOf(ApiRequest request) {
         String reply = new String(request.reply(), StandardCharsets.UTF_8);
         String[] tokens = reply.split("\\.", 4);
         String own = tokens.length == 4 && tokens[0].equals("_GR_") ? tokens[3] : reply;

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.jetstream.api;
 
+import dev.natsbroker.broker.jetstream.cluster.PublishRights;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.engine.StreamRestore;
 import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -14,10 +16,12 @@ final class RestoreApi {
     private static final int STREAM = 2;
 
     private final ApiContext context;
+    private final ExtensionGuard guard;
     private final StreamAdmin admin;
 
-    RestoreApi(ApiContext context, StreamAdmin admin) {
+    RestoreApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
         this.context = context;
+        this.guard = guard;
         this.admin = admin;
     }
 
@@ -29,7 +33,7 @@ final class RestoreApi {
     }
 
     private CompletionStage<ApiResponse> restore(ApiRequest request) {
-        JetStreamAccount account = request.account();
+
         request.requireBody();
         RestoreRequest wanted = request.read(RestoreRequest.FIELDS, new RestoreRequest());
         String name = request.token(STREAM);
@@ -42,9 +46,24 @@ final class RestoreApi {
         if (name.indexOf('/') >= 0 || name.indexOf('\\') >= 0) {
             throw JetStreamError.STREAM_NAME_CONTAINS_PATH_SEPARATORS.toException();
         }
+        // Now, because the client's server forgets the request before a large archive has shown its consumers.
+        CompletableFuture<PublishRights> rights = guard.rightsOf(request);
+        return guard.admit(request, wanted.config, () -> rights)
+                .thenCompose(admitted -> begin(request, wanted, rights));
+    }
+
+    private CompletionStage<ApiResponse> begin(
+            ApiRequest request, RestoreRequest wanted, CompletableFuture<PublishRights> rights) {
+        JetStreamAccount account = request.account();
         StreamAdmin.Restore admitted = admin.admitRestore(account, wanted.config);
+        StreamRestore restore = account.restores().begin(admitted.config());
         RestoreReceiver receiver = new RestoreReceiver(
-                context, request, account.restores().begin(admitted.config()), wanted.state.lastSeq(), admitted);
+                context,
+                request,
+                restore,
+                wanted.state.lastSeq(),
+                admitted,
+                () -> guard.admitArchived(request, admitted.config(), restore.consumers(), rights));
         return CompletableFuture.completedFuture(ApiResponse.of("stream_restore_response")
                 .member("deliver_subject", receiver.begin())
                 .build());

@@ -15,6 +15,7 @@ import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.json.GoJsonException;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +48,7 @@ final class RestoreReceiver {
     private final String name;
     private final String subject;
     private final StreamAdmin.Restore admitted;
+    private final Supplier<CompletableFuture<Void>> admitConsumers;
     private final Instant start;
     private final ArchiveReader archive = new ArchiveReader();
     private @Nullable StoreArchiveRestore storeFiles;
@@ -60,7 +63,9 @@ final class RestoreReceiver {
             ApiRequest request,
             StreamRestore restore,
             long lastSequence,
-            StreamAdmin.Restore admitted) {
+            StreamAdmin.Restore admitted,
+            Supplier<CompletableFuture<Void>> admitConsumers) {
+        this.admitConsumers = admitConsumers;
         this.admitted = admitted;
         this.context = context;
         this.request = request;
@@ -192,6 +197,13 @@ final class RestoreReceiver {
     }
 
     private void complete(byte[] reply) {
+        Retries.guarded(admitConsumers).whenComplete((done, failure) -> {
+            note(failure);
+            conclude(reply);
+        });
+    }
+
+    private void conclude(byte[] reply) {
         if (problem != null) {
             request.account().restores().abort(restore);
             answer(reply, failure(problem));

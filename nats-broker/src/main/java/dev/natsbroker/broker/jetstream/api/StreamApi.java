@@ -24,10 +24,12 @@ final class StreamApi {
     private static final int SUBJECTS_MAX = 100_000;
 
     private final ApiContext context;
+    private final ExtensionGuard guard;
     private final StreamAdmin admin;
 
-    StreamApi(ApiContext context, StreamAdmin admin) {
+    StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
         this.context = context;
+        this.guard = guard;
         this.admin = admin;
     }
 
@@ -49,15 +51,19 @@ final class StreamApi {
     private CompletionStage<ApiResponse> create(ApiRequest request) {
         StreamConfigRequest wanted = configOf(request);
         StreamConfigRules.checkCreateRequest(wanted.config(), request.token(STREAM));
-        return admin.create(request.account(), wanted).thenApply(created -> {
-            ApiResponse.Builder response =
-                    ApiResponse.of("stream_create_response").inline(created.info());
-            return (created.didCreate() ? response.member("did_create", true) : response).build();
-        });
+        return guard.admit(request, wanted.config())
+                .thenCompose(admitted -> admin.create(request.account(), wanted))
+                .thenApply(created -> {
+                    ApiResponse.Builder response =
+                            ApiResponse.of("stream_create_response").inline(created.info());
+                    return (created.didCreate() ? response.member("did_create", true) : response).build();
+                });
     }
 
     private CompletionStage<ApiResponse> update(ApiRequest request) {
-        return admin.update(request.account(), configOf(request), request.token(STREAM))
+        StreamConfigRequest wanted = configOf(request);
+        return guard.admit(request, wanted.config())
+                .thenCompose(admitted -> admin.update(request.account(), wanted, request.token(STREAM)))
                 .thenApply(info ->
                         ApiResponse.of("stream_update_response").inline(info).build());
     }

@@ -51,6 +51,8 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final StreamQueries queries;
     private final StreamStepDowns stepDowns;
     private final RequestClients clients;
+    private final RequestRights rights;
+    private final RedriveCalls redrives;
     private final ClusterMonitor monitor;
     private boolean isRemoved;
     private boolean isClosed;
@@ -84,6 +86,8 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.streamRescue = new StreamRescue(cluster, meta, groups);
         this.stepDowns = new StreamStepDowns(cluster, streamOwners, leadership, queries, this::reviewStream);
         this.clients = new RequestClients(cluster);
+        this.rights = new RequestRights(cluster);
+        this.redrives = new RedriveCalls(cluster);
         this.monitor = new ClusterMonitor(cluster, metaRescue, groups, streamOwners, reconciler);
     }
 
@@ -97,6 +101,8 @@ public final class ClusterMember implements MetaGroup.Listener {
         new RequestDrain(cluster).start();
         queries.start();
         clients.start();
+        rights.start();
+        redrives.start();
         streamRescue.start();
         catalogFetch.start();
         cluster.answer(ReplicaRank.CALL, this::rankIn);
@@ -168,6 +174,16 @@ public final class ClusterMember implements MetaGroup.Listener {
     /** Identifies the client that sent a request. */
     public RequestClients clients() {
         return clients;
+    }
+
+    /** The permissions of the clients that send requests. */
+    public RequestRights rights() {
+        return rights;
+    }
+
+    /** Takes dead letters back to their streams. */
+    public RedriveCalls redrives() {
+        return redrives;
     }
 
     /** Builds stream infos from the catalog, without querying the streams' servers. */

@@ -32,6 +32,7 @@ final class AckTracker {
             .build();
 
     private final ConsumerContext context;
+    private final ConsumerExtensions extensions;
     private final ConsumerState state;
     private final PendingMessages pending;
     private final Redelivery redelivery;
@@ -44,11 +45,13 @@ final class AckTracker {
 
     AckTracker(
             ConsumerContext context,
+            ConsumerExtensions extensions,
             Redelivery redelivery,
             ConsumerAdvisories advisories,
             DoubleAcks answers,
             NextTaker requests) {
         this.context = context;
+        this.extensions = extensions;
         this.state = context.state;
         this.pending = state.pending();
         this.redelivery = redelivery;
@@ -119,16 +122,19 @@ final class AckTracker {
             return false;
         }
         if (policy == AckPolicy.EXPLICIT) {
-            acknowledgeOne(sequence, mayBeSampled);
+            return acknowledgeOne(sequence, mayBeSampled);
         } else if (consumerSequence > state.floorConsumer() && sequence > state.floorStream()) {
             acknowledgeAll(sequence, consumerSequence);
         }
         return true;
     }
 
-    private void acknowledgeOne(long sequence, boolean mayBeSampled) {
+    private boolean acknowledgeOne(long sequence, boolean mayBeSampled) {
         int entry = pending.find(sequence);
         if (entry != PendingMessages.NONE) {
+            if (pending.isDeferred(entry) || pending.isDead(entry)) {
+                return false; // too early, or too late: its dead letter may be stored already
+            }
             if (mayBeSampled && pending.isPending(entry)) {
                 sample(entry);
             }
@@ -136,6 +142,7 @@ final class AckTracker {
             hasAcked = true;
         }
         context.done(sequence);
+        return true;
     }
 
     private void sample(int entry) {
@@ -174,7 +181,7 @@ final class AckTracker {
         boolean isKnown = reply.consumerSequence > state.floorConsumer()
                 && reply.consumerSequence <= state.deliveredConsumer()
                 && entry != PendingMessages.NONE
-                && pending.isPending(entry);
+                && pending.awaitsAck(entry);
         if (isKnown) {
             advisories.naked(reply.consumerSequence, reply.streamSequence, reply.deliveries);
             redelivery.nak(entry, delay(argument));
@@ -193,27 +200,33 @@ final class AckTracker {
             }
             return argument.isEmpty() ? 0 : GoDuration.parse(argument).toNanos();
         } catch (GoJsonException | IllegalArgumentException e) {
-            context.stream
-                    .services()
-                    .log()
-                    .warn("JetStream consumer '" + context.host.account() + " > " + context.streamName + " > "
-                            + context.name + "' bad NAK delay value: \"" + argument + '"');
+            context.warn("bad NAK delay value: \"" + argument + '"');
             return 0;
         }
     }
 
     private void progress() {
         int entry = pending.find(reply.streamSequence);
-        if (entry != PendingMessages.NONE && pending.isPending(entry)) {
+        if (entry != PendingMessages.NONE && pending.awaitsAck(entry)) {
             state.progress(entry, context.pendingClock.now());
             redelivery.delivered(pending.deliveries(entry), context.clock.nanoTime());
         }
     }
 
     private boolean terminate(String reason) {
-        boolean answer = acknowledge(reply.streamSequence, reply.consumerSequence, false);
+        if (extensions.awaitsUpgrade()) {
+            return false;
+        }
+        boolean answer = becomesDeadLetter(reason) || acknowledge(reply.streamSequence, reply.consumerSequence, false);
         advisories.terminated(reply.consumerSequence, reply.streamSequence, reply.deliveries, reason);
         return answer;
+    }
+
+    private boolean becomesDeadLetter(String reason) {
+        int entry = state.isExtended() ? pending.find(reply.streamSequence) : PendingMessages.NONE;
+        return entry != PendingMessages.NONE
+                && (pending.isDead(entry)
+                        || pending.awaitsAck(entry) && extensions.deadLetter(entry, TermReason.parse(reason)));
     }
 
     private static String text(byte[] bytes, int offset, int length) {

@@ -2,8 +2,8 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.info.SequenceInfo;
-import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
@@ -12,6 +12,7 @@ import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListener;
 import dev.natsbroker.broker.message.Message;
 import java.time.Instant;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Consumer implements StreamListener {
     private final ConsumerContext context;
-    private final StatusMessages statuses;
     private final ConsumerState state;
     private final ConsumerStore consumerStore;
     private final Instant created;
@@ -31,7 +31,6 @@ public final class Consumer implements StreamListener {
     private final PendingCount pendingCount;
     private final PriorityGroup group;
     private final PullRequests requests;
-    private final FlowControl flowControl;
     private final PushDelivery push;
     private final Redelivery redelivery;
     private final DoubleAcks answers;
@@ -39,15 +38,14 @@ public final class Consumer implements StreamListener {
     private final Delivery delivery;
     private final Inactivity inactivity;
     private final Pause pause;
+    private final ConsumerInbound inbound;
+    private final ConsumerExtensions extensions;
     private final ConsumerSubscriptions interests;
     private final Runnable round = this::runRound;
     private boolean scheduled;
-    private boolean isTouched;
 
     /** Whether the last round had nobody to deliver to, and nothing has happened since. */
     private boolean lacksReceiver;
-
-    private boolean closed = true;
 
     /**
      * Creates a consumer, which is inactive until {@link #create} or {@link #resume}.
@@ -67,22 +65,32 @@ public final class Consumer implements StreamListener {
             ConsumerStore consumerStore,
             @Nullable String ackScope,
             ConsumerLifecycle lifecycle) {
-        this.context = new ConsumerContext(stream, name, config, state);
+        this.context = new ConsumerContext(stream, name, config, state, consumerStore);
         this.state = state;
         this.consumerStore = consumerStore;
         this.created = created;
         Runnable schedule = this::schedule;
         this.advisories = new ConsumerAdvisories(context);
-        this.statuses = new StatusMessages(context.host);
+        this.extensions = new ConsumerExtensions(context, advisories, schedule);
+        StatusMessages statuses = new StatusMessages(context.host);
         this.pendingCount = new PendingCount(context);
         this.group = new PriorityGroup(context, advisories, schedule);
         this.requests = new PullRequests(context, statuses, group, pendingCount);
-        this.flowControl = new FlowControl(context, statuses, ackScope);
+        FlowControl flowControl = new FlowControl(context, statuses, ackScope);
         this.push = new PushDelivery(context, statuses, flowControl, schedule);
-        this.redelivery = new Redelivery(context, advisories, schedule);
-        this.answers = new DoubleAcks(context, consumerStore);
-        this.acks = new AckTracker(context, redelivery, advisories, answers, this::requestNext);
-        this.delivery = new Delivery(context, pendingCount, redelivery, requests, group, push, schedule, ackScope);
+        this.redelivery = new Redelivery(context, extensions, advisories, schedule);
+        this.answers = new DoubleAcks(context);
+        this.inbound = new ConsumerInbound(
+                context,
+                statuses,
+                requests,
+                push,
+                flowControl,
+                schedule,
+                next -> new AckTracker(context, extensions, redelivery, advisories, answers, next));
+        this.acks = inbound.acks();
+        this.delivery =
+                new Delivery(context, extensions, pendingCount, redelivery, requests, group, push, schedule, ackScope);
         this.inactivity = new Inactivity(context, requests, push, () -> lifecycle.inactive(this));
         this.pause = new Pause(context, this::pauseEnded);
         this.interests = new ConsumerSubscriptions(context, ackScope);
@@ -109,13 +117,7 @@ public final class Consumer implements StreamListener {
 
     /** Activates a recovered consumer. */
     public void resume() {
-        PendingMessages pending = state.pending();
-        long first = context.store.firstSequence();
-        for (int entry = pending.first();
-                entry != PendingMessages.NONE && pending.sequence(entry) < first;
-                entry = pending.first()) {
-            redelivery.gone(entry);
-        }
+        redelivery.goneBefore(context.store.firstSequence());
         long last = context.store.lastSequence();
         if (state.deliveredConsumer() > 0 && state.deliveredStream() > last) {
             state.lowerCeiling(last);
@@ -126,11 +128,12 @@ public final class Consumer implements StreamListener {
     }
 
     private void start() {
-        closed = false;
+        context.isOpen = true;
         pendingCount.recount();
-        interests.subscribe(this::receiveNext, this::receiveAck, this::receiveFlowControl);
+        interests.subscribe(inbound::receiveNext, inbound::receiveAck, inbound::receiveFlowControl);
         listen();
         redelivery.start();
+        extensions.configured();
         push.configured();
         pause.configured();
         inactivity.configured();
@@ -169,7 +172,7 @@ public final class Consumer implements StreamListener {
 
     /** Logs pending state changes and returns the journal position after them. A response that exposes the state waits until that is durable. */
     public long position() {
-        if (!closed) {
+        if (context.isOpen) {
             state.log(consumerStore);
         }
         return consumerStore.position();
@@ -188,59 +191,52 @@ public final class Consumer implements StreamListener {
                 new SequenceInfo(
                         state.deliveredConsumer(), state.deliveredStream(), context.time(state.lastDeliveryNanos())),
                 new SequenceInfo(state.floorConsumer(), state.floorStream(), context.time(state.lastAckNanos())),
-                pending.pendingCount(),
+                context.ackPending(),
                 context.config().maxDeliver() == 1 ? 0 : pending.redeliveredCount(),
                 isPush ? 0 : requests.count(),
-                pendingCount.value(),
+                pendingCount.value() + pending.deferredCount(),
                 context.host.cluster(),
                 isPush && push.isOpen(),
                 pauseLeft > 0,
                 pauseLeft,
                 context.clock.now(),
-                group.states());
+                group.states(),
+                pending.deferredCount(),
+                extensions.heldCount(),
+                extensions.deadLetterError());
     }
 
     /** Processes an ack whose subject names this consumer. */
     public void receiveAck(Message message) {
-        if (!closed && context.hasAckSubjects() && !consumerStore.hasFailed()) {
-            acks.take(message);
-            isTouched = true;
-            schedule();
-        }
+        inbound.receiveAck(message);
     }
 
-    private void receiveNext(Message message) {
-        int headers = message.headersLength();
-        if (headers > 0 && message.hasReply() && !NextRequest.isApiLevelMet(message)) {
-            statuses.send(message.buffer(), message.replyOffset(), message.replyLength(), "412 Required Api Level");
-            return;
-        }
-        requestNext(
-                message.buffer(),
-                message.bodyOffset() + headers,
-                message.bodyLength() - headers,
-                message.buffer(),
-                message.replyOffset(),
-                message.replyLength());
+    /** Delivers the original of one of its dead letters again; the stream's {@code others} do not. */
+    public Redrive.Outcome redrive(DeadLetter letter, Collection<Consumer> others) {
+        KeyOrder order = extensions.order();
+        schedule();
+        return order == null
+                ? Redrive.Outcome.UNKNOWN
+                : new Redrive(
+                                context,
+                                order,
+                                sequence -> others.forEach(other -> other.exclude(sequence, letter.subject())))
+                        .take(letter);
     }
 
-    private void requestNext(byte[] bytes, int offset, int length, byte[] buffer, int replyOffset, int replyLength) {
-        if (!closed && replyLength > 0 && requests.take(bytes, offset, length, buffer, replyOffset, replyLength)) {
-            schedule();
-        }
-    }
-
-    private void receiveFlowControl(Message message) {
-        if (!closed && push.answered(message)) {
-            if (flowControl.acknowledges()) {
-                long sequence = FlowControl.lastStream(message);
-                long consumerSequence = Math.max(0, FlowControl.lastConsumer(message));
-                if (sequence > state.floorStream() && consumerSequence > state.floorConsumer()) {
-                    acks.acknowledgeAll(sequence, consumerSequence);
-                }
+    private void exclude(long sequence, String subject) {
+        if (context.matches(subject)) {
+            state.exclude(sequence);
+            state.log(consumerStore);
+            if (extensions.order() == null) {
+                extensions.configured();
             }
-            schedule();
         }
+    }
+
+    /** Its configuration, with the extensions that are in force. */
+    public ConsumerConfig configInForce() {
+        return Extensions.shown(context.stream.config(), config(), name());
     }
 
     private void schedule() {
@@ -257,16 +253,17 @@ public final class Consumer implements StreamListener {
     }
 
     private void work() {
-        if (closed || consumerStore.hasFailed()) {
+        if (!context.isOpen || consumerStore.hasFailed()) {
             return; // a change that cannot be logged must not be applied
         }
-        if (isTouched) {
-            isTouched = false;
+        if (inbound.takeHasAcks()) {
             inactivity.acknowledged(context.clock.nanoTime());
             acks.settle();
         }
-        Delivery.End end = pause.stopsDelivery() ? Delivery.End.NO_RECEIVER : delivery.round();
+        Delivery.End end =
+                pause.stopsDelivery() || extensions.awaitsUpgrade() ? Delivery.End.NO_RECEIVER : delivery.round();
         state.log(consumerStore);
+        extensions.logged();
         answers.answer();
         lacksReceiver = end == Delivery.End.NO_RECEIVER && !context.config().isPush() && requests.isEmpty();
         requests.stalled(end == Delivery.End.STALLED);
@@ -318,7 +315,7 @@ public final class Consumer implements StreamListener {
 
     @Override
     public void purged(byte[] filter, long fromSequence, long toSequence, long first) {
-        if (closed || !context.filter().overlaps(filter)) {
+        if (!context.isOpen || !context.filter().overlaps(filter)) {
             return;
         }
         int before = state.pending().pendingCount();
@@ -340,14 +337,7 @@ public final class Consumer implements StreamListener {
 
     @Override
     public boolean needs(long sequence) {
-        if (state.pending().find(sequence) != PendingMessages.NONE) {
-            return true; // pending, or out of deliveries and still unacknowledged
-        }
-        if (context.config().ackPolicy() == AckPolicy.EXPLICIT
-                || context.config().ackPolicy() == AckPolicy.NONE) {
-            return sequence > state.deliveredStream() && context.cursor.isAhead(sequence);
-        }
-        return sequence > state.floorStream();
+        return context.needs(sequence);
     }
 
     @Override
@@ -357,6 +347,7 @@ public final class Consumer implements StreamListener {
 
     @Override
     public void streamUpdated() {
+        extensions.configured();
         delivery.configured();
         if (pause.streamUpdated()) {
             schedule();
@@ -388,7 +379,9 @@ public final class Consumer implements StreamListener {
         ConsumerConfig config =
                 newConfig.toBuilder().pauseUntil(old.pauseUntil()).build();
         SubjectFilter oldFilter = context.filter();
-        if (context.config(config)) {
+        boolean isFilterChanged = context.config(config);
+        extensions.configured();
+        if (isFilterChanged) {
             context.cursor.filterChanged();
             pendingCount.recount();
             context.stream.removeListener(this);
@@ -443,6 +436,7 @@ public final class Consumer implements StreamListener {
         state.start(from, 0);
         context.cursor.moveTo(from);
         redelivery.reset();
+        extensions.configured();
         pendingCount.recount();
         state.log(consumerStore);
         context.stream.interestLost(context.filter(), context.store.firstSequence());
@@ -457,7 +451,7 @@ public final class Consumer implements StreamListener {
 
     /** Deletes the consumer and its stored state, and notifies waiting clients. */
     public void delete() {
-        if (!closed) {
+        if (context.isOpen) {
             state.log(consumerStore);
             consumerStore.delete(); // first: if it fails, the consumer is still there
             deleted();
@@ -472,20 +466,21 @@ public final class Consumer implements StreamListener {
     }
 
     private void close(String line, boolean withRest) {
-        if (closed) {
+        if (!context.isOpen) {
             return;
         }
         if (!consumerStore.hasFailed()) {
             state.log(consumerStore);
             answers.answer();
         }
-        closed = true;
+        context.isOpen = false;
         interests.unsubscribe();
         context.stream.removeListener(this);
         inactivity.stop();
         pause.stop();
         delivery.stop();
         redelivery.stop();
+        extensions.stop();
         push.stop();
         group.clear();
         if (withRest) {

@@ -29,6 +29,7 @@ final class ConsumerAdvisories {
         TERMINATED(SUBJECT + "MSG_TERMINATED", Advisory.TYPE_PREFIX + "terminated"),
         MAX_DELIVERIES(SUBJECT + "MAX_DELIVERIES", Advisory.TYPE_PREFIX + "max_deliver"),
         ACKNOWLEDGED("$JS.EVENT.METRIC.CONSUMER.ACK", "io.nats.jetstream.metric.v1.consumer_ack"),
+        DEFERRED_LIMIT(SUBJECT + "DEFERRED_LIMIT_REACHED", Advisory.TYPE_PREFIX + "consumer_deferred_limit_reached"),
         PINNED(SUBJECT + "PINNED", Advisory.TYPE_PREFIX + "consumer_group_pinned"),
         UNPINNED(SUBJECT + "UNPINNED", Advisory.TYPE_PREFIX + "consumer_group_unpinned");
 
@@ -63,6 +64,13 @@ final class ConsumerAdvisories {
     void paused(@Nullable Instant until) {
         boolean isPaused = until != null && context.clock.now().isBefore(until);
         publish(new ConsumerPaused(context.streamName, context.name, isPaused, until == null ? GoTime.ZERO : until));
+    }
+
+    void deferredLimitReached(int deferred) {
+        publish(Topic.DEFERRED_LIMIT, json -> {
+            writeNames(json);
+            json.writeNumberProperty("num_deferred", deferred);
+        });
     }
 
     void pinned(String group, String pin) {

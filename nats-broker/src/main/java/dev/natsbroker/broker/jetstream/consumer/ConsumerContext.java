@@ -4,13 +4,17 @@ import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
+import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
+import dev.natsbroker.broker.jetstream.store.ConsumerStore;
+import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.Timers;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +27,7 @@ final class ConsumerContext {
     final String streamName;
     final String name;
     final ConsumerState state;
+    final ConsumerStore consumerStore;
     final Cursor cursor;
     final BrokerClock clock;
     final PendingClock pendingClock;
@@ -33,11 +38,16 @@ final class ConsumerContext {
     /** Whether the stream reports each matching message that it stores, and no others. */
     boolean isIndexed;
 
+    /** Whether the consumer has started and has not stopped. */
+    boolean isOpen;
+
     private volatile ConsumerConfig config;
     private SubjectFilter filter;
 
     @SuppressWarnings("this-escape") // the cursor only keeps the reference
-    ConsumerContext(Stream stream, String name, ConsumerConfig config, ConsumerState state) {
+    ConsumerContext(
+            Stream stream, String name, ConsumerConfig config, ConsumerState state, ConsumerStore consumerStore) {
+        this.consumerStore = consumerStore;
         this.stream = stream;
         this.store = stream.store();
         this.host = stream.host();
@@ -92,6 +102,20 @@ final class ConsumerContext {
         return stream.config().retention() == RetentionPolicy.LIMITS;
     }
 
+    /** Whether a matching message is not acknowledged yet. */
+    boolean needs(long sequence) {
+        if (state.pending().find(sequence) != PendingMessages.NONE) {
+            return true; // pending, or out of deliveries and still unacknowledged
+        }
+        if (state.isExcluded(sequence)) {
+            return false;
+        }
+        if (config.ackPolicy() == AckPolicy.EXPLICIT || config.ackPolicy() == AckPolicy.NONE) {
+            return sequence > state.deliveredStream() && cursor.isAhead(sequence);
+        }
+        return sequence > state.floorStream();
+    }
+
     /** Notifies the stream that this consumer no longer needs a message. */
     void done(long sequence) {
         if (!isKeptByLimits()) {
@@ -103,5 +127,36 @@ final class ConsumerContext {
     @Nullable
     Instant time(long epochNanos) {
         return epochNanos == 0 ? null : Instant.EPOCH.plusNanos(Math.min(epochNanos, clock.epochNanos()));
+    }
+
+    /** The number of delivered messages that count against {@code max_ack_pending}. */
+    int ackPending() {
+        return state.pending().pendingCount() - state.pending().deferredCount();
+    }
+
+    @Nullable
+    String deadLetterSubject() {
+        return DeadLetterRules.subjectOf(stream.config(), config, name);
+    }
+
+    /** Runs {@code task} once all that the consumer has logged is durable. */
+    void whenDurable(Runnable task) {
+        long position = consumerStore.position();
+        if (position == 0) {
+            task.run();
+        } else {
+            stream.services().commits().await(position, task);
+        }
+    }
+
+    void warn(String text) {
+        stream.services()
+                .log()
+                .warn("JetStream consumer '" + host.account() + " > " + streamName + " > " + name + "' " + text);
+    }
+
+    boolean matches(String subject) {
+        byte[] bytes = subject.getBytes(StandardCharsets.UTF_8);
+        return filter.matches(bytes, 0, bytes.length);
     }
 }

@@ -6,7 +6,7 @@ import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers messages in rounds, to pull requests or to the deliver subject: redeliveries first, then new messages. Owned by the lane. */
+/** Delivers messages in rounds, to pull requests or to the deliver subject: redeliveries first, then deferred and new messages. Owned by the lane. */
 final class Delivery {
     /** Why a round has ended. */
     enum End {
@@ -26,6 +26,7 @@ final class Delivery {
     private static final int ROUND = 256;
 
     private final ConsumerContext context;
+    private final ConsumerExtensions extensions;
     private final ConsumerState state;
     private final PendingMessages pending;
     private final PendingCount pendingCount;
@@ -46,6 +47,7 @@ final class Delivery {
 
     Delivery(
             ConsumerContext context,
+            ConsumerExtensions extensions,
             PendingCount pendingCount,
             Redelivery redelivery,
             PullRequests requests,
@@ -54,6 +56,7 @@ final class Delivery {
             Runnable onPaced,
             @Nullable String ackScope) {
         this.context = context;
+        this.extensions = extensions;
         this.state = context.state;
         this.pending = state.pending();
         this.pendingCount = pendingCount;
@@ -180,26 +183,64 @@ final class Delivery {
             }
         }
         long max = context.maxAckPending();
-        if (max > 0 && pending.pendingCount() >= max) {
+        if (max > 0 && context.ackPending() >= max) {
             push.stalledOnPending();
             return End.STALLED;
+        }
+        KeyOrder order = extensions.order();
+        if (order != null) {
+            return peekDeferred(order) ? null : peekAdmitted(order);
         }
         return context.cursor.peek(context.stream.committed(), message) == 0 ? End.DRAINED : null;
     }
 
+    private boolean peekDeferred(KeyOrder order) {
+        for (entry = order.nextReady(); entry != PendingMessages.NONE; entry = order.nextReady()) {
+            if (context.store.read(pending.sequence(entry), message)) {
+                return true;
+            }
+            if (pending.isUsed(entry)) {
+                redelivery.gone(entry);
+            }
+        }
+        return false;
+    }
+
+    /** Finds the next new message whose key is below its limit, and defers those before it. */
+    private @Nullable End peekAdmitted(KeyOrder order) {
+        for (int i = 0; i < ROUND; i++) {
+            long sequence = context.cursor.peek(context.stream.committed(), message);
+            if (sequence == 0) {
+                return End.DRAINED;
+            }
+            if (!state.isExcluded(sequence)) {
+                if (order.admits(message)) {
+                    return null;
+                }
+                if (!order.defer(sequence)) {
+                    return End.STALLED;
+                }
+            }
+            pendingCount.delivered();
+            context.cursor.pass(sequence);
+        }
+        return End.YIELDED;
+    }
+
     private boolean isAgain() {
-        return entry != PendingMessages.NONE;
+        return entry != PendingMessages.NONE && !pending.isDeferred(entry);
     }
 
     private long prepare() {
         long deliveries = isAgain() ? pending.deliveries(entry) + 1L : 1;
-        long left = isAgain() ? pendingCount.value() : Math.max(0, pendingCount.value() - 1);
+        long undelivered = pendingCount.value() + pending.deferredCount();
+        long left = isAgain() ? undelivered : Math.max(0, undelivered - 1);
         return writer.prepare(message, deliveries, left);
     }
 
     /** The number of messages, including the current one. */
     private long available() {
-        return isAgain() ? pendingCount.value() + 1 : Math.max(1, pendingCount.value());
+        return entry != PendingMessages.NONE ? pendingCount.value() + 1 : Math.max(1, pendingCount.value());
     }
 
     private boolean isTooEarly(long size) {
@@ -224,8 +265,15 @@ final class Delivery {
         if (isAgain()) {
             state.deliverAgain(entry, epochNanos);
             redelivery.delivered(pending.deliveries(entry), nowNanos);
+        } else if (entry != PendingMessages.NONE) {
+            state.release(entry, epochNanos);
+            redelivery.delivered(1, nowNanos);
         } else {
             state.deliver(message.sequence(), epochNanos, context.isAcked());
+            KeyOrder order = extensions.order();
+            if (order != null) {
+                order.delivered(pending.find(message.sequence()));
+            }
             pendingCount.delivered();
             context.cursor.pass(message.sequence());
             if (context.isAcked()) {

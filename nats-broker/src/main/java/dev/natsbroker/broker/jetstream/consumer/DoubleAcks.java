@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
-import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.message.OutboundMessage;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -11,14 +10,13 @@ final class DoubleAcks {
     private static final int[] NO_ENDS = {};
 
     private final ConsumerContext context;
-    private final ConsumerStore consumerStore;
+
     private @Nullable AsciiBuffer replies;
     private int[] ends = NO_ENDS;
     private int count;
 
-    DoubleAcks(ConsumerContext context, ConsumerStore consumerStore) {
+    DoubleAcks(ConsumerContext context) {
         this.context = context;
-        this.consumerStore = consumerStore;
     }
 
     void add(byte[] reply, int offset, int length) {
@@ -43,12 +41,7 @@ final class DoubleAcks {
         int[] answered = Arrays.copyOf(ends, count);
         replies = null;
         count = 0;
-        long position = consumerStore.position();
-        if (position == 0) {
-            send(texts, answered);
-        } else {
-            context.stream.services().commits().await(position, () -> send(texts, answered));
-        }
+        context.whenDurable(() -> send(texts, answered));
     }
 
     private void send(AsciiBuffer texts, int[] answered) {

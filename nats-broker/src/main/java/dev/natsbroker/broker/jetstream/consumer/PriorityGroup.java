@@ -132,8 +132,7 @@ final class PriorityGroup {
             return true;
         }
         return asked.minPending > 0 && asked.minPending <= available
-                || asked.minAckPending > 0
-                        && asked.minAckPending <= context.state.pending().pendingCount();
+                || asked.minAckPending > 0 && asked.minAckPending <= context.ackPending();
     }
 
     private boolean pin(PullRequest request) {

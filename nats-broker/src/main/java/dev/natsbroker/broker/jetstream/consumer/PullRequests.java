@@ -138,7 +138,9 @@ final class PullRequests {
     }
 
     private @Nullable String oneShotRejection(NextRequest asked, long nowNanos) {
-        long available = pendingCount.value() + context.state.pending().queuedCount();
+        long available = pendingCount.value()
+                + context.state.pending().queuedCount()
+                + context.state.pending().deferredCount();
         if (available == 0) {
             return asked.expiresNanos == 0 ? "404 No Messages" : null;
         }

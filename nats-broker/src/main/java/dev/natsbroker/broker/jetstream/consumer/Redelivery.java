@@ -18,6 +18,7 @@ final class Redelivery {
     private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final ConsumerContext context;
+    private final ConsumerExtensions extensions;
     private final ConsumerAdvisories advisories;
     private final Runnable onQueued;
     private final ConsumerState state;
@@ -27,8 +28,10 @@ final class Redelivery {
     private long[] expired = NO_SEQUENCES;
 
     /** @param onQueued is notified when a message is queued for redelivery */
-    Redelivery(ConsumerContext context, ConsumerAdvisories advisories, Runnable onQueued) {
+    Redelivery(
+            ConsumerContext context, ConsumerExtensions extensions, ConsumerAdvisories advisories, Runnable onQueued) {
         this.context = context;
+        this.extensions = extensions;
         this.advisories = advisories;
         this.onQueued = onQueued;
         this.state = context.state;
@@ -123,7 +126,7 @@ final class Redelivery {
     }
 
     private void queue(int entry) {
-        if (!exhaustIfDone(entry)) {
+        if (pending.awaitsAck(entry) && !exhaustIfDone(entry)) {
             pending.enqueue(entry);
         }
     }
@@ -131,23 +134,32 @@ final class Redelivery {
     /** Stops redelivering a message that has reached {@code max_deliver}; returns whether it has. */
     boolean exhaustIfDone(int entry) {
         long max = context.config().maxDeliver();
-        if (max <= 0 || pending.deliveries(entry) < max) {
+        if (max <= 0 || pending.deliveries(entry) < max || extensions.awaitsUpgrade()) {
             return false;
         }
         advisories.maxDeliveries(pending.sequence(entry), pending.deliveries(entry));
-        state.exhaust(entry);
+        if (!extensions.deadLetter(entry, TermReason.MAX_DELIVER)) {
+            state.exhaust(entry);
+        }
         return true;
     }
 
     /** Called when a pending or exhausted message was removed from the stream. */
     void gone(int entry) {
         long sequence = pending.sequence(entry);
-        boolean wasPending = pending.isPending(entry);
+        boolean wasPending = pending.isPending(entry) && !pending.isDeferred(entry);
         long consumerSequence = pending.consumerSequence(entry);
         int deliveries = pending.deliveries(entry);
         state.ack(entry);
         if (wasPending) {
             advisories.terminated(consumerSequence, sequence, deliveries, GONE);
+        }
+    }
+
+    /** Called after a recovery, with the first sequence of the stream. */
+    void goneBefore(long first) {
+        while (pending.first() != PendingMessages.NONE && pending.sequence(pending.first()) < first) {
+            gone(pending.first());
         }
     }
 

@@ -41,6 +41,11 @@ public final class ConsumerEntry {
         return consumer.config();
     }
 
+    /** The configuration with the extensions that are in force. */
+    public ConsumerConfig configInForce() {
+        return consumer.configInForce();
+    }
+
     /** The ConsumerInfo, showing this configuration. */
     public ConsumerInfo info(ConsumerConfig shown) {
         return consumer.info(shown);

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
+import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStateJson;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
@@ -130,6 +131,11 @@ public final class MigrationTarget {
         Map<String, ConsumerArchive> archives = new LinkedHashMap<>();
         for (MigrationStep.CopiedConsumer consumer : copied) {
             ConsumerArchive archive = ConsumerArchive.fromBytes(bytes(consumer.archive()));
+            if (Extensions.areUsedBy(archive.config()) || archive.state().isExtended()) {
+                throw rejection(
+                        "consumer " + archive.config().name()
+                                + " has dead letters or order by key: remove its broker. keys, and set them after the migration");
+            }
             archives.put(
                     archive.config().name(), consumer.rewind() > 0 ? rewound(archive, consumer.rewind()) : archive);
         }

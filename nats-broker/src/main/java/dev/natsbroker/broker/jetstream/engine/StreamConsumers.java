@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.engine;
 import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.jetstream.consumer.Consumer;
+import dev.natsbroker.broker.jetstream.consumer.DeadLetter;
+import dev.natsbroker.broker.jetstream.consumer.Redrive;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
 import dev.natsbroker.broker.jetstream.engine.storage.StoppedConsumer;
@@ -273,6 +275,28 @@ public final class StreamConsumers {
     private boolean hasInterest(String subject) {
         byte[] bytes = subject.getBytes(StandardCharsets.UTF_8);
         return stream.host().publisher().hasInterest(bytes, 0, bytes.length);
+    }
+
+    /** Gives dead letters back to their consumers, up to the first that has to wait. Completes with their outcomes when these are durable. */
+    public CompletableFuture<List<Redrive.Outcome>> redrive(List<DeadLetter> letters) {
+        requireThere();
+        List<Redrive.Outcome> outcomes = letters.stream()
+                .map(this::redrive)
+                .takeWhile(outcome -> outcome != Redrive.Outcome.BUSY)
+                .toList();
+        return whenAllDurable(outcomes);
+    }
+
+    private Redrive.Outcome redrive(DeadLetter letter) {
+        ConsumerEntry failed = consumers.get(letter.consumer());
+        if (failed == null) {
+            return Redrive.Outcome.UNKNOWN;
+        }
+        List<Consumer> others = consumers.values().stream()
+                .filter(other -> other != failed)
+                .map(ConsumerEntry::consumer)
+                .toList();
+        return failed.consumer().redrive(letter, others);
     }
 
     /** Deletes a consumer; completed when that is durable. */

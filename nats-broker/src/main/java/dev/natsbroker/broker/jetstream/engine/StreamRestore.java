@@ -36,7 +36,8 @@ public final class StreamRestore {
         return created;
     }
 
-    Map<String, ConsumerArchive> consumers() {
+    /** The consumers of the archive so far, by name. */
+    public Map<String, ConsumerArchive> consumers() {
         return consumers;
     }
 

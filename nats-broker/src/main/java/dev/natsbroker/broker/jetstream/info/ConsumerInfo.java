@@ -37,6 +37,9 @@ import tools.jackson.core.JsonGenerator;
  * @param pauseRemainingNanos the remaining pause
  * @param time when this info was collected
  * @param priorityGroups its priority groups
+ * @param numDeferred how many of the messages still to deliver wait for their key, or were redriven
+ * @param numDeadLettersHeld how many of the unacknowledged messages wait for their dead letter to be stored
+ * @param deadLetterError why they wait; empty if no attempt has failed
  */
 public record ConsumerInfo(
         String stream,
@@ -54,7 +57,10 @@ public record ConsumerInfo(
         boolean paused,
         long pauseRemainingNanos,
         Instant time,
-        List<PriorityGroupState> priorityGroups)
+        List<PriorityGroupState> priorityGroups,
+        long numDeferred,
+        long numDeadLettersHeld,
+        String deadLetterError)
         implements JsonWritable {
     /** The JSON fields in nats-server's order, for responses that embed them. */
     public static final JsonFields<ConsumerInfo, Void> FIELDS = JsonFields.<ConsumerInfo, Void>of("server.ConsumerInfo")
@@ -77,6 +83,9 @@ public record ConsumerInfo(
                     "priority_groups",
                     listOf(PriorityGroupState.JSON, "server.PriorityGroupState"),
                     ConsumerInfo::priorityGroups)
+            .optional("num_deferred", INT, ConsumerInfo::numDeferred)
+            .optional("num_dead_letters_held", INT, ConsumerInfo::numDeadLettersHeld)
+            .optional("dead_letter_error", TEXT, ConsumerInfo::deadLetterError)
             .build();
 
     static final JsonType<ConsumerInfo> JSON = JsonType.object(FIELDS);
@@ -103,7 +112,10 @@ public record ConsumerInfo(
                 paused,
                 pauseRemainingNanos,
                 time,
-                priorityGroups);
+                priorityGroups,
+                numDeferred,
+                numDeadLettersHeld,
+                deadLetterError);
     }
 
     @Override

@@ -50,6 +50,7 @@ import tools.jackson.core.JsonGenerator;
  * @param priorityGroups groups of pull requests; only the first is used
  * @param priorityPolicy how a group is served
  * @param priorityTimeoutNanos how long a pinned client stays pinned without a request
+ * @param maxAckPendingPerSubject limits of unacknowledged messages by key
  */
 public record ConsumerConfig(
         String durableName,
@@ -86,7 +87,8 @@ public record ConsumerConfig(
         @Nullable Instant pauseUntil,
         List<String> priorityGroups,
         PriorityPolicy priorityPolicy,
-        long priorityTimeoutNanos)
+        long priorityTimeoutNanos,
+        List<SubjectLimit> maxAckPendingPerSubject)
         implements JsonWritable {
     public ConsumerConfig {
         backoffNanos = List.copyOf(backoffNanos);
@@ -95,6 +97,7 @@ public record ConsumerConfig(
         metadata =
                 metadata.size() < 2 ? Map.copyOf(metadata) : Collections.unmodifiableSortedMap(new TreeMap<>(metadata));
         priorityGroups = List.copyOf(priorityGroups);
+        maxAckPendingPerSubject = List.copyOf(maxAckPendingPerSubject);
     }
 
     /** A builder with Go's zero values. */

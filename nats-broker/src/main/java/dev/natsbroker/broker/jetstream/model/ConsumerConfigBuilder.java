@@ -43,6 +43,7 @@ public final class ConsumerConfigBuilder {
     private List<String> priorityGroups = List.of();
     private PriorityPolicy priorityPolicy = PriorityPolicy.NONE;
     private long priorityTimeoutNanos;
+    private List<SubjectLimit> maxAckPendingPerSubject = List.of();
 
     ConsumerConfigBuilder() {}
 
@@ -82,6 +83,7 @@ public final class ConsumerConfigBuilder {
         priorityGroups = from.priorityGroups();
         priorityPolicy = from.priorityPolicy();
         priorityTimeoutNanos = from.priorityTimeoutNanos();
+        maxAckPendingPerSubject = from.maxAckPendingPerSubject();
     }
 
     public ConsumerConfigBuilder durableName(String value) {
@@ -254,6 +256,11 @@ public final class ConsumerConfigBuilder {
         return this;
     }
 
+    public ConsumerConfigBuilder maxAckPendingPerSubject(List<SubjectLimit> value) {
+        this.maxAckPendingPerSubject = value;
+        return this;
+    }
+
     public ConsumerConfigBuilder priorityTimeoutNanos(long value) {
         this.priorityTimeoutNanos = value;
         return this;
@@ -295,6 +302,7 @@ public final class ConsumerConfigBuilder {
                 pauseUntil,
                 priorityGroups,
                 priorityPolicy,
-                priorityTimeoutNanos);
+                priorityTimeoutNanos,
+                maxAckPendingPerSubject);
     }
 }

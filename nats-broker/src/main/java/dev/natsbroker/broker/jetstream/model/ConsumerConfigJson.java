@@ -113,6 +113,11 @@ final class ConsumerConfigJson {
                             DURATION,
                             ConsumerConfig::priorityTimeoutNanos,
                             ConsumerConfigBuilder::priorityTimeoutNanos)
+                    .optional(
+                            "max_ack_pending_per_subject",
+                            SubjectLimit.LIST,
+                            ConsumerConfig::maxAckPendingPerSubject,
+                            ConsumerConfigBuilder::maxAckPendingPerSubject)
                     .build();
 
     static final JsonType<ConsumerConfig> TYPE =

@@ -42,7 +42,7 @@ public final class ApiLevel {
     /** The configuration as shown in responses to create, update and info requests; lists and snapshots show what is stored. */
     public static StreamConfig shown(StreamConfig config, String serverVersion) {
         return config.toBuilder()
-                .metadata(withServer(config.metadata(), serverVersion))
+                .metadata(withServer(Extensions.shown(config), serverVersion))
                 .build();
     }
 
@@ -92,7 +92,7 @@ public final class ApiLevel {
 
     /** The metadata without the keys that the server sets. */
     static Map<String, String> withoutLevels(Map<String, String> metadata) {
-        Map<String, String> rest = new TreeMap<>(metadata);
+        Map<String, String> rest = Extensions.withoutInForce(metadata);
         rest.remove(REQUIRED_KEY);
         rest.remove(SERVER_VERSION_KEY);
         rest.remove(SERVER_LEVEL_KEY);

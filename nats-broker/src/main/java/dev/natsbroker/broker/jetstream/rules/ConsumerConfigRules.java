@@ -186,5 +186,6 @@ public final class ConsumerConfigRules {
             throw JetStreamError.CONSUMER_METADATA_LENGTH.toException(Rejections.METADATA_LENGTH_MAX / 1024 + "KB");
         }
         PriorityRules.check(config);
+        Extensions.check(config);
     }
 }

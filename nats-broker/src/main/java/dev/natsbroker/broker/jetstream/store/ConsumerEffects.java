@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.jetstream.store;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.UUID;
 
 /**
  * Buffers the changes of a {@link ConsumerState} until they are logged: one effect for a whole round of deliveries and
@@ -22,6 +24,12 @@ import java.util.Arrays;
  *         11 FLOOR       sequence                                  the new first sequence of the stream
  *         12 CEILING     sequence                                  the new last sequence: the stream has lost later messages
  *         13 CLOCK_SET   time, time                                all times shift by the first, capped at the second
+ *         14 EXTENDED    0                                         precedes the first of the following records
+ *         15 DEFERRED    sequence                                  passed or redriven, and not delivered yet
+ *         16 RELEASED    sequence                                  a deferred message is delivered
+ *         17 DEAD        sequence, three texts                     id, cause and message of its dead letter; each a length and UTF-8
+ *         18 RECEIPT     1 if redriven or 0, 16 bytes              the digest of a stored dead letter
+ *         19 EXCLUDED    sequence                                  stored again for another consumer
  * </pre>
  */
 final class ConsumerEffects {
@@ -38,6 +46,12 @@ final class ConsumerEffects {
     static final int FLOOR = 11;
     static final int CEILING = 12;
     static final int CLOCK_SET = 13;
+    static final int EXTENDED = 14;
+    static final int DEFERRED = 15;
+    static final int RELEASED = 16;
+    static final int DEAD = 17;
+    static final int RECEIPT = 18;
+    static final int EXCLUDED = 19;
 
     /** Longer runs are split, so that damaged bytes cannot represent billions of messages. */
     static final int RUN_MAX = 1 << 16;
@@ -115,6 +129,35 @@ final class ConsumerEffects {
         begin(DELAYED);
         putVarint(sequence);
         putTime(due);
+    }
+
+    void dead(long sequence, DeadLetterState.Failure failure) {
+        record(DEAD, sequence);
+        putText(failure.id());
+        putText(failure.cause());
+        putText(failure.message());
+    }
+
+    private void putText(String text) {
+        byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
+        int needed = length + Varints.LENGTH_MAX + encoded.length;
+        if (bytes.length < needed) {
+            bytes = Arrays.copyOf(bytes, 2 * needed);
+        }
+        putVarint(encoded.length);
+        System.arraycopy(encoded, 0, bytes, length, encoded.length);
+        length += encoded.length;
+    }
+
+    void receipt(UUID digest, boolean isRedriven) {
+        record(RECEIPT, isRedriven ? 1 : 0);
+        putTime(digest.getMostSignificantBits());
+        putTime(digest.getLeastSignificantBits());
+    }
+
+    byte[] toBytes() {
+        endRun();
+        return Arrays.copyOf(bytes, length);
     }
 
     void clockSet(long movedNanos, long latest) {

@@ -7,12 +7,13 @@ import java.util.zip.CRC32C;
  * The binary format of a {@link ConsumerState}.
  *
  * <pre>
- * "NBC" version=1 or 2
+ * "NBC" version=1 to 4
  * delivered consumer, delivered stream, floor consumer, floor stream, skip until     varints
  * number of messages                                                                 varint
  * each, sorted:  sequence - last one, consumer sequence (0: exhausted), deliveries   varints
  *                time, due                                                           8 bytes each
- * version 2 only: time of the last delivery, of the last acknowledgement             8 bytes each
+ * versions 2, 4:  time of the last delivery, of the last acknowledgement             8 bytes each
+ * versions 3, 4:  records of {@link ConsumerEffects} for deferred messages and dead letters
  * CRC-32C of all before                                                              4 bytes, high byte first
  * </pre>
  */
@@ -20,6 +21,10 @@ final class ConsumerSnapshot {
     private static final byte[] MAGIC = {'N', 'B', 'C', 1};
     private static final int VERSION_AT = 3;
     private static final byte WITH_TIMES = 2;
+
+    /** Added to the version of an extended state. */
+    private static final byte EXTENDED = 2;
+
     private static final int CRC_LENGTH = 4;
     private static final int MESSAGE_LENGTH_MIN = 3 + 2 * Long.BYTES;
     private static final int MESSAGE_LENGTH_MAX = 3 * Varints.LENGTH_MAX + 2 * Long.BYTES;
@@ -32,6 +37,8 @@ final class ConsumerSnapshot {
     long floorStream;
     long skipUntil;
     boolean hasTimes;
+    byte[] extension = {};
+    private boolean isExtended;
     long lastDeliveryNanos;
     long lastAckNanos;
     /** Sequence, consumer sequence, deliveries, time and due of each message. */
@@ -41,7 +48,7 @@ final class ConsumerSnapshot {
 
     /** Writes a snapshot, the header first, then the messages in ascending sequence order. */
     static final class Writer {
-        private final byte[] bytes;
+        private byte[] bytes;
         private final int count;
         private int at;
         private long last;
@@ -77,6 +84,13 @@ final class ConsumerSnapshot {
             at = putLong(lastAckNanos, bytes, at);
         }
 
+        void extension(byte[] records) {
+            bytes = Arrays.copyOf(bytes, at + records.length + CRC_LENGTH);
+            bytes[VERSION_AT] += EXTENDED;
+            System.arraycopy(records, 0, bytes, at, records.length);
+            at += records.length;
+        }
+
         byte[] toBytes() {
             long crc = crc(bytes, at);
             for (int shift = 24; shift >= 0; shift -= 8) {
@@ -107,7 +121,52 @@ final class ConsumerSnapshot {
         if (withTimes) {
             writer.times(state.lastDeliveryNanos(), state.lastAckNanos());
         }
+        if (state.isExtended()) {
+            writer.extension(extensionOf(state));
+        }
         return writer.toBytes();
+    }
+
+    private static byte[] extensionOf(ConsumerState state) {
+        ConsumerEffects records = new ConsumerEffects();
+        records.record(ConsumerEffects.EXTENDED, 0);
+        PendingMessages pending = state.pending();
+        for (int entry = pending.first(); entry != PendingMessages.NONE; entry = pending.next(entry)) {
+            if (pending.isDeferred(entry)) {
+                records.record(ConsumerEffects.DEFERRED, pending.sequence(entry));
+            }
+        }
+        state.extended().writeTo(records, state.deliveredStream());
+        return records.toBytes();
+    }
+
+    /** The records may come from a client's archive, so they must not change what the rest has established. */
+    private static void checkExtension(Varints.Reader in, long delivered) {
+        int previous = 0;
+        while (in.hasMore()) {
+            int kind = in.readByte();
+            require(
+                    kind >= previous && (previous > 0 || kind == ConsumerEffects.EXTENDED),
+                    "its records are out of order");
+            previous = kind;
+            long sequence = in.read();
+            switch (kind) {
+                case ConsumerEffects.EXTENDED, ConsumerEffects.EXCLUDED -> {}
+                case ConsumerEffects.DEFERRED ->
+                    require(sequence > 0 && sequence <= delivered, "a deferred message is out of range");
+                case ConsumerEffects.DEAD ->
+                    require(
+                            (in.readText() + in.readText() + in.readText())
+                                    .chars()
+                                    .allMatch(c -> c >= ' '),
+                            "a failure has control characters");
+                case ConsumerEffects.RECEIPT -> {
+                    in.readLong();
+                    in.readLong();
+                }
+                default -> require(false, "it has the record " + kind);
+            }
+        }
     }
 
     private static int[] sorted(PendingMessages pending) {
@@ -155,7 +214,7 @@ final class ConsumerSnapshot {
         if (end < MAGIC.length || !Arrays.equals(bytes, 0, 3, MAGIC, 0, 3)) {
             throw new IllegalArgumentException("Not a snapshot of a consumer");
         }
-        if (bytes[VERSION_AT] != MAGIC[VERSION_AT] && bytes[VERSION_AT] != WITH_TIMES) {
+        if (bytes[VERSION_AT] < MAGIC[VERSION_AT] || bytes[VERSION_AT] > WITH_TIMES + EXTENDED) {
             throw new IllegalArgumentException("Snapshot of a consumer has the unknown version " + bytes[VERSION_AT]);
         }
         long crc = new Varints.Reader(bytes, end - CRC_LENGTH, 2 * CRC_LENGTH).readLong() & 0xFFFF_FFFFL;
@@ -163,8 +222,12 @@ final class ConsumerSnapshot {
             throw new IllegalArgumentException("Snapshot of a consumer is damaged: its checksum is wrong");
         }
         ConsumerSnapshot read = new ConsumerSnapshot();
-        read.hasTimes = bytes[VERSION_AT] == WITH_TIMES;
-        read.read(new Varints.Reader(bytes, MAGIC.length, end - MAGIC.length));
+        read.isExtended = bytes[VERSION_AT] > WITH_TIMES;
+        read.hasTimes = bytes[VERSION_AT] == (read.isExtended ? WITH_TIMES + EXTENDED : WITH_TIMES);
+        Varints.Reader in = new Varints.Reader(bytes, MAGIC.length, end - MAGIC.length);
+        read.read(in);
+        read.extension = Arrays.copyOfRange(bytes, end - in.left(), end);
+        checkExtension(in, read.deliveredStream);
         return read;
     }
 
@@ -181,6 +244,7 @@ final class ConsumerSnapshot {
         require(count <= in.left() / MESSAGE_LENGTH_MIN, "it has too few bytes for " + count + " messages");
         messages = new long[(int) count * FIELDS];
         long lastConsumer = 0;
+        int shared = isExtended ? 1 : 0; // a deferred message has the consumer sequence of the next delivery
         long sequence = 0;
         for (int at = 0; at < messages.length; at += FIELDS) {
             long step = in.read();
@@ -194,7 +258,7 @@ final class ConsumerSnapshot {
             require(messages[at + 2] > 0 && messages[at + 2] <= Integer.MAX_VALUE, "a message was never delivered");
             if (messages[at + 1] != 0) {
                 require(
-                        messages[at + 1] > lastConsumer && messages[at + 1] <= deliveredConsumer,
+                        messages[at + 1] > lastConsumer - shared && messages[at + 1] <= deliveredConsumer + shared,
                         "consumer sequences are not ascending");
                 lastConsumer = messages[at + 1];
             }
@@ -203,7 +267,7 @@ final class ConsumerSnapshot {
             lastDeliveryNanos = in.readLong();
             lastAckNanos = in.readLong();
         }
-        require(!in.hasMore(), "it has too many bytes");
+        require(in.hasMore() == isExtended, "it has too many bytes");
     }
 
     private static void require(boolean condition, String otherwise) {

@@ -12,6 +12,10 @@ import static dev.natsbroker.broker.jetstream.store.ConsumerEffects.FLOOR;
 import static dev.natsbroker.broker.jetstream.store.ConsumerEffects.PROGRESS;
 import static dev.natsbroker.broker.jetstream.store.ConsumerEffects.START;
 
+import java.util.UUID;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The progress of a consumer: which messages are delivered, acknowledged and pending. Owned by the stream's lane.
  *
@@ -29,6 +33,8 @@ public final class ConsumerState implements DurableState {
     private long skipUntil;
     private long lastDeliveryNanos;
     private long lastAckNanos;
+    private @Nullable DeadLetterState deadLetters;
+    private @Nullable IntConsumer onSettled;
 
     /** The consumer sequence of the last delivery, 0 if there was none. */
     public long deliveredConsumer() {
@@ -74,6 +80,56 @@ public final class ConsumerState implements DurableState {
     /** The delivered messages that are pending or exhausted. */
     public PendingMessages pending() {
         return pending;
+    }
+
+    /** Whether it may hold what release 0.2.0 cannot read. */
+    public boolean isExtended() {
+        return deadLetters != null;
+    }
+
+    /** Makes it {@linkplain #isExtended extended} for good, and returns the state of its dead letters. */
+    public DeadLetterState extended() {
+        if (deadLetters == null) {
+            effects.record(ConsumerEffects.EXTENDED, 0);
+        }
+        return applyExtended();
+    }
+
+    private DeadLetterState applyExtended() {
+        if (deadLetters == null) {
+            deadLetters = new DeadLetterState(pending, effects);
+        }
+        return deadLetters;
+    }
+
+    /** Sets who is told of each entry that is about to stop being pending, other than by {@link #start}. */
+    public void onSettled(@Nullable IntConsumer listener) {
+        onSettled = listener;
+    }
+
+    /** Records that a new or redriven message is delivered later; returns its entry. */
+    public int defer(long sequence) {
+        extended();
+        effects.record(ConsumerEffects.DEFERRED, sequence);
+        return applyDeferred(sequence);
+    }
+
+    /** Records the delivery of a deferred message. */
+    public void release(int entry, long time) {
+        effects.time(time);
+        effects.record(ConsumerEffects.RELEASED, pending.sequence(entry));
+        applyReleased(entry, time);
+    }
+
+    /** Records that a new message was redriven for another consumer, so that this one does not deliver it. */
+    public void exclude(long sequence) {
+        extended().applyExcluded(sequence, deliveredStream);
+        effects.record(ConsumerEffects.EXCLUDED, sequence);
+    }
+
+    /** See {@link #exclude}. */
+    public boolean isExcluded(long sequence) {
+        return deadLetters != null && deadLetters.isExcluded(sequence);
     }
 
     /** Starts or restarts at a stream sequence. */
@@ -139,7 +195,7 @@ public final class ConsumerState implements DurableState {
      */
     public void exhaust(int entry) {
         effects.record(EXHAUSTED, pending.sequence(entry));
-        pending.exhaust(entry);
+        applyExhausted(entry);
     }
 
     /**
@@ -219,9 +275,16 @@ public final class ConsumerState implements DurableState {
             case AGAIN -> applyAgain(pendingEntryOf(sequence), time);
             case ConsumerEffects.DELAYED -> pending.delay(pendingEntryOf(sequence), in.readLong());
             case PROGRESS -> pending.progress(pendingEntryOf(sequence), time);
-            case EXHAUSTED -> pending.exhaust(pendingEntryOf(sequence));
+            case EXHAUSTED -> applyExhausted(pendingEntryOf(sequence));
             case FLOOR -> applyFloor(sequence);
             case CEILING -> applyCeiling(sequence);
+            case ConsumerEffects.EXTENDED -> applyExtended();
+            case ConsumerEffects.DEFERRED -> applyDeferred(sequence);
+            case ConsumerEffects.RELEASED -> applyReleased(pendingEntryOf(sequence), time);
+            case ConsumerEffects.DEAD -> applyExtended().applyDead(pendingEntryOf(sequence), failureOf(in));
+            case ConsumerEffects.RECEIPT ->
+                applyExtended().applyReceipt(new UUID(in.readLong(), in.readLong()), sequence == 1);
+            case ConsumerEffects.EXCLUDED -> applyExtended().applyExcluded(sequence, deliveredStream);
             default -> throw new IllegalArgumentException("Unknown effect " + kind);
         }
     }
@@ -251,6 +314,9 @@ public final class ConsumerState implements DurableState {
 
     private void applyStart(long firstSequence, long skipListEnd) {
         pending.clear();
+        if (deadLetters != null) {
+            deadLetters.failures().clear();
+        }
         deliveredConsumer = 0;
         deliveredStream = Math.max(0, firstSequence - 1);
         floorConsumer = 0;
@@ -276,6 +342,44 @@ public final class ConsumerState implements DurableState {
         }
     }
 
+    private static DeadLetterState.Failure failureOf(Varints.Reader in) {
+        return new DeadLetterState.Failure(in.readText(), in.readText(), in.readText());
+    }
+
+    private int applyDeferred(long sequence) {
+        boolean isNew = pending.find(sequence) == PendingMessages.NONE; // a snapshot has added its entries
+        int entry = isNew ? pending.add(sequence, deliveredConsumer + 1, 0, 1) : pendingEntryOf(sequence);
+        pending.hold(entry, PendingMessages.DEFERRED);
+        deliveredStream = Math.max(deliveredStream, sequence);
+        floorStream = Math.min(floorStream, sequence - 1);
+        return entry;
+    }
+
+    private void applyReleased(int entry, long time) {
+        deliveredConsumer++;
+        lastDeliveryNanos = time;
+        pending.progress(entry, time);
+    }
+
+    private void applyExhausted(int entry) {
+        settle(entry);
+        pending.exhaust(entry);
+    }
+
+    private void remove(int entry) {
+        settle(entry);
+        pending.remove(entry);
+    }
+
+    private void settle(int entry) {
+        if (deadLetters != null && pending.isDead(entry)) {
+            deadLetters.failures().remove(pending.sequence(entry));
+        }
+        if (onSettled != null && pending.isPending(entry)) {
+            onSettled.accept(entry);
+        }
+    }
+
     private void applyAgain(int entry, long time) {
         deliveredConsumer++;
         lastDeliveryNanos = time;
@@ -285,7 +389,7 @@ public final class ConsumerState implements DurableState {
     private void applyAcked(int entry) {
         boolean wasFirst = entry == pending.first();
         boolean followsExhausted = pending.exhaustedCount() > 0 && pending.consumerSequence(entry) > floorConsumer + 1;
-        pending.remove(entry);
+        remove(entry);
         // As in nats-server, the floor passes exhausted messages only when nothing is pending.
         boolean moves =
                 pending.pendingCount() == 0 ? wasFirst || pending.exhaustedCount() == 0 : wasFirst && !followsExhausted;
@@ -310,7 +414,7 @@ public final class ConsumerState implements DurableState {
         for (int entry = pending.first();
                 entry != PendingMessages.NONE && pending.sequence(entry) <= sequence;
                 entry = pending.first()) {
-            pending.remove(entry);
+            remove(entry);
         }
         removeExhausted(sequence);
         floorConsumer = Math.max(floorConsumer, Math.min(consumerSequence, deliveredConsumer));
@@ -321,7 +425,7 @@ public final class ConsumerState implements DurableState {
         for (int entry = pending.first();
                 entry != PendingMessages.NONE && pending.sequence(entry) < firstSequence;
                 entry = pending.first()) {
-            pending.remove(entry);
+            remove(entry);
         }
         removeExhausted(firstSequence - 1);
         deliveredStream = Math.max(deliveredStream, firstSequence - 1);
@@ -332,7 +436,7 @@ public final class ConsumerState implements DurableState {
     private void applyCeiling(long lastSequence) {
         for (int entry = pending.limit() - 1; entry >= 0; entry--) {
             if (entry < pending.limit() && pending.isUsed(entry) && pending.sequence(entry) > lastSequence) {
-                pending.remove(entry);
+                remove(entry);
             }
         }
         deliveredStream = Math.min(deliveredStream, lastSequence);
@@ -351,7 +455,7 @@ public final class ConsumerState implements DurableState {
                     && pending.isUsed(entry)
                     && !pending.isPending(entry)
                     && pending.sequence(entry) <= upToSequence) {
-                pending.remove(entry);
+                remove(entry);
             }
         }
     }
@@ -380,5 +484,7 @@ public final class ConsumerState implements DurableState {
         }
         effects.clear();
         read.fill(pending);
+        deadLetters = null;
+        apply(read.extension, 0, read.extension.length);
     }
 }

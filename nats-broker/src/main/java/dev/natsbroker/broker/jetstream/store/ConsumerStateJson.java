@@ -4,6 +4,7 @@ import dev.natsbroker.broker.json.GoJsonReader;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 import dev.natsbroker.broker.json.JsonWritable;
+import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
 import tools.jackson.core.JsonGenerator;
@@ -40,6 +41,11 @@ public final class ConsumerStateJson implements JsonWritable {
                             JsonType.mapOf(JsonType.UINT64, "uint64"),
                             state -> state.redelivered,
                             (state, value) -> state.redelivered = value)
+                    .optional(
+                            "broker_state",
+                            JsonType.TEXT,
+                            state -> state.extended,
+                            (state, value) -> state.extended = value)
                     .build();
 
     static {
@@ -51,6 +57,9 @@ public final class ConsumerStateJson implements JsonWritable {
     private Map<String, Pending> pending = new TreeMap<>();
     private Map<String, Long> redelivered = new TreeMap<>();
 
+    /** The snapshot of an extended state in Base64, which replaces the other fields. */
+    private String extended = "";
+
     /** Creates the state of a consumer that has not started. */
     public ConsumerStateJson() {}
 
@@ -60,12 +69,31 @@ public final class ConsumerStateJson implements JsonWritable {
 
     /** Captures a consumer's current state. Called on its lane. */
     public static ConsumerStateJson of(ConsumerState state) {
+        // A server that knows no deferred messages continues at the ack floor, and so loses none of them.
+        ConsumerStateJson json = state.pending().deferredCount() > 0
+                ? at(state.floorConsumer(), state.floorStream(), state.floorConsumer(), state.floorStream())
+                : withPending(state);
+        if (state.isExtended()) {
+            json.extended = Base64.getEncoder().encodeToString(state.snapshot());
+        }
+        return json;
+    }
+
+    /** See {@link ConsumerState#isExtended}. */
+    public boolean isExtended() {
+        return !extended.isEmpty();
+    }
+
+    private static ConsumerStateJson withPending(ConsumerState state) {
         ConsumerStateJson json =
                 at(state.deliveredConsumer(), state.deliveredStream(), state.floorConsumer(), state.floorStream());
         PendingMessages messages = state.pending();
+        long consumerSequence = 0;
         for (int entry = messages.first(); entry != PendingMessages.NONE; entry = messages.next(entry)) {
             String sequence = Long.toUnsignedString(messages.sequence(entry));
-            json.pending.put(sequence, new Pending(messages.consumerSequence(entry), messages.time(entry)));
+            // Messages that were deferred may share one.
+            consumerSequence = Math.max(consumerSequence + 1, messages.consumerSequence(entry));
+            json.pending.put(sequence, new Pending(consumerSequence, messages.time(entry)));
             if (messages.deliveries(entry) > 1) {
                 json.redelivered.put(sequence, messages.deliveries(entry) - 1L);
             }
@@ -111,7 +139,7 @@ public final class ConsumerStateJson implements JsonWritable {
      */
     public ConsumerState toState() {
         ConsumerState state = new ConsumerState();
-        state.restore(snapshot());
+        state.restore(isExtended() ? Base64.getDecoder().decode(extended) : snapshot());
         return state;
     }
 

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store;
 
 import java.util.Arrays;
+import java.util.Comparator;
 
 /**
  * The delivered messages that a consumer still tracks: unacknowledged ones ("pending"), and those that have reached {@code max_deliver}
@@ -12,7 +13,7 @@ import java.util.Arrays;
  * <ul>
  *   <li>the <em>wait list</em> for its delivery count, ordered by delivery time: the head times out next;
  *   <li>the FIFO <em>queue</em> of messages to be redelivered;
- *   <li>no list: it is delayed until {@link #due}.
+ *   <li>no list: it is delayed until {@link #due}, {@linkplain #isDeferred deferred} or {@linkplain #isDead dead}.
  * </ul>
  */
 public final class PendingMessages {
@@ -22,6 +23,8 @@ public final class PendingMessages {
     private static final int FIRST_CAPACITY = 16;
     private static final int QUEUE = 0;
     private static final int NOWHERE = -1;
+    static final int DEFERRED = -2;
+    static final int DEAD = -3;
     /** A table that has grown beyond this shrinks once it is empty. */
     private static final int KEPT_CAPACITY_MAX = 1 << 16;
 
@@ -48,6 +51,7 @@ public final class PendingMessages {
     private int pending;
     private int redelivered;
     private int queued;
+    private int deferred;
     private int orderHead = NONE;
     private int orderTail = NONE;
 
@@ -75,7 +79,27 @@ public final class PendingMessages {
         slots = NO_INTS;
     }
 
-    /** The number of pending messages. */
+    /** The number of deferred messages. */
+    public int deferredCount() {
+        return deferred;
+    }
+
+    /** Whether it waits for its first delivery, although the consumer has passed it. Its consumer sequence is a lower bound. */
+    public boolean isDeferred(int entry) {
+        return places[entry] == DEFERRED;
+    }
+
+    /** Whether it waits for its dead letter to be stored. */
+    public boolean isDead(int entry) {
+        return places[entry] == DEAD;
+    }
+
+    /** Whether it is pending, and neither deferred nor dead. */
+    public boolean awaitsAck(int entry) {
+        return isPending(entry) && places[entry] >= NOWHERE;
+    }
+
+    /** The number of pending messages, including deferred and dead ones. */
     public int pendingCount() {
         return pending;
     }
@@ -207,22 +231,10 @@ public final class PendingMessages {
         Arrays.fill(tails, NONE);
         heads[QUEUE] = queueHead;
         tails[QUEUE] = queueTail;
-        sortByTime(waiting, found);
-        for (int i = 0; i < found; i++) {
-            places[waiting[i]] = NOWHERE;
-            place(waiting[i], waitListOf(waiting[i]));
-        }
-    }
-
-    private void sortByTime(int[] entries, int count) {
-        Integer[] boxed = new Integer[count];
-        for (int i = 0; i < count; i++) {
-            boxed[i] = entries[i];
-        }
-        Arrays.sort(boxed, (a, b) -> Long.compare(times[a], times[b]));
-        for (int i = 0; i < count; i++) {
-            entries[i] = boxed[i];
-        }
+        Arrays.stream(waiting, 0, found)
+                .boxed()
+                .sorted(Comparator.comparingLong(this::time))
+                .forEach(entry -> place(entry, waitListOf(entry)));
     }
 
     /** Puts a pending message at the end of the queue, unless it is in the queue. */
@@ -287,6 +299,12 @@ public final class PendingMessages {
         }
     }
 
+    void hold(int entry, int deferredOrDead) {
+        delay(entry, 0);
+        places[entry] = deferredOrDead;
+        deferred += deferredOrDead == DEFERRED ? 1 : 0;
+    }
+
     void delay(int entry, long due) {
         displace(entry);
         dues[entry] = due;
@@ -341,6 +359,7 @@ public final class PendingMessages {
         pending = 0;
         redelivered = 0;
         queued = 0;
+        deferred = 0;
         orderHead = NONE;
         orderTail = NONE;
         Arrays.fill(heads, NONE);
@@ -351,20 +370,24 @@ public final class PendingMessages {
         return Math.min(deliveries[entry], heads.length - 1);
     }
 
+    /** Only a redriven message is not the last one. It takes its successor's consumer sequence, so that these never fall. */
     private void linkOrder(int entry) {
-        orderPrevious[entry] = orderTail;
-        orderNext[entry] = NONE;
-        if (orderTail == NONE) {
-            orderHead = entry;
-        } else {
-            orderNext[orderTail] = entry;
+        int before = orderTail;
+        int successor = NONE;
+        while (before != NONE && sequences[before] > sequences[entry]) {
+            consumerSequences[entry] = consumerSequences[before];
+            successor = before;
+            before = orderPrevious[before];
         }
-        orderTail = entry;
+        join(before, entry);
+        join(entry, successor);
     }
 
     private void unlinkOrder(int entry) {
-        int before = orderPrevious[entry];
-        int successor = orderNext[entry];
+        join(orderPrevious[entry], orderNext[entry]);
+    }
+
+    private void join(int before, int successor) {
         if (before == NONE) {
             orderHead = successor;
         } else {
@@ -393,7 +416,9 @@ public final class PendingMessages {
 
     private void displace(int entry) {
         int list = places[entry];
-        if (list == NOWHERE) {
+        if (list <= NOWHERE) {
+            deferred -= list == DEFERRED ? 1 : 0;
+            places[entry] = NOWHERE;
             return;
         }
         int before = placePrevious[entry];

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.store;
 
+import java.nio.charset.StandardCharsets;
+
 /** Variable-length integers: 7 bits per byte, low bits first, with the high bit set in all bytes but the last. */
 public final class Varints {
     /** The maximum length of a varint in bytes. */
@@ -78,6 +80,16 @@ public final class Varints {
                 }
             }
             throw new IllegalArgumentException("A number is too large at " + at);
+        }
+
+        /** Reads a length and as many bytes of UTF-8. */
+        String readText() {
+            long length = read();
+            if (length > left()) {
+                throw new IllegalArgumentException("Ends in the middle of a text");
+            }
+            at += (int) length;
+            return new String(bytes, at - (int) length, (int) length, StandardCharsets.UTF_8);
         }
 
         /** Reads a big-endian long. */

@@ -14,6 +14,7 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamListeners;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.subject.SubjectTransform;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,6 +87,27 @@ final class Ingest implements Intake {
         }
         long sequence = store(message, verdict == PublishChecks.Verdict.STORE);
         if (sequence > 0) {
+            acknowledge(sequence, message);
+        }
+        return sequence;
+    }
+
+    long storeAtomically(IncomingMessage message, LongConsumer related) {
+        if (checks.check(message) != PublishChecks.Verdict.STORE) {
+            return 0;
+        }
+        long sequence;
+        store.beginGroup();
+        try {
+            sequence = append(message, true);
+            if (sequence > 0) {
+                related.accept(sequence);
+            }
+        } finally {
+            store.endGroup();
+        }
+        if (sequence > 0) {
+            applyEffects(sequence, message, true);
             acknowledge(sequence, message);
         }
         return sequence;

@@ -29,6 +29,7 @@ import dev.natsbroker.broker.jetstream.stream.schedule.ScheduledMessages;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -211,6 +212,11 @@ public final class Stream {
     /** Writes messages into the stream. */
     public Intake ingest() {
         return ingest;
+    }
+
+    /** Checks and stores a message, so that it survives a crash only with what {@code related} logs. Returns its sequence, 0 if it is rejected. */
+    public long storeAtomically(IncomingMessage message, LongConsumer related) {
+        return ingest.storeAtomically(message, related);
     }
 
     /** Writes what a migration copies; fails unless the stream has the {@link MigrationMark}. */

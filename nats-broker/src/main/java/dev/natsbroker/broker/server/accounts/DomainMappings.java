@@ -41,5 +41,6 @@ public final class DomainMappings {
         String prefix = "$JS." + domain + ".API.";
         OF_API.forEach(subject -> prefixedAndPlain.accept(prefix + subject, API + subject));
         OF_BUCKETS.forEach(subject -> prefixedAndPlain.accept(prefix + subject, subject));
+        prefixedAndPlain.accept("$BROKER." + domain + ".API.REDRIVE.>", "$BROKER.API.REDRIVE.>");
     }
 }

@@ -204,7 +204,11 @@ public final class JetStreamService implements JetStreamView, Service {
                 setup.server().name(),
                 CompatibleVersion.TEXT);
         return control.ask(() -> {
-                    JetStreamApi api = new JetStreamApi(context, publishers::of, node);
+                    JetStreamApi api = new JetStreamApi(
+                            context,
+                            publishers::of,
+                            node,
+                            sender -> ClientRights.of(sender, server.view().clients()));
                     control.atBatchEnd(publishers::flush);
                     return api;
                 })

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -182,7 +183,11 @@ record ClusterClient(ReplicatedCluster cluster, Connection connection) {
         String to = ok("STREAM.RESTORE." + stream, "{'config':%s,'state':%s}".formatted(backup.config, backup.state))
                 .path("deliver_subject")
                 .asString();
-        connection.request(to, backup.archive.toByteArray(), Await.LIMIT);
+        byte[] archive = backup.archive.toByteArray();
+        int chunk = (int) connection.getMaxPayload();
+        for (int at = 0; at < archive.length; at += chunk) {
+            connection.request(to, Arrays.copyOfRange(archive, at, Math.min(archive.length, at + chunk)), Await.LIMIT);
+        }
         connection.request(to, null, Await.LIMIT);
     }
 

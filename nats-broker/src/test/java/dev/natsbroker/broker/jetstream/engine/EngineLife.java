@@ -8,6 +8,7 @@ import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.api.ApiContext;
 import dev.natsbroker.broker.jetstream.api.JetStreamApi;
+import dev.natsbroker.broker.jetstream.cluster.PublishRights;
 import dev.natsbroker.broker.jetstream.engine.disk.StorageParts;
 import dev.natsbroker.broker.jetstream.engine.disk.UnreadableStream;
 import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedDisks;
@@ -16,6 +17,7 @@ import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.LogSource;
 import dev.natsbroker.broker.jetstream.journal.SteppedSync;
 import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.lane.Lane;
@@ -225,7 +227,9 @@ final class EngineLife implements AutoCloseable {
                             setup.options(),
                             "server",
                             "2.15.1"),
-                    ofControl::of);
+                    ofControl::of,
+                    null,
+                    sender -> PublishRights.ALL);
             control.atBatchEnd(ofControl::flush);
             return made;
         }));
@@ -297,6 +301,7 @@ final class EngineLife implements AutoCloseable {
             message.reply(bytes(reply), 0, bytes(reply).length);
         }
         message.body(bytes(headers), bytes(payload));
+        message.view().origin(payload.contains(Extensions.DEAD_LETTER) ? KeyedWorkModel.clientOf(ACCOUNT) : null);
         clientRouter.publish(message.view(), clientRouter.cacheOf(account), MessageSource.SYSTEM);
         clientRouter.batch().flush();
         served().snapshot().stream()

@@ -99,7 +99,10 @@ class ModelJsonTest {
                 true,
                 5,
                 created,
-                List.of(new PriorityGroupState("g", "", GoTime.ZERO)));
+                List.of(new PriorityGroupState("g", "", GoTime.ZERO)),
+                0,
+                0,
+                "");
 
         assertThat(json(info))
                 .isEqualTo(

@@ -82,12 +82,17 @@ final class ClusterSimulation {
         deleteAll();
         ledgers.forEach(ledger -> ledger.debtors()
                 .forEach(server -> world.faults.add(server + " has dropped a direct get of " + ledger.kind)));
+        assertNoFaults();
+        assertThat(groups.keySet()).filteredOn(name -> name.endsWith("meta")).hasSize(1);
+        return ledgers.stream().mapToInt(Ledger::acknowledged).sum();
+    }
+
+    /** Reports of the damage that the simulation has done are no faults. */
+    void assertNoFaults() {
         assertThat(world.faults)
                 .filteredOn(fault -> !hasBadDisk || !fault.startsWith(FRAGILE) || fault.contains("no replica has"))
                 .filteredOn(fault -> !damagesAll || !fault.contains("is damaged and is repaired"))
                 .isEmpty();
-        assertThat(groups.keySet()).filteredOn(name -> name.endsWith("meta")).hasSize(1);
-        return ledgers.stream().mapToInt(Ledger::acknowledged).sum();
     }
 
     int followerAnswers() {
@@ -228,7 +233,7 @@ final class ClusterSimulation {
     }
 
     /** At once, or in the middle of what it writes next. */
-    private void crash(SimulatedServer server) {
+    void crash(SimulatedServer server) {
         if (server.isAlive()) {
             world.tell("crash " + server.name);
             boolean isPowerCut = world.random.nextBoolean();

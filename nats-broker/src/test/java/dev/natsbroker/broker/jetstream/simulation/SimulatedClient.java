@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
+import dev.natsbroker.broker.jetstream.engine.KeyedWorkModel;
+import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
@@ -73,7 +75,12 @@ final class SimulatedClient {
             reached = members.isEmpty() ? members : List.of(world.any(members));
         }
         OutboundMessage request = request(subject, headers, body, answers);
-        reached.forEach(server -> server.publish(request));
+        // Only the client's own server knows its permissions.
+        SimulatedServer own = body.contains(Extensions.DEAD_LETTER) ? world.any(reached) : null;
+        for (SimulatedServer server : reached) {
+            request.view().origin(server == own ? KeyedWorkModel.clientOf(server.account.name()) : null);
+            server.publish(request);
+        }
     }
 
     /** Sends a direct get to one server. */

@@ -12,6 +12,7 @@ import dev.natsbroker.broker.jetstream.api.JetStreamApi;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.ClusterParts;
+import dev.natsbroker.broker.jetstream.cluster.PublishRights;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamInterceptor;
 import dev.natsbroker.broker.jetstream.engine.LaneFactory;
@@ -47,6 +48,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +110,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     private ClusterNode node;
     private JetStream engine;
     private boolean isKilled;
+    private boolean isReceiving;
 
     SimulatedServer(World world, String name, SimulatedDisk disk) {
         this.world = world;
@@ -174,11 +177,13 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
             RouterPublishers publishers = new RouterPublishers(router(2));
             ApiContext context =
                     new ApiContext(control, intake, this, new Nuid(world.random)::next, this, options, name, "2.15.1");
-            new JetStreamApi(context, publishers::of, node)
+            new JetStreamApi(context, publishers::of, node, sender -> PublishRights.ALL)
                     .serve(account, engine.enable(account, world.accountLimits).join());
             control.atBatchEnd(publishers::flush);
             node.start();
         });
+        route("dead.>");
+        route("_INBOX.>");
         MessageSink replies = (message, subscription, batch) -> {
             if (isAlive()) {
                 client.accept(message);
@@ -187,6 +192,42 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         };
         account.interest()
                 .add(new Subscription(replies, "_R.>".getBytes(StandardCharsets.UTF_8), null, new byte[] {'1'}));
+    }
+
+    /** Forwards what this server publishes on {@code filter} to the others, as a route does. */
+    private void route(String filter) {
+        MessageSink route = (message, subscription, batch) -> {
+            if (!isReceiving) {
+                world.servers.values().stream()
+                        .filter(other -> other != this && world.connects(this, other))
+                        .forEach(other -> other.receiveSoon(copyOf(message)));
+            }
+            return true;
+        };
+        account.interest()
+                .add(new Subscription(route, filter.getBytes(StandardCharsets.UTF_8), null, new byte[] {'2'}));
+    }
+
+    private void receiveSoon(OutboundMessage message) {
+        world.at(world.soon(5), () -> {
+            if (isAlive()) {
+                isReceiving = true;
+                publish(message);
+                isReceiving = false;
+            }
+        });
+    }
+
+    private static OutboundMessage copyOf(Message message) {
+        byte[] bytes = message.buffer();
+        int body = message.bodyOffset();
+        int payload = body + message.headersLength();
+        return new OutboundMessage()
+                .to(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())
+                .reply(bytes, message.replyOffset(), message.replyLength())
+                .body(
+                        Arrays.copyOfRange(bytes, body, payload),
+                        Arrays.copyOfRange(bytes, payload, body + message.bodyLength()));
     }
 
     private StorageParts storage() {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -238,8 +239,8 @@ class ConsumerStateTest {
             assertThat(describe(state)).isEqualTo(before);
         }
         byte[] other = good.clone();
-        other[3] = 3;
-        assertThatThrownBy(() -> state.restore(other)).hasMessageContaining("unknown version 3");
+        other[3] = 5;
+        assertThatThrownBy(() -> state.restore(other)).hasMessageContaining("unknown version 5");
     }
 
     @Test
@@ -299,5 +300,28 @@ class ConsumerStateTest {
         return "delivered " + state.deliveredConsumer() + "/" + state.deliveredStream() + " floor "
                 + state.floorConsumer() + "/" + state.floorStream() + " skip " + state.skipUntil() + " pending "
                 + pending.pendingCount() + " redelivered " + pending.redeliveredCount() + " " + entries;
+    }
+
+    @Test
+    void shouldKeepDeferredMessagesAndDeadLettersInSnapshotsAndBackups() {
+        ConsumerState state = new ConsumerState();
+        state.deliver(2, 10, true);
+        assertThat(state.snapshot()[3]).as("the version of release 0.2.0").isOne();
+        state.defer(3);
+        state.defer(1);
+        state.extended().fail(state.pending().find(2), new DeadLetterState.Failure("id", "cause", "message"));
+        state.extended().receipt(new UUID(-1, 2), true);
+        state.exclude(9);
+
+        ConsumerState moved = new ConsumerState();
+        moved.restore(state.transferSnapshot());
+        byte[] backup = GoJson.streamed(ConsumerStateJson.of(moved));
+        ConsumerState restored = ConsumerStateJson.read(backup).toState();
+
+        assertThat(GoJson.tree(backup).at("/delivered/stream_seq").asInt()).isZero();
+        assertThat(restored.pending().deferredCount()).isEqualTo(2);
+        assertThat(restored.extended().failures()).isEqualTo(state.extended().failures());
+        assertThat(restored.extended().isRedriven(new UUID(-1, 2))).isTrue();
+        assertThat(restored.isExcluded(9)).isTrue();
     }
 }

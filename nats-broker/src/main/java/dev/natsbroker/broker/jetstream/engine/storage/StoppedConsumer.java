@@ -35,7 +35,7 @@ public record StoppedConsumer(ConsumerDefinition definition, ConsumerState state
                 config,
                 new SequenceInfo(state.deliveredConsumer(), state.deliveredStream(), timeOf(state.lastDeliveryNanos())),
                 new SequenceInfo(state.floorConsumer(), state.floorStream(), timeOf(state.lastAckNanos())),
-                state.pending().pendingCount(),
+                state.pending().pendingCount() - state.pending().deferredCount(),
                 config.maxDeliver() == 1 ? 0 : state.pending().redeliveredCount(),
                 0,
                 0,
@@ -44,7 +44,10 @@ public record StoppedConsumer(ConsumerDefinition definition, ConsumerState state
                 pauseNanos > 0,
                 pauseNanos,
                 now,
-                List.of());
+                List.of(),
+                state.pending().deferredCount(),
+                state.isExtended() ? state.extended().failures().size() : 0,
+                "");
     }
 
     private static @Nullable Instant timeOf(long epochNanos) {

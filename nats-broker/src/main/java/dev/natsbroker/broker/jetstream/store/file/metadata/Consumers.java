@@ -80,6 +80,11 @@ public final class Consumers {
             return health.rejectsChanges();
         }
 
+        @Override
+        public boolean allowsExtendedState() {
+            return context.log().allowsConsumerPacks();
+        }
+
         public int id() {
             return id;
         }

@@ -1,0 +1,173 @@
+package dev.natsbroker.broker.jetstream.api;
+
+import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
+import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
+import dev.natsbroker.broker.jetstream.cluster.PublishRights;
+import dev.natsbroker.broker.jetstream.engine.MigrationStep;
+import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
+import dev.natsbroker.broker.jetstream.meta.ServerRecord;
+import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
+import dev.natsbroker.broker.jetstream.rules.Extensions;
+import dev.natsbroker.broker.message.MessageSender;
+import dev.natsbroker.broker.subject.Subjects;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits requests that turn on dead letters or order by key. The server publishes dead letters with nobody's permissions, so those of the
+ * requester are checked here; a requester who is not a known client of the account has none. Owned by the control lane.
+ */
+final class ExtensionGuard {
+    private static final CompletableFuture<Void> ADMITTED = CompletableFuture.completedFuture(null);
+
+    private final StreamAdmin admin;
+    private final @Nullable ClusterNode node;
+    private final Function<MessageSender, PublishRights> clients;
+
+    ExtensionGuard(StreamAdmin admin, @Nullable ClusterNode node, Function<MessageSender, PublishRights> clients) {
+        this.admin = admin;
+        this.node = node;
+        this.clients = clients;
+    }
+
+    /** A request has arrived, whichever server handles it. */
+    void arrived(ApiRequest request) {
+        ClusterMember member = member();
+        if (member != null && request.origin() != null && mayNeedRights(request)) {
+            member.rights().keep(keyOf(request), localRights(request));
+        }
+    }
+
+    private static boolean mayNeedRights(ApiRequest request) {
+        return request.name().startsWith("STREAM.RESTORE.")
+                ? request.header(MigrationStep.HEADER) == null
+                : new String(request.body(), StandardCharsets.ISO_8859_1).contains(Extensions.DEAD_LETTER);
+    }
+
+    /** Completes on the control lane; at once if the client is connected to this server. */
+    CompletableFuture<PublishRights> rightsOf(ApiRequest request) {
+        ClusterMember member = member();
+        if (member != null && request.origin() == null) {
+            return member.rights().find(keyOf(request));
+        }
+        if (member != null) {
+            member.rights().forget(keyOf(request));
+        }
+        return CompletableFuture.completedFuture(localRights(request));
+    }
+
+    private PublishRights localRights(ApiRequest request) {
+        MessageSender origin = request.origin();
+        return origin != null && origin.account().equals(request.served().name())
+                ? clients.apply(origin)
+                : PublishRights.NONE;
+    }
+
+    CompletableFuture<Void> admit(ApiRequest request, StreamConfig stream) {
+        return admit(request, stream, () -> rightsOf(request));
+    }
+
+    CompletableFuture<Void> admit(
+            ApiRequest request, StreamConfig stream, Supplier<CompletableFuture<PublishRights>> rights) {
+        Extensions.check(stream);
+        return admitSubjects(request, stream, DeadLetterRules.filterOf(stream.metadata(), stream.name(), ""), rights);
+    }
+
+    /** A consumer that takes the default of its stream needs no permission: whoever set the default had it. */
+    CompletableFuture<Void> admit(ApiRequest request, StreamConfig stream, ConsumerConfig consumer) {
+        if (Extensions.areUsedBy(consumer)) {
+            requireUpgraded();
+        }
+        String name = consumer.isDurable() ? consumer.durableName() : consumer.name();
+        return admitSubjects(
+                request,
+                stream,
+                DeadLetterRules.filterOf(consumer.metadata(), stream.name(), name),
+                () -> rightsOf(request));
+    }
+
+    CompletableFuture<Void> admitArchived(
+            ApiRequest request,
+            StreamConfig stream,
+            Map<String, ConsumerArchive> consumers,
+            CompletableFuture<PublishRights> rights) {
+        List<CompletableFuture<Void>> checks = new ArrayList<>();
+        consumers.forEach((name, archive) -> {
+            if (Extensions.areUsedBy(archive.config()) || archive.state().isExtended()) {
+                requireUpgraded();
+                checks.add(admitSubjects(
+                        request,
+                        stream,
+                        DeadLetterRules.filterOf(archive.config().metadata(), stream.name(), name),
+                        () -> rights));
+            }
+        });
+        return CompletableFuture.allOf(checks.toArray(CompletableFuture[]::new));
+    }
+
+    private CompletableFuture<Void> admitSubjects(
+            ApiRequest request,
+            StreamConfig stream,
+            @Nullable String filter,
+            Supplier<CompletableFuture<PublishRights>> rights) {
+        if (filter == null) {
+            return ADMITTED;
+        }
+        requireUpgraded();
+        DeadLetterRules.requireNoLoop(
+                filter, stream, admin.streams(request.account()).all());
+        return rights.get().thenAccept(known -> {
+            if (!known.cover(filter)) {
+                throw Extensions.rejection(
+                        Extensions.DEAD_LETTER,
+                        "needs the permission to publish to " + Subjects.quote(filter)
+                                + ", as a client of this account on one of its JetStream servers");
+            }
+        });
+    }
+
+    private void requireUpgraded() {
+        ClusterMember member = member();
+        if (member == null) {
+            return;
+        }
+        for (ServerRecord server : member.meta().catalog().servers().values()) {
+            LivePeers peers = member.meta().livePeers();
+            boolean isOld = peers.isOnline(server.name())
+                    ? peers.copiesFilesOnly(server.name())
+                    : !server.profile().importsStores();
+            if (isOld && !server.removed()) {
+                throw JetStreamError.STREAM_GENERAL_ERROR.toException("server " + server.name()
+                        + " runs release 0.2.0: upgrade it before you use dead letters or order by key");
+            }
+        }
+    }
+
+    private @Nullable ClusterMember member() {
+        return node == null ? null : node.member();
+    }
+
+    private static String keyOf(ApiRequest request) {
+        try {
+            return RequestReports.keyOf(request)
+                    + ' '
+                    + HexFormat.of()
+                            .formatHex(MessageDigest.getInstance("SHA-256").digest(request.body()));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every JVM has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package dev.natsbroker.broker.jetstream.consumer;
+
+import dev.natsbroker.broker.message.Message;
+import java.util.function.Function;
+
+/** Receives what clients send to a consumer: acks, pull requests and flow control replies. Owned by the lane. */
+final class ConsumerInbound {
+    private final ConsumerContext context;
+    private final StatusMessages statuses;
+    private final PullRequests requests;
+    private final PushDelivery push;
+    private final FlowControl flowControl;
+    private final Runnable schedule;
+    private final AckTracker acks;
+    private boolean hasAcks;
+
+    /** @param acks creates the tracker, given the receiver of the pull requests that come with acks */
+    ConsumerInbound(
+            ConsumerContext context,
+            StatusMessages statuses,
+            PullRequests requests,
+            PushDelivery push,
+            FlowControl flowControl,
+            Runnable schedule,
+            Function<AckTracker.NextTaker, AckTracker> acks) {
+        this.context = context;
+        this.statuses = statuses;
+        this.requests = requests;
+        this.push = push;
+        this.flowControl = flowControl;
+        this.schedule = schedule;
+        this.acks = acks.apply(this::requestNext);
+    }
+
+    AckTracker acks() {
+        return acks;
+    }
+
+    /** Whether acks have arrived since the last call. */
+    boolean takeHasAcks() {
+        boolean had = hasAcks;
+        hasAcks = false;
+        return had;
+    }
+
+    /** Processes an ack whose subject names this consumer. */
+    void receiveAck(Message message) {
+        if (context.isOpen && context.hasAckSubjects() && !context.consumerStore.hasFailed()) {
+            acks.take(message);
+            hasAcks = true;
+            schedule.run();
+        }
+    }
+
+    void receiveNext(Message message) {
+        int headers = message.headersLength();
+        if (headers > 0 && message.hasReply() && !NextRequest.isApiLevelMet(message)) {
+            statuses.send(message.buffer(), message.replyOffset(), message.replyLength(), "412 Required Api Level");
+            return;
+        }
+        requestNext(
+                message.buffer(),
+                message.bodyOffset() + headers,
+                message.bodyLength() - headers,
+                message.buffer(),
+                message.replyOffset(),
+                message.replyLength());
+    }
+
+    private void requestNext(byte[] bytes, int offset, int length, byte[] buffer, int replyOffset, int replyLength) {
+        if (context.isOpen
+                && replyLength > 0
+                && requests.take(bytes, offset, length, buffer, replyOffset, replyLength)) {
+            schedule.run();
+        }
+    }
+
+    void receiveFlowControl(Message message) {
+        if (context.isOpen && push.answered(message)) {
+            if (flowControl.acknowledges()) {
+                long sequence = FlowControl.lastStream(message);
+                long consumerSequence = Math.max(0, FlowControl.lastConsumer(message));
+                if (sequence > context.state.floorStream() && consumerSequence > context.state.floorConsumer()) {
+                    acks.acknowledgeAll(sequence, consumerSequence);
+                }
+            }
+            schedule.run();
+        }
+    }
+}

@@ -1,0 +1,249 @@
+package dev.natsbroker.broker.jetstream.consumer;
+
+import dev.natsbroker.broker.jetstream.store.DeadLetterState;
+import dev.natsbroker.broker.jetstream.store.PendingMessages;
+import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.subject.Subjects;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Moves failed messages to their dead letter subject. The failure is made durable first, with a message id; the dead letter is then published
+ * until a stream acknowledges it; only then is the original acknowledged. A later leader repeats the same id. Owned by the lane.
+ */
+final class DeadLetterWriter {
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    // No more is published while this much is unanswered.
+    private static final int WINDOW = 256;
+    private static final int WINDOW_BYTES = 4 << 20;
+
+    private record Held(long sequence, DeadLetterState.Failure failure) {}
+
+    private record Attempt(Held held, UUID digest) {}
+
+    private final ConsumerContext context;
+    private final PendingMessages pending;
+    private final Runnable schedule;
+    private final ResettableTimer retry;
+    private final StoredMessage message = new StoredMessage();
+    private final List<Held> unlogged = new ArrayList<>();
+    private final Queue<Held> due = new ArrayDeque<>();
+
+    /** The published dead letters without an acknowledgement, by their reply subjects. */
+    private final Map<String, Attempt> attempts = new LinkedHashMap<>();
+
+    /** Those of them that were published since the last retry. */
+    private final Map<String, Attempt> window = new LinkedHashMap<>();
+
+    private final String inbox;
+    private @Nullable Subscription replies;
+    private @Nullable String subject;
+
+    private long windowBytes;
+    private String error = "";
+
+    DeadLetterWriter(ConsumerContext context, Runnable schedule) {
+        this.context = context;
+        this.pending = context.state.pending();
+        this.schedule = schedule;
+        this.retry = new ResettableTimer(context.timers, context.clock, this::retry);
+        this.inbox = "_INBOX." + context.nuid.next() + '.';
+        failures().forEach((sequence, failure) -> unlogged.add(new Held(sequence, failure)));
+    }
+
+    private Map<Long, DeadLetterState.Failure> failures() {
+        return context.state.extended().failures();
+    }
+
+    /** Without a subject, held messages stay in their stream like those that have reached {@code max_deliver}. */
+    void configured() {
+        subject = context.deadLetterSubject();
+        if (subject == null) {
+            List.copyOf(failures().keySet()).forEach(sequence -> context.state.exhaust(pending.find(sequence)));
+        }
+    }
+
+    int heldCount() {
+        return failures().size();
+    }
+
+    String error() {
+        return heldCount() == 0 ? "" : error;
+    }
+
+    /** Takes a failed message; returns false if the consumer writes no dead letters. */
+    boolean take(int entry, TermReason reason) {
+        if (subject == null) {
+            return false;
+        }
+        var failure = new DeadLetterState.Failure(context.nuid.next(), reason.cause(), reason.message());
+        context.state.extended().fail(entry, failure);
+        unlogged.add(new Held(pending.sequence(entry), failure));
+        return true;
+    }
+
+    /** Called when all changes so far are logged. */
+    void logged() {
+        if (!unlogged.isEmpty()) {
+            List<Held> batch = List.copyOf(unlogged);
+            unlogged.clear();
+            context.whenDurable(() -> {
+                due.addAll(batch);
+                schedule.run();
+            });
+        }
+    }
+
+    /** Publishes the dead letters that are due. */
+    void publish() {
+        String target = subject;
+        if (target == null || due.isEmpty() || !context.host.claimLease(schedule)) {
+            return;
+        }
+        if (replies == null) {
+            replies = context.host.subscribe(inbox + '>', null, this::answered);
+        }
+        if (window.isEmpty()) {
+            windowBytes = 0;
+            retry.resetIn(RETRY_NANOS);
+        }
+        while (!due.isEmpty() && window.size() < WINDOW && windowBytes < WINDOW_BYTES) {
+            Held held = due.remove();
+            if (isCurrent(held)) {
+                publish(held, target);
+            }
+        }
+    }
+
+    private void publish(Held held, String target) {
+        boolean exists = context.store.read(held.sequence, message);
+        int entry = pending.find(held.sequence);
+        if (entry == PendingMessages.NONE) {
+            return; // it was damaged, and the read has removed it
+        }
+        if (!exists) {
+            context.state.ack(entry);
+            schedule.run();
+        } else if (DeadLetter.copyOf(message).hasPassed(context.streamName, context.name)) {
+            context.warn("leaves message " + held.sequence + " in its stream: it is the consumer's own dead letter, so "
+                    + target + " forms a loop");
+            context.state.exhaust(entry);
+            schedule.run();
+        } else {
+            send(
+                    held,
+                    DeadLetter.of(message, context.streamName, context.name, pending.deliveries(entry), held.failure),
+                    target);
+        }
+    }
+
+    private void send(Held held, DeadLetter letter, String target) {
+        String reply = inbox
+                + held.sequence
+                + '.'
+                + Integer.toHexString(held.failure.id().hashCode());
+        Attempt attempt = new Attempt(held, letter.digest());
+        attempts.put(reply, attempt);
+        window.put(reply, attempt);
+        windowBytes += letter.headers().length + letter.payload().length;
+        OutboundMessage out = context.host.outbound();
+        out.to(target.getBytes(StandardCharsets.UTF_8))
+                .reply(AsciiBuffer.of(reply), 0, reply.length())
+                .body(letter.headers(), letter.payload());
+        if (context.host.publisher().publish(out) == 0) {
+            failed("no stream captures " + target);
+        }
+    }
+
+    private boolean isCurrent(Held held) {
+        return held.failure.equals(failures().get(held.sequence));
+    }
+
+    private void answered(Message answer) {
+        String reply =
+                new String(answer.buffer(), answer.subjectOffset(), answer.subjectLength(), StandardCharsets.UTF_8);
+        Attempt attempt = attempts.get(reply);
+        if (attempt == null || context.consumerStore.hasFailed() || !isStored(answer)) {
+            return;
+        }
+        attempts.remove(reply);
+        window.remove(reply);
+        error = attempts.isEmpty() ? "" : error;
+        context.state
+                .extended()
+                .receipt(attempt.digest, context.state.extended().isRedriven(attempt.digest));
+        if (isCurrent(attempt.held)) {
+            acknowledge(attempt.held.sequence);
+        }
+        schedule.run();
+    }
+
+    /** A crash must neither leave the original in a work queue, nor remove it without the receipt. */
+    private void acknowledge(long sequence) {
+        context.state.ack(pending.find(sequence));
+        context.state.ackedAt(context.clock.epochNanos());
+        context.stream.store().beginGroup();
+        try {
+            context.state.log(context.consumerStore);
+            context.done(sequence);
+        } finally {
+            context.stream.store().endGroup();
+        }
+    }
+
+    private boolean isStored(Message answer) {
+        int body = answer.bodyOffset();
+        try {
+            JsonNode ack = GoJson.tree(
+                    Arrays.copyOfRange(answer.buffer(), body + answer.headersLength(), body + answer.bodyLength()));
+            if (ack.has("error")) {
+                failed(subject + " is rejected: " + ack.at("/error/description").asString(""));
+                return false;
+            }
+            return ack.path("stream").isString() && ack.path("seq").asLong(0) > 0;
+        } catch (JacksonException e) {
+            return false; // the reply of a subscriber that is no stream
+        }
+    }
+
+    private void retry() {
+        attempts.values().removeIf(attempt -> !isCurrent(attempt.held));
+        if (error.isEmpty() && !attempts.isEmpty()) {
+            failed("no stream has acknowledged " + subject + " yet");
+        }
+        window.values().forEach(attempt -> due.add(attempt.held));
+        window.clear();
+        schedule.run();
+    }
+
+    private void failed(String reason) {
+        if (error.isEmpty()) {
+            context.warn("holds dead letters: " + Subjects.quote(reason));
+        }
+        error = reason;
+    }
+
+    void stop() {
+        retry.cancel();
+        attempts.clear();
+        if (replies != null) {
+            context.host.unsubscribe(replies);
+        }
+    }
+}

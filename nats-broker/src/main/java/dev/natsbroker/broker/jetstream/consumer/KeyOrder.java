@@ -1,0 +1,258 @@
+package dev.natsbroker.broker.jetstream.consumer;
+
+import static dev.natsbroker.broker.jetstream.store.PendingMessages.NONE;
+
+import dev.natsbroker.broker.jetstream.rules.SubjectLimitRules;
+import dev.natsbroker.broker.jetstream.store.PendingMessages;
+import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import io.netty.util.collection.LongObjectHashMap;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the unacknowledged messages of each key, and decides which deferred message is delivered next. Everything here is derived from the
+ * pending messages and their subjects. Owned by the lane.
+ *
+ * <p>A key is freed only when the ack is durable. Otherwise a crash could bring a message back after its successor was delivered.
+ */
+final class KeyOrder {
+    /** A key with pending messages; reused. */
+    private static final class Key {
+        long hash;
+        long limit;
+
+        /** Its messages that are ready, unacknowledged, or acknowledged but not durably. */
+        int active;
+
+        /** The head of the circular list of its waiting messages. */
+        final Node waiting = new Node();
+    }
+
+    /** A pending message; reused with its entry. It is linked to itself unless it waits. */
+    private static final class Node {
+        @Nullable
+        Key key;
+
+        long sequence;
+        Node previous = this;
+        Node next = this;
+
+        boolean isLinked() {
+            return next != this;
+        }
+
+        void linkBefore(Node other) {
+            previous = other.previous;
+            next = other;
+            previous.next = this;
+            other.previous = this;
+        }
+
+        void unlink() {
+            previous.next = next;
+            next.previous = previous;
+            previous = this;
+            next = this;
+        }
+    }
+
+    private final ConsumerContext context;
+    private final PendingMessages pending;
+    private final ConsumerAdvisories advisories;
+    private final Runnable onFreed;
+    private final LongObjectHashMap<Key> keys = new LongObjectHashMap<>();
+    private final Deque<Key> spare = new ArrayDeque<>();
+    private final Deque<Key> settled = new ArrayDeque<>();
+    private final List<Node> nodes = new ArrayList<>();
+    private final DueTimes ready = new DueTimes();
+    private final StoredMessage stored = new StoredMessage();
+    private SubjectKey[] rules = {};
+    private int unlogged;
+    private boolean isLimitReported;
+
+    // The key of the message that was looked at last; a limit of 0 if it has none.
+    private long hash;
+    private long limit;
+
+    KeyOrder(ConsumerContext context, ConsumerAdvisories advisories, Runnable onFreed) {
+        this.context = context;
+        this.pending = context.state.pending();
+        this.advisories = advisories;
+        this.onFreed = onFreed;
+    }
+
+    /** Derives everything again, after a start, an update or a reset. */
+    void rebuild() {
+        context.state.onSettled(null);
+        rules = SubjectLimitRules.inForce(context.config()).stream()
+                .map(SubjectKey::new)
+                .toArray(SubjectKey[]::new);
+        clear();
+        for (int entry = pending.first(); entry != NONE; entry = pending.next(entry)) {
+            if (!pending.isDeferred(entry) && context.store.readSubject(pending.sequence(entry), stored)) {
+                lookAt(stored);
+                delivered(entry);
+            }
+        }
+        int next;
+        for (int entry = pending.first(); entry != NONE; entry = next) {
+            next = pending.next(entry);
+            if (pending.isDeferred(entry)) {
+                enqueueIfWanted(entry);
+            }
+        }
+        context.state.onSettled(rules.length == 0 ? null : this::settle);
+    }
+
+    private void clear() {
+        keys.clear();
+        nodes.clear();
+        ready.clear();
+        for (Key key : settled) {
+            key.active = 0;
+            key.waiting.unlink();
+            keys.put(key.hash, key);
+        }
+        settled.forEach(key -> key.active++);
+    }
+
+    /** Queues a deferred message, or drops it if the consumer's filter no longer matches it. */
+    void enqueueIfWanted(int entry) {
+        if (context.store.readSubject(pending.sequence(entry), stored)
+                && context.filter().matches(stored.buffer(), stored.subjectOffset(), stored.subjectLength())) {
+            lookAt(stored);
+            enqueue(entry);
+        } else {
+            context.state.ack(entry);
+        }
+    }
+
+    /** Whether the key of a new message is below its limit. {@link #delivered} and {@link #defer} refer to this message. */
+    boolean admits(StoredMessage message) {
+        lookAt(message);
+        Key key = limit == 0 ? null : keys.get(hash);
+        return key == null || key.active < limit;
+    }
+
+    private void lookAt(StoredMessage message) {
+        limit = 0;
+        for (SubjectKey rule : rules) {
+            if (rule.matches(message)) {
+                hash = rule.hashOf(message);
+                limit = rule.limit;
+                return;
+            }
+        }
+    }
+
+    void delivered(int entry) {
+        if (limit > 0) {
+            attach(entry).active++;
+        }
+    }
+
+    /** Defers the message; returns false if too many are deferred. */
+    boolean defer(long sequence) {
+        if (!isFull()) {
+            enqueue(context.state.defer(sequence));
+            return true;
+        }
+        if (!isLimitReported) {
+            isLimitReported = true;
+            advisories.deferredLimitReached(pending.deferredCount());
+        }
+        return false;
+    }
+
+    boolean isFull() {
+        return context.maxAckPending() > 0 && pending.deferredCount() >= context.maxAckPending();
+    }
+
+    private void enqueue(int entry) {
+        if (limit == 0) {
+            ready.add(0, pending.sequence(entry));
+        } else {
+            Key key = attach(entry);
+            nodeOf(entry).linkBefore(key.waiting);
+            promote(key);
+        }
+    }
+
+    private Key attach(int entry) {
+        Key key = keys.get(hash);
+        if (key == null) {
+            key = spare.isEmpty() ? new Key() : spare.pop();
+            key.hash = hash;
+            keys.put(hash, key);
+        }
+        key.limit = limit;
+        Node node = nodeOf(entry);
+        node.key = key;
+        node.sequence = pending.sequence(entry);
+        return key;
+    }
+
+    private Node nodeOf(int entry) {
+        while (nodes.size() <= entry) {
+            nodes.add(new Node());
+        }
+        return nodes.get(entry);
+    }
+
+    private void promote(Key key) {
+        while (key.active < key.limit && key.waiting.isLinked()) {
+            Node first = key.waiting.next;
+            first.unlink();
+            key.active++;
+            ready.add(0, first.sequence);
+        }
+    }
+
+    /** The entry of the oldest deferred message that may be delivered, or none. */
+    int nextReady() {
+        isLimitReported = isLimitReported && pending.deferredCount() > context.maxAckPending() / 2;
+        for (; !ready.isEmpty(); ready.removeFirst()) {
+            int entry = pending.find(ready.firstSequence());
+            if (entry != NONE && pending.isDeferred(entry) && !nodeOf(entry).isLinked()) {
+                return entry;
+            }
+        }
+        return NONE;
+    }
+
+    private void settle(int entry) {
+        Node node = nodeOf(entry);
+        if (node.isLinked()) {
+            node.unlink();
+        } else if (node.key != null) {
+            settled.add(node.key);
+            unlogged++;
+        }
+        node.key = null;
+    }
+
+    /** Called when all changes so far are logged. */
+    void logged() {
+        int count = unlogged;
+        if (count > 0) {
+            unlogged = 0;
+            context.whenDurable(() -> free(count));
+        }
+    }
+
+    private void free(int count) {
+        for (int i = 0; i < count; i++) {
+            Key key = settled.remove();
+            key.active--;
+            promote(key);
+            if (key.active == 0) {
+                keys.remove(key.hash);
+                spare.push(key);
+            }
+        }
+        onFreed.run();
+    }
+}
