@@ -33,7 +33,6 @@ final class RestoreApi {
     }
 
     private CompletionStage<ApiResponse> restore(ApiRequest request) {
-
         request.requireBody();
         RestoreRequest wanted = request.read(RestoreRequest.FIELDS, new RestoreRequest());
         String name = request.token(STREAM);

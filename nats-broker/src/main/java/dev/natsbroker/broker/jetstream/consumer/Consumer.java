@@ -13,6 +13,7 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamListener;
 import dev.natsbroker.broker.message.Message;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -214,14 +215,12 @@ public final class Consumer implements StreamListener {
     /** Delivers the original of one of its dead letters again; the stream's {@code others} do not. */
     public Redrive.Outcome redrive(DeadLetter letter, Collection<Consumer> others) {
         KeyOrder order = extensions.order();
+        if (order == null) {
+            return Redrive.Outcome.UNKNOWN;
+        }
         schedule();
-        return order == null
-                ? Redrive.Outcome.UNKNOWN
-                : new Redrive(
-                                context,
-                                order,
-                                sequence -> others.forEach(other -> other.exclude(sequence, letter.subject())))
-                        .take(letter);
+        LongConsumer excludeOthers = sequence -> others.forEach(other -> other.exclude(sequence, letter.subject()));
+        return new Redrive(context, order, excludeOthers).take(letter);
     }
 
     private void exclude(long sequence, String subject) {

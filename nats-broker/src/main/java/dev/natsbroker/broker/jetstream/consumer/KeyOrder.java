@@ -19,20 +19,20 @@ import org.jspecify.annotations.Nullable;
  * <p>A key is freed only when the ack is durable. Otherwise a crash could bring a message back after its successor was delivered.
  */
 final class KeyOrder {
-    /** A key with pending messages; reused. */
-    private static final class Key {
+    /** Up to this many keys stay in the table while idle, which spares their next message an insertion and a removal. */
+    private static final int KEPT_KEYS_MAX = 16_384;
+
+    /** A key, which heads the circular list of its waiting messages; reused. */
+    private static final class Key extends Node {
         long hash;
         long limit;
 
         /** Its messages that are ready, unacknowledged, or acknowledged but not durably. */
         int active;
-
-        /** The head of the circular list of its waiting messages. */
-        final Node waiting = new Node();
     }
 
     /** A pending message; reused with its entry. It is linked to itself unless it waits. */
-    private static final class Node {
+    private static class Node {
         @Nullable
         Key key;
 
@@ -76,6 +76,7 @@ final class KeyOrder {
     // The key of the message that was looked at last; a limit of 0 if it has none.
     private long hash;
     private long limit;
+    private @Nullable Key known;
 
     KeyOrder(ConsumerContext context, ConsumerAdvisories advisories, Runnable onFreed) {
         this.context = context;
@@ -113,7 +114,7 @@ final class KeyOrder {
         ready.clear();
         for (Key key : settled) {
             key.active = 0;
-            key.waiting.unlink();
+            key.unlink();
             keys.put(key.hash, key);
         }
         settled.forEach(key -> key.active++);
@@ -133,16 +134,17 @@ final class KeyOrder {
     /** Whether the key of a new message is below its limit. {@link #delivered} and {@link #defer} refer to this message. */
     boolean admits(StoredMessage message) {
         lookAt(message);
-        Key key = limit == 0 ? null : keys.get(hash);
-        return key == null || key.active < limit;
+        return known == null || known.active < limit;
     }
 
     private void lookAt(StoredMessage message) {
         limit = 0;
+        known = null;
         for (SubjectKey rule : rules) {
             if (rule.matches(message)) {
                 hash = rule.hashOf(message);
                 limit = rule.limit;
+                known = keys.get(hash);
                 return;
             }
         }
@@ -176,13 +178,13 @@ final class KeyOrder {
             ready.add(0, pending.sequence(entry));
         } else {
             Key key = attach(entry);
-            nodeOf(entry).linkBefore(key.waiting);
+            nodeOf(entry).linkBefore(key);
             promote(key);
         }
     }
 
     private Key attach(int entry) {
-        Key key = keys.get(hash);
+        Key key = known;
         if (key == null) {
             key = spare.isEmpty() ? new Key() : spare.pop();
             key.hash = hash;
@@ -203,8 +205,8 @@ final class KeyOrder {
     }
 
     private void promote(Key key) {
-        while (key.active < key.limit && key.waiting.isLinked()) {
-            Node first = key.waiting.next;
+        while (key.active < key.limit && key.isLinked()) {
+            Node first = key.next;
             first.unlink();
             key.active++;
             ready.add(0, first.sequence);
@@ -248,11 +250,13 @@ final class KeyOrder {
             Key key = settled.remove();
             key.active--;
             promote(key);
-            if (key.active == 0) {
+            if (key.active == 0 && keys.size() > KEPT_KEYS_MAX) {
                 keys.remove(key.hash);
                 spare.push(key);
             }
         }
-        onFreed.run();
+        if (pending.deferredCount() > 0) {
+            onFreed.run();
+        }
     }
 }
