@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
 
 /**
  * The properties below {@code nats.broker} that {@link NatsBrokerProperties} has no component for. That record and its nested records are
@@ -138,12 +139,13 @@ record AdditionalProperties(
      * @param user Name of the user.
      * @param nkey Public NKey.
      * @param proxyRequired Whether the user must connect through a trusted proxy.
+     * @param limits Rate limits of the user.
      */
     record User(
             @Nullable String user,
             @Nullable String nkey,
-            @DefaultValue("false") boolean proxyRequired) {
-
+            @DefaultValue("false") boolean proxyRequired,
+            @Nullable UserLimitsProperties limits) {
         boolean is(NatsBrokerProperties.User other) {
             return Objects.equals(user, other.user()) && Objects.equals(nkey, other.nkey());
         }
@@ -155,20 +157,27 @@ record AdditionalProperties(
      * @param nkey Public NKey. Validated but ignored with a warning, because a configured account is identified by its name.
      * @param limits Connection limits of the account.
      * @param users Users of the account.
+     * @param verifiedSender Subjects on which the server names the publisher in the Nats-Request-Info header.
      */
     record Account(
             @Nullable String nkey,
             @DefaultValue AccountLimits limits,
-            @DefaultValue List<User> users) {
-        static final Account NONE = new Account(null, new AccountLimits(-1), List.of());
+            @DefaultValue List<User> users,
+            @DefaultValue List<String> verifiedSender) {
+        static final Account NONE = new Account(null, new AccountLimits(-1, -1, null), List.of(), List.of());
     }
 
     /**
      * Connection limits of an account.
      *
      * @param maxLeafnodes Maximum number of leaf node connections. No limit by default.
+     * @param msgsPerSecond Messages that all its connections together may publish per second. No limit by default.
+     * @param bytesPerSecond Headers and payload that all its connections together may publish per second. No limit by default.
      */
-    record AccountLimits(@DefaultValue("-1") int maxLeafnodes) {}
+    record AccountLimits(
+            @DefaultValue("-1") int maxLeafnodes,
+            @DefaultValue("-1") long msgsPerSecond,
+            @Nullable DataSize bytesPerSecond) {}
 
     /**
      * JetStream settings of the server.

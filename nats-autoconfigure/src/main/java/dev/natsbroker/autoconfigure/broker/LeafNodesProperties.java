@@ -89,6 +89,7 @@ public record LeafNodesProperties(
      * @param account Account that the leaf node is bound to. The default account if not set.
      * @param permissions Publish and subscribe permissions of the leaf node.
      * @param proxyRequired Whether the leaf node must connect through a trusted proxy.
+     * @param limits Rate limits of the leaf node.
      */
     public record User(
             @Nullable String user,
@@ -96,7 +97,8 @@ public record LeafNodesProperties(
             @Nullable String nkey,
             @Nullable String account,
             NatsBrokerProperties.@Nullable Permissions permissions,
-            @DefaultValue("false") boolean proxyRequired) {
+            @DefaultValue("false") boolean proxyRequired,
+            @Nullable UserLimitsProperties limits) {
 
         /** The constructor that Spring Boot binds. */
         @ConstructorBinding
@@ -110,7 +112,7 @@ public record LeafNodesProperties(
                 @Nullable String nkey,
                 @Nullable String account,
                 NatsBrokerProperties.@Nullable Permissions permissions) {
-            this(user, password, nkey, account, permissions, false);
+            this(user, password, nkey, account, permissions, false, null);
         }
 
         @Override

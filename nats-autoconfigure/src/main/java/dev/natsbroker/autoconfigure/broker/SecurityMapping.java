@@ -5,6 +5,7 @@ import dev.natsbroker.broker.config.AccountOptions;
 import dev.natsbroker.broker.config.AuthorizationOptions;
 import dev.natsbroker.broker.config.MappingOptions;
 import dev.natsbroker.broker.config.PermissionOptions;
+import dev.natsbroker.broker.config.PublishRate;
 import dev.natsbroker.broker.config.ResponseOptions;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.config.TraceOptions;
@@ -58,13 +59,14 @@ final class SecurityMapping {
         return new AccountOptions(
                 name,
                 users(path + ".users", account.users(), more.users()),
-                limits(path, account.limits(), more.limits().maxLeafnodes()),
+                limits(path, account.limits(), more.limits()),
                 mappings(path + ".mappings", account.mappings()),
                 permissions(account.defaultPermissions()),
                 JetStreamMapping.account(path + ".jetstream", account.jetstream()),
                 SharingMapping.exports(path + ".exports", account.exports()),
                 SharingMapping.imports(path + ".imports", account.imports()),
-                tracing(path + ".msg-trace", account.msgTrace()));
+                tracing(path + ".msg-trace", account.msgTrace()),
+                more.verifiedSender());
     }
 
     private static @Nullable TraceOptions tracing(String path, @Nullable MessageTraceProperties trace) {
@@ -75,7 +77,8 @@ final class SecurityMapping {
         }
     }
 
-    private static AccountLimits limits(String path, NatsBrokerProperties.AccountLimits limits, int maxLeafNodes) {
+    private static AccountLimits limits(
+            String path, NatsBrokerProperties.AccountLimits limits, AdditionalProperties.AccountLimits more) {
         DataSize maxPayload = limits.maxPayload();
         return new AccountLimits(
                 limits.maxConnections(),
@@ -83,26 +86,42 @@ final class SecurityMapping {
                 maxPayload == null || maxPayload.toBytes() == AccountLimits.UNLIMITED
                         ? AccountLimits.UNLIMITED
                         : NatsBrokerOptionsMapper.intBytes(path + ".limits.max-payload", maxPayload),
-                maxLeafNodes);
+                more.maxLeafnodes(),
+                rate(path, more.msgsPerSecond(), more.bytesPerSecond()));
+    }
+
+    private static PublishRate rate(String path, long messages, @Nullable DataSize bytes) {
+        try {
+            return new PublishRate(messages, bytes == null ? PublishRate.UNLIMITED : bytes.toBytes());
+        } catch (IllegalArgumentException e) {
+            throw problem(path + ".limits", String.valueOf(e.getMessage()));
+        }
     }
 
     private static List<UserOptions> users(
             String path, List<NatsBrokerProperties.User> users, List<AdditionalProperties.User> additional) {
-        List<AdditionalProperties.User> behindProxy = additional.stream()
-                .filter(AdditionalProperties.User::proxyRequired)
+        List<AdditionalProperties.User> restricted = additional.stream()
+                .filter(entry -> entry.proxyRequired() || entry.limits() != null)
                 .toList();
         return users.stream()
-                .map(user -> user(path, user, behindProxy.stream().anyMatch(entry -> entry.is(user))))
+                .map(user -> restricted.stream()
+                        .filter(entry -> entry.is(user))
+                        .findFirst()
+                        .map(entry -> user(path, user, entry.proxyRequired(), entry.limits()))
+                        .orElseGet(() -> user(path, user, false, null)))
                 .toList();
     }
 
-    static UserOptions user(String path, NatsBrokerProperties.User user, boolean proxyRequired) {
+    static UserOptions user(
+            String path, NatsBrokerProperties.User user, boolean proxyRequired, @Nullable UserLimitsProperties limits) {
         String name = NatsBrokerOptionsMapper.textOrNull(user.user());
         String nkey = NatsBrokerOptionsMapper.textOrNull(user.nkey());
         String password = NatsBrokerOptionsMapper.textOrNull(user.password());
         if (nkey != null && password != null) {
             throw problem(path, "user " + nkey + " has an nkey and a password; remove the password");
         }
+        PublishRate rate =
+                limits == null ? PublishRate.NONE : rate(path, limits.msgsPerSecond(), limits.bytesPerSecond());
         try {
             return new UserOptions(
                     name,
@@ -110,7 +129,8 @@ final class SecurityMapping {
                     nkey,
                     permissions(user.permissions()),
                     user.allowedConnectionTypes(),
-                    proxyRequired);
+                    proxyRequired,
+                    rate);
         } catch (IllegalArgumentException e) {
             throw problem(path, String.valueOf(e.getMessage()));
         }

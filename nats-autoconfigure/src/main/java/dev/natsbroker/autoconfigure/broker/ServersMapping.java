@@ -116,7 +116,8 @@ final class ServersMapping {
         NatsBrokerProperties.User login =
                 new NatsBrokerProperties.User(user.user(), user.password(), user.nkey(), user.permissions(), Set.of());
         return new LeafUser(
-                SecurityMapping.user("leaf-nodes.users", login, user.proxyRequired()), textOrNull(user.account()));
+                SecurityMapping.user("leaf-nodes.users", login, user.proxyRequired(), user.limits()),
+                textOrNull(user.account()));
     }
 
     private LeafRemoteOptions leafRemote(LeafNodesProperties.Remote remote, @Nullable Duration dialTimeoutOfAll) {

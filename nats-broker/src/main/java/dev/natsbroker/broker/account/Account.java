@@ -4,7 +4,10 @@ import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.TraceOptions;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.subject.MappingTable;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +25,8 @@ public final class Account {
     private final RemoteConnections elsewhere = new RemoteConnections();
     private final LeafNodeCount leafNodes = new LeafNodeCount();
     private final AccountTraffic traffic = new AccountTraffic();
+    private final RateLimiters rateLimiters = new RateLimiters();
+    private volatile @Nullable VerifiedSubjects verified;
     private volatile AccountLimits limits = AccountLimits.NONE;
     private volatile @Nullable MappingTable mappings;
     private volatile @Nullable TraceOptions tracing;
@@ -61,8 +66,37 @@ public final class Account {
 
     /** Replaces limits and mappings; publishers and new connections see them immediately. */
     public void configure(AccountLimits newLimits, @Nullable MappingTable newMappings) {
+        if (!newLimits.rate().equals(limits.rate())) {
+            rateLimiters.limitAccount(newLimits.rate());
+        }
         this.limits = newLimits;
         this.mappings = newMappings;
+    }
+
+    /** The rate limiters of the account and its users. */
+    public RateLimiters rateLimiters() {
+        return rateLimiters;
+    }
+
+    /** Replaces the filters of the subjects with a verified sender; publishers see them immediately. */
+    public void verifySenders(List<String> filters) {
+        verified = filters.isEmpty() ? null : new VerifiedSubjects(filters);
+    }
+
+    /** Whether any subject has a verified sender. Then only servers write the {@link SenderHeader}, on all subjects of the account. */
+    public boolean verifiesSenders() {
+        return verified != null;
+    }
+
+    /** Whether the routing subject of {@code message} has a verified sender. */
+    public boolean verifiesSenderOf(Message message) {
+        VerifiedSubjects subjects = verified;
+        return subjects != null && subjects.match(message);
+    }
+
+    /** A message whose {@link SenderHeader} cannot be trusted, as it may enter this account. */
+    public Message withoutClaimedSender(Message message) {
+        return verifiesSenders() ? SenderHeader.removeFrom(message) : message;
     }
 
     /** The trace destination for messages with a sampled {@code traceparent}, or null. */

@@ -10,7 +10,8 @@ import dev.natsbroker.broker.subject.SubjectPairing;
 public record ShadowSink(Subscription receiver, StreamImport imported) implements MessageSink {
 
     @Override
-    public boolean deliver(Message message, Subscription shadow, DeliveryBatch batch) {
+    public boolean deliver(Message exported, Subscription shadow, DeliveryBatch batch) {
+        Message message = imported.admit(exported);
         if (message
                 .isShownAsAnother()) { // a message delivered by a consumer keeps the subject that it was stored under
             return receiver.sink().deliver(message, receiver, batch);

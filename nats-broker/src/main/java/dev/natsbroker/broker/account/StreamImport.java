@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.account;
 
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.subject.SubjectPairing;
 
 /**
@@ -7,7 +8,12 @@ import dev.natsbroker.broker.subject.SubjectPairing;
  *
  * @param exporter the account that its messages are published in
  * @param subjects pairs the subjects of the exporting and the importing account
- * @param importer the name of the account that receives them
+ * @param importer the account that receives them
  * @param allowsTrace whether traces show the receivers in the importing account
  */
-public record StreamImport(Account exporter, SubjectPairing subjects, String importer, boolean allowsTrace) {}
+public record StreamImport(Account exporter, SubjectPairing subjects, Account importer, boolean allowsTrace) {
+    /** The message as the importer gets it: only an exporter that verifies senders keeps its clients from naming one. */
+    public Message admit(Message message) {
+        return exporter.verifiesSenders() ? message : importer.withoutClaimedSender(message);
+    }
+}

@@ -54,7 +54,8 @@ public final class ConfiguredAuthenticator implements Authenticator {
         if (openAccount != null) {
             return ClaimedUser.withoutProof(
                     credentials,
-                    UserIdentity.of(credentials.displayName(), openAccount, null, UserLimits.NONE, LoginProof.NONE));
+                    UserIdentity.of(null, openAccount, null, UserLimits.NONE, LoginProof.NONE)
+                            .named(credentials.displayName()));
         }
         ConfiguredUser anonymous = policy.noAuthUser();
         if (anonymous != null && anonymous.isNkey() && credentials.isAnonymous()) {

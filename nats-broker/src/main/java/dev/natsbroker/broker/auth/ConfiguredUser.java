@@ -29,7 +29,7 @@ record ConfiguredUser(String name, UserIdentity identity, Password password, Set
                         options.identity(),
                         account,
                         granted == null ? null : permissions(granted, options),
-                        UserLimits.NONE,
+                        UserLimits.NONE.withRate(options.rate()),
                         proof)
                 .requiringProxy(options.proxyRequired());
         return new ConfiguredUser(options.identity(), identity, password, options.connectionTypes());

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.link.LinkHandler;
 import dev.natsbroker.broker.link.Liveness;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.OutboundLink;
+import dev.natsbroker.broker.link.Throttle;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.TracedConnection;
@@ -43,6 +44,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     private final InterestBudget interestBudget;
     private final PeerLimits limits;
     private final Inbound inbound;
+    private final Throttle throttle;
     private final PeerDecoder decoder;
     private final DecoderState decoderState = new DecoderState();
     private final Liveness liveness;
@@ -88,6 +90,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         this.inbound = new Inbound(link, this);
         this.decoder = host.decoderOf(loop);
         this.liveness = new Liveness(this, host.clock(), loop.timers());
+        this.throttle = new Throttle(this, host.clock());
         this.start = Moment.now(host.clock());
         this.lastReadNanos = host.clock().nanoTime();
         this.session = sessions.make(this);
@@ -212,6 +215,11 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
         return inbound;
     }
 
+    /** The rate limits of the connection. */
+    public Throttle throttle() {
+        return throttle;
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext channel, Object received) {
         lastReadNanos = host.clock().nanoTime();
@@ -219,8 +227,8 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     }
 
     @Override
-    public int decode(byte[] bytes, int length, boolean hasMore) {
-        return decoder.decode(session, decoderState, bytes, 0, length, hasMore);
+    public int decode(byte[] bytes, int from, int to, boolean hasMore) {
+        return decoder.decode(session, decoderState, bytes, from, to, hasMore);
     }
 
     @Override
@@ -277,6 +285,19 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
     }
 
     @Override
+    public boolean wasThrottled() {
+        return throttle.takeWasPaused();
+    }
+
+    @Override
+    public void pingTimerFired() {
+        if (throttle.isPaused()) { // the PINGs of the other server are unread too, and it would close the connection
+            send(ControlLines.PONG);
+            flush();
+        }
+    }
+
+    @Override
     public void sendPing() {
         send(ControlLines.PING);
         flush();
@@ -312,6 +333,7 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     @Override
     protected void onClose(CloseReason reason) {
+        throttle.close();
         host.log().info(label() + kind + " connection closed: " + reason.text());
         loop.timers().cancel(handshakeTimer);
         liveness.stop();
@@ -402,7 +424,8 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
                 subscriptionCount,
                 subscriptions,
                 tls,
-                compression.text());
+                compression.text(),
+                throttle.status());
     }
 
     /** Describes the connection for message traces; {@code peer} is the other server's INFO, if it has arrived. Any thread. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.cluster;
 
+import dev.natsbroker.broker.link.Throttle;
 import dev.natsbroker.broker.link.TlsInfo;
 import java.time.Instant;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param subscriptions the subscriptions, if requested
  * @param tls the negotiated TLS parameters; null without TLS
  * @param compression the level of this server's output, {@code off} or {@code not supported}
+ * @param throttle its waits for rate limits
  */
 public record PeerFigures(
         long id,
@@ -31,4 +33,5 @@ public record PeerFigures(
         int subscriptionCount,
         List<PeerSubscription> subscriptions,
         @Nullable TlsInfo tls,
-        String compression) {}
+        String compression,
+        Throttle.Status throttle) {}

@@ -17,6 +17,9 @@ import tools.jackson.databind.node.ObjectNode;
  * Immutable.
  */
 public final class PeerHandshake {
+    /** The INFO field of a server that implements {@code verified_sender}; any other passes on what its clients claim. */
+    public static final String VERIFIES_SENDERS = "verifies_senders";
+
     /** The lowest protocol level that supports message tracing. */
     private static final int TRACING_LEVEL = 3;
 

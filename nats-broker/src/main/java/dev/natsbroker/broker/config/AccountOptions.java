@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param exports the streams and services that it exports to other accounts
  * @param imports the streams and services that it imports from other accounts
  * @param tracing the trace destination for messages with a sampled {@code traceparent}; null for none
+ * @param verifiedSender filters of the subjects on which the server names the publisher in the header {@code Nats-Request-Info}
  */
 public record AccountOptions(
         String name,
@@ -25,7 +27,8 @@ public record AccountOptions(
         @Nullable JetStreamAccountOptions jetStream,
         List<ExportOptions> exports,
         List<ImportOptions> imports,
-        @Nullable TraceOptions tracing) {
+        @Nullable TraceOptions tracing,
+        List<String> verifiedSender) {
 
     /** Copies the lists. */
     public AccountOptions {
@@ -36,6 +39,27 @@ public record AccountOptions(
         mappings = List.copyOf(mappings);
         exports = List.copyOf(exports);
         imports = List.copyOf(imports);
+        verifiedSender = List.copyOf(verifiedSender);
+        for (String filter : verifiedSender) {
+            if (!Subjects.isValid(filter)) {
+                throw new IllegalArgumentException("verified_sender has the invalid subject " + Subjects.quote(filter)
+                        + "; use a filter such as orders.>");
+            }
+        }
+    }
+
+    /** Creates an account that verifies no senders. */
+    public AccountOptions(
+            String name,
+            List<UserOptions> users,
+            AccountLimits limits,
+            List<MappingOptions> mappings,
+            @Nullable PermissionOptions defaultPermissions,
+            @Nullable JetStreamAccountOptions jetStream,
+            List<ExportOptions> exports,
+            List<ImportOptions> imports,
+            @Nullable TraceOptions tracing) {
+        this(name, users, limits, mappings, defaultPermissions, jetStream, exports, imports, tracing, List.of());
     }
 
     /** Creates an account that traces only messages that specify a trace destination. */
@@ -70,47 +94,117 @@ public record AccountOptions(
     /** Returns a copy with the given users. */
     public AccountOptions withUsers(List<UserOptions> newUsers) {
         return new AccountOptions(
-                name, newUsers, limits, mappings, defaultPermissions, jetStream, exports, imports, tracing);
+                name,
+                newUsers,
+                limits,
+                mappings,
+                defaultPermissions,
+                jetStream,
+                exports,
+                imports,
+                tracing,
+                verifiedSender);
     }
 
     /** Returns a copy with the given limits. */
     public AccountOptions withLimits(AccountLimits newLimits) {
         return new AccountOptions(
-                name, users, newLimits, mappings, defaultPermissions, jetStream, exports, imports, tracing);
+                name,
+                users,
+                newLimits,
+                mappings,
+                defaultPermissions,
+                jetStream,
+                exports,
+                imports,
+                tracing,
+                verifiedSender);
     }
 
     /** Returns a copy with the given mappings. */
     public AccountOptions withMappings(List<MappingOptions> newMappings) {
         return new AccountOptions(
-                name, users, limits, newMappings, defaultPermissions, jetStream, exports, imports, tracing);
+                name,
+                users,
+                limits,
+                newMappings,
+                defaultPermissions,
+                jetStream,
+                exports,
+                imports,
+                tracing,
+                verifiedSender);
     }
 
     /** Returns a copy with the given default permissions. */
     public AccountOptions withDefaultPermissions(@Nullable PermissionOptions newPermissions) {
-        return new AccountOptions(name, users, limits, mappings, newPermissions, jetStream, exports, imports, tracing);
+        return new AccountOptions(
+                name, users, limits, mappings, newPermissions, jetStream, exports, imports, tracing, verifiedSender);
     }
 
     /** Returns a copy with the given JetStream limits; null disables JetStream for the account. */
     public AccountOptions withJetStream(@Nullable JetStreamAccountOptions newJetStream) {
         return new AccountOptions(
-                name, users, limits, mappings, defaultPermissions, newJetStream, exports, imports, tracing);
+                name,
+                users,
+                limits,
+                mappings,
+                defaultPermissions,
+                newJetStream,
+                exports,
+                imports,
+                tracing,
+                verifiedSender);
     }
 
     /** Returns a copy with the given exports. */
     public AccountOptions withExports(ExportOptions... newExports) {
         return new AccountOptions(
-                name, users, limits, mappings, defaultPermissions, jetStream, List.of(newExports), imports, tracing);
+                name,
+                users,
+                limits,
+                mappings,
+                defaultPermissions,
+                jetStream,
+                List.of(newExports),
+                imports,
+                tracing,
+                verifiedSender);
     }
 
     /** Returns a copy with the given imports. */
     public AccountOptions withImports(ImportOptions... newImports) {
         return new AccountOptions(
-                name, users, limits, mappings, defaultPermissions, jetStream, exports, List.of(newImports), tracing);
+                name,
+                users,
+                limits,
+                mappings,
+                defaultPermissions,
+                jetStream,
+                exports,
+                List.of(newImports),
+                tracing,
+                verifiedSender);
     }
 
     /** Returns a copy with the given trace destination; null for none. */
     public AccountOptions withTracing(@Nullable TraceOptions newTracing) {
         return new AccountOptions(
-                name, users, limits, mappings, defaultPermissions, jetStream, exports, imports, newTracing);
+                name,
+                users,
+                limits,
+                mappings,
+                defaultPermissions,
+                jetStream,
+                exports,
+                imports,
+                newTracing,
+                verifiedSender);
+    }
+
+    /** Returns a copy that verifies the sender on the subjects that match these filters. */
+    public AccountOptions withVerifiedSender(List<String> filters) {
+        return new AccountOptions(
+                name, users, limits, mappings, defaultPermissions, jetStream, exports, imports, tracing, filters);
     }
 }

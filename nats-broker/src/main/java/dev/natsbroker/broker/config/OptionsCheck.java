@@ -33,6 +33,7 @@ final class OptionsCheck {
         new SharingCheck(options.accounts()).requireValid();
         requireNoAuthUser(options, options.authorization().noAuthUser());
         systemAccount();
+        verifiedSender();
         jetStream();
         new DomainCheck(options).requireValid();
         tls(options.tls());
@@ -42,6 +43,17 @@ final class OptionsCheck {
         new WebSocketCheck(options).requireValid();
         tls(options.webSocket().tls());
         knownUrls();
+    }
+
+    private void verifiedSender() {
+        String name = options.effectiveSystemAccount();
+        AccountOptions system = name == null ? null : options.accounts().get(name);
+        // The tag in a system account's JWT is ignored instead: a pushed JWT must not make the options invalid.
+        if (system != null
+                && !system.verifiedSender().isEmpty()
+                && !options.authorization().operator().isEnabled()) {
+            throw new ConfigException("verified_sender is not supported in the system account " + name + ": remove it");
+        }
     }
 
     /** Only routes and gateways have URLs to compare a certificate with. */

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param permissions the user's permissions; null for the default permissions
  * @param connectionTypes kinds of connections the user may use; empty for all
  * @param proxyRequired whether the user must connect through a trusted proxy
+ * @param rate how fast all its connections together may publish
  */
 public record UserOptions(
         @Nullable String user,
@@ -22,7 +23,8 @@ public record UserOptions(
         @Nullable String nkey,
         @Nullable PermissionOptions permissions,
         Set<ConnectionType> connectionTypes,
-        boolean proxyRequired) {
+        boolean proxyRequired,
+        PublishRate rate) {
 
     /** Checks that the user has either a name or an NKey. */
     public UserOptions {
@@ -33,6 +35,17 @@ public record UserOptions(
         EnumSet<ConnectionType> types = EnumSet.noneOf(ConnectionType.class);
         types.addAll(connectionTypes);
         connectionTypes = Collections.unmodifiableSet(types);
+    }
+
+    /** Creates a user without a rate limit. */
+    public UserOptions(
+            @Nullable String user,
+            @Nullable String password,
+            @Nullable String nkey,
+            @Nullable PermissionOptions permissions,
+            Set<ConnectionType> connectionTypes,
+            boolean proxyRequired) {
+        this(user, password, nkey, permissions, connectionTypes, proxyRequired, PublishRate.NONE);
     }
 
     /** Creates a user that does not require a proxy. */
@@ -67,7 +80,12 @@ public record UserOptions(
 
     /** Returns a copy with the given permissions. */
     public UserOptions withPermissions(@Nullable PermissionOptions newPermissions) {
-        return new UserOptions(user, password, nkey, newPermissions, connectionTypes, proxyRequired);
+        return new UserOptions(user, password, nkey, newPermissions, connectionTypes, proxyRequired, rate);
+    }
+
+    /** Returns a copy with the given rate limit. */
+    public UserOptions withRate(PublishRate newRate) {
+        return new UserOptions(user, password, nkey, permissions, connectionTypes, proxyRequired, newRate);
     }
 
     /** Omits the password. */

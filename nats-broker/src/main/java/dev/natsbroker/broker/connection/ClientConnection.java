@@ -8,6 +8,7 @@ import dev.natsbroker.broker.link.Liveness;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.Staging;
+import dev.natsbroker.broker.link.Throttle;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
@@ -38,6 +39,7 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
     private final ClientSession session;
     private final ClientReader reader;
     private final Inbound inbound;
+    private final Throttle throttle;
     private final ClientLabel label;
     private final Moment start;
     private volatile @Nullable TlsInfo tls;
@@ -59,6 +61,7 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         this.web = web;
         this.tls = web == null ? null : web.tls();
         this.label = new ClientLabel(remoteAddress, id, web);
+        this.throttle = new Throttle(this, clients.clock());
         this.start = Moment.now(clients.clock());
         this.session = new ClientSession(this, clients, loop);
         this.reader = new ClientReader(this, clients.decoderOf(loop));
@@ -153,6 +156,11 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         return inbound;
     }
 
+    /** The rate limits of the connection. */
+    public Throttle throttle() {
+        return throttle;
+    }
+
     /** Counts a stall of this client by slow receivers, if it is long enough to report. */
     void countStall(long nanos) {
         if (nanos >= OutboundLink.LONG_STALL_NANOS) {
@@ -234,6 +242,11 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
     }
 
     @Override
+    public boolean wasThrottled() {
+        return throttle.takeWasPaused();
+    }
+
+    @Override
     public void sendPing() {
         session.sendPing();
         flush();
@@ -249,6 +262,7 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
 
     @Override
     protected void onClose(CloseReason reason) {
+        throttle.close();
         clients.debug(this, "Client connection closed: " + reason.text());
         session.countPublished();
         clients.close(this, reason);
@@ -374,7 +388,8 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
                         inBytes,
                         link.messages(),
                         link.messageBytes(),
-                        stalls),
+                        stalls,
+                        throttle.status()),
                 withSubscriptions);
     }
 }

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.ConnectOptions;
@@ -64,6 +65,17 @@ final class ClientPublisher implements MessageSender {
         }
     }
 
+    /** Keeps a copy of a message that exceeds a rate limit until its turn has come. */
+    void publishAfterPause(Message message) {
+        Message copy = new OutboundMessage()
+                .addressedLike(message)
+                .openBody(message.headersLength(), message.bodyLength() - message.headersLength())
+                .put(message.buffer(), message.bodyOffset(), message.bodyLength())
+                .close()
+                .view();
+        connection.throttle().defer(() -> publish(copy));
+    }
+
     private void publishTraced(Message message, MatchCache matchCache) {
         Tracing tracing = loop.router().tracing();
         Trace trace =
@@ -105,6 +117,24 @@ final class ClientPublisher implements MessageSender {
         if (goesOn && !isAllowed(message, trace)) {
             return;
         }
+        if (goesOn && matchCache.account().verifiesSenders()) {
+            routeWithSender(message, matchCache, trace);
+        } else {
+            route(message, goesOn, matchCache, trace);
+        }
+    }
+
+    private void routeWithSender(Message message, MatchCache matchCache, @Nullable Trace trace) {
+        Message verified = login.sender().applyTo(message, loop.router());
+        // Another server would close its connection to this one for an oversized message.
+        if (verified.bodyLength() > connection.settings().maxPayload()) {
+            connection.session().fail(ProtocolError.MAX_PAYLOAD);
+        } else {
+            route(verified, true, matchCache, trace);
+        }
+    }
+
+    private void route(Message message, boolean goesOn, MatchCache matchCache, @Nullable Trace trace) {
         connection.session().acknowledge();
         ResponseWatcher watcher = matchCache.account().responseWatcher();
         if (watcher != null && goesOn) {
@@ -187,6 +217,16 @@ final class ClientPublisher implements MessageSender {
         if (inbox != null) {
             ClientMessages.appendNoResponders(connection.staged(), request, inbox.sid());
         }
+    }
+
+    @Override
+    public boolean canPause() {
+        return loop.isCurrent();
+    }
+
+    @Override
+    public void pause(long nanos) {
+        connection.throttle().pause(nanos);
     }
 
     @Override

@@ -17,9 +17,9 @@ final class ClientReader implements Inbound.Reader {
     }
 
     @Override
-    public int decode(byte[] bytes, int length, boolean hasMore) {
+    public int decode(byte[] bytes, int from, int to, boolean hasMore) {
         ClientSession session = connection.session();
-        int used = decoder.decode(session, state, bytes, 0, length, hasMore);
+        int used = decoder.decode(session, state, bytes, from, to, hasMore);
         session.endOfRead();
         return used;
     }

@@ -124,7 +124,10 @@ final class ClientSession implements ClientOperations {
 
     @Override
     public boolean isDecoding() {
-        return !connection.isClosing() && !login.isDeciding() && !awaitingOthers;
+        return !connection.isClosing()
+                && !login.isDeciding()
+                && !awaitingOthers
+                && !connection.throttle().isPaused();
     }
 
     // ---- operations ----
@@ -195,7 +198,11 @@ final class ClientSession implements ClientOperations {
         publishedInRead++;
         bytesInRead += message.bodyLength();
         trace.published(message);
-        publisher.publish(message);
+        if (connection.throttle().admit(message.bodyLength())) {
+            publisher.publish(message);
+        } else {
+            publisher.publishAfterPause(message);
+        }
     }
 
     @Override

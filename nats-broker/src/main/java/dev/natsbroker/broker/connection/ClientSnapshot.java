@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.connection;
 
 import dev.natsbroker.broker.config.ConnectionType;
+import dev.natsbroker.broker.link.Throttle;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.message.SignedUser;
@@ -57,6 +58,7 @@ public record ClientSnapshot(
      * @param inMessages received from the client
      * @param outMessages delivered to the client
      * @param stalls how often this publisher was stalled
+     * @param throttle its waits for rate limits
      */
     public record Traffic(
             long id,
@@ -69,7 +71,8 @@ public record ClientSnapshot(
             long inBytes,
             long outMessages,
             long outBytes,
-            long stalls) {
+            long stalls,
+            Throttle.Status throttle) {
         /** The NATS name of the connection type. */
         public String typeName() {
             return type == ConnectionType.WEBSOCKET ? "websocket" : "nats";

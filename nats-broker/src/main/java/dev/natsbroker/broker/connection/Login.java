@@ -21,9 +21,11 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.routing.MatchCache;
+import dev.natsbroker.broker.routing.VerifiedSender;
 import dev.natsbroker.broker.runtime.Timers;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,7 @@ final class Login implements Authentication.Peer {
 
     private volatile @Nullable ResponsePermits responsePermits;
     private @Nullable PublishPermissionCache publishCache;
+    private @Nullable VerifiedSender sender;
     private boolean bound;
 
     Login(ClientSession session, ClientConnection connection, Clients clients, LoopContext loop) {
@@ -152,6 +155,7 @@ final class Login implements Authentication.Peer {
         account = target;
         matchCache = loop.router().cacheOf(target);
         usePermissions(target.restrict(user.permissions()));
+        useIdentity(user);
         loop.timers().cancel(timeout);
         session.admitted();
     }
@@ -167,7 +171,22 @@ final class Login implements Authentication.Peer {
         if (!Permissions.areSame(granted, permissions)) {
             usePermissions(granted);
         }
+        useIdentity(user);
         session.rightsChanged();
+    }
+
+    private void useIdentity(UserIdentity user) {
+        connection.throttle().limit(account, user);
+        sender = null;
+    }
+
+    /** The client as a verified sender; created on first use, since few accounts need it. */
+    VerifiedSender sender() {
+        if (sender == null) {
+            UserIdentity user = Objects.requireNonNull(authentication.identity());
+            sender = VerifiedSender.ofClient(account, user.verified());
+        }
+        return sender;
     }
 
     private void usePermissions(@Nullable Permissions granted) {

@@ -34,6 +34,7 @@ final class AccountReader {
         nats.path("exports").forEach(export -> exports.add(export(export)));
         List<ImportOptions> imports = new ArrayList<>();
         nats.path("imports").forEach(imported -> imports.add(imported(imported)));
+        BrokerTags tags = BrokerTags.ofAccount(account);
         return new AccountOptions(
                 account.subject(),
                 List.of(),
@@ -41,13 +42,15 @@ final class AccountReader {
                         TokenLimits.limit(limits.path("conn")),
                         TokenLimits.limit(limits.path("subs")),
                         TokenLimits.limit(limits.path("payload")),
-                        TokenLimits.limit(limits.path("leaf"))),
+                        TokenLimits.limit(limits.path("leaf")),
+                        tags.rate()),
                 mappings(nats.path("mappings")),
                 null,
                 jetStream(limits),
                 exports,
                 imports,
-                tracing(nats.path("trace")));
+                tracing(nats.path("trace")),
+                tags.verifiedSender());
     }
 
     private static @Nullable TraceOptions tracing(JsonNode trace) {

@@ -127,9 +127,11 @@ public final class CalloutAuthenticator implements Authenticator {
                         answer.nameOr(credentials),
                         account,
                         permissions == null ? null : Permissions.of(permissions),
-                        TokenLimits.ofGranted(user.nats(), end, 0),
+                        TokenLimits.ofGranted(user.nats(), end, 0)
+                                .withRate(BrokerTags.ofUser(user).rate()),
                         new LoginProof.Callout(answer.text(), null))
                 .signedAs(new SignedUser(null, account, "", account, List.of()))
+                .verifiedAs(user.name(), TokenPermissions.texts(user.nats().path("tags")))
                 .requiringProxy(TokenUsers.needsProxy(user.nats()));
     }
 

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.LoginProof;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.auth.UserIdentity;
+import dev.natsbroker.broker.auth.UserLimits;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.runtime.BrokerClock;
@@ -95,18 +96,20 @@ record TokenUsers(Map<String, TrustedAccount> accounts, Predicate<String> isWelc
         }
         PermissionOptions options = granted == null ? account.defaultPermissions() : granted;
         long end = TokenLimits.end(user.expires(), UserTimes.endOfWindow(claims, clock.now()));
+        UserLimits limits = proof instanceof LoginProof.Callout
+                ? TokenLimits.ofGranted(claims, end, account.token().expires())
+                : TokenLimits.ofPresented(claims, end, account.token().expires());
         // Anyone who can read a bearer JWT can authenticate with it.
         String shown = proof instanceof LoginProof.Jwt jwt && !isBearer(user, account) ? jwt.text() : null;
         UserIdentity identity = UserIdentity.of(
                         user.subject(),
                         account.key(),
                         options == null ? null : Permissions.of(options),
-                        proof instanceof LoginProof.Callout
-                                ? TokenLimits.ofGranted(
-                                        claims, end, account.token().expires())
-                                : TokenLimits.ofPresented(
-                                        claims, end, account.token().expires()),
+                        limits.withRate(BrokerTags.ofUser(user).rateWithin(BrokerTags.ofAccount(account.token()))),
                         proof)
+                .verifiedAs(
+                        proof instanceof LoginProof.Callout ? user.name() : user.subject(),
+                        TokenPermissions.texts(user.nats().path("tags")))
                 .signedAs(signed(user, account, shown))
                 .requiringProxy(needsProxy(claims));
         return account.service() == null ? identity : Callouts.withoutRequests(identity);

@@ -94,7 +94,7 @@ public final class LaneIntake implements BatchedOutput {
         }
     }
 
-    private void add(LaneReceiver receiver, Message message, DeliveryBatch batch) {
+    private void add(LaneReceiver receiver, Message message, boolean isAdmitted, DeliveryBatch batch) {
         BatchPool batchPool = batchPools.at(batch.index());
         if (batchPool.isClear()) {
             batch.touchElsewhere(this);
@@ -106,7 +106,8 @@ public final class LaneIntake implements BatchedOutput {
         } else if (bytes > STALL_BYTES) {
             batch.askToStall(STALL_NANOS);
         }
-        boolean reject = bytes + message.bodyLength() > waitingBytesMax
+        boolean reject = !isAdmitted
+                || bytes + message.bodyLength() > waitingBytesMax
                 || waitingMessages.get() + messageBatch.count() >= waitingMessagesMax;
         messageBatch.add(receiver, message, reject);
     }
@@ -151,14 +152,18 @@ public final class LaneIntake implements BatchedOutput {
             if (subscription.isClosed()) {
                 return false;
             }
-            add(receiver, message, batch);
+            add(receiver, message, original.admit(message), batch);
             return true;
         }
 
         @Override
         public void deliverTraced(
                 Message message, DeliveryBatch batch, boolean isOnly, Consumer<@Nullable StreamOutcome> outcome) {
-            add(new TracedReceiver(original, isOnly ? null : receiver, outcome), message, batch);
+            add(
+                    new TracedReceiver(original, isOnly ? null : receiver, outcome),
+                    message,
+                    isOnly || original.admit(message),
+                    batch);
         }
 
         @Override

@@ -6,10 +6,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Receives messages on a lane: a stream, a consumer's ack handler, or an API. */
 public interface LaneReceiver {
+    /** Applies a rate limit before {@code message} is queued; false rejects it. Called on the publisher's thread. */
+    default boolean admit(Message message) {
+        return true;
+    }
+
     /** Receives {@code message}, a view that is valid during the call. Called on the lane. */
     void receive(Message message);
 
-    /** Handles a message that was rejected because the lane's backlog was full; its headers and payload are dropped. Called on the lane. */
+    /** Handles a message that was rejected by {@link #admit} or a full backlog; its headers and payload are dropped. Called on the lane. */
     default void refused(Message message) {}
 
     /** Predicts what a stream would do with {@code message} now, without side effects. Called on the lane, for message tracing. */

@@ -3,24 +3,23 @@ package dev.natsbroker.broker.link;
 import dev.natsbroker.broker.routing.ReadTime;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.unix.UnixChannel;
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes the inbound bytes of one peer to its decoder. Suspends reading while the peer awaits an asynchronous decision, or while a receiver of
- * its messages is filling up. Owned by the peer's event loop.
+ * Passes the inbound bytes of one peer to its decoder. Suspends reading while the peer awaits an asynchronous decision or its
+ * {@link Throttle}, or while a receiver of its messages is filling up. Owned by the peer's event loop.
  */
 public final class Inbound {
     /** The connection that the bytes belong to. */
     public interface Reader {
         /**
-         * Decodes {@code bytes[0, length)}, the next bytes of the connection.
+         * Decodes {@code bytes[from, to)}, the next bytes of the connection.
          *
          * @param hasMore whether more bytes were read, so that a truncated operation can be passed again in full
          * @return the number of bytes consumed; fewer than given only in that case, or if a decision is pending or the connection is closing
          */
-        int decode(byte[] bytes, int length, boolean hasMore);
+        int decode(byte[] bytes, int from, int to, boolean hasMore);
 
         /** Whether a decision is pending, so that decoding is suspended. */
         boolean isWaiting();
@@ -46,7 +45,7 @@ public final class Inbound {
     /** Uses real time, like the network: a test's clock may not advance. */
     private final ReadCoalescing coalescing = new ReadCoalescing(System.nanoTime());
     /** The bytes after an operation that awaits a decision; decoded once the decision is made. */
-    private byte @Nullable [] heldBytes;
+    private @Nullable HeldInput heldBytes;
 
     private boolean stalled;
     private boolean ended;
@@ -115,7 +114,7 @@ public final class Inbound {
 
     /** Returns the number of trailing bytes that must be passed again with the following bytes. */
     private int decode(byte[] bytes, int length, boolean hasMore) {
-        int used = heldBytes == null ? decodeWithOneTime(bytes, length, hasMore) : 0;
+        int used = heldBytes == null ? decodeWithOneTime(bytes, 0, length, hasMore) : 0;
         if (used == length || reader.isClosing()) {
             return 0;
         }
@@ -126,11 +125,11 @@ public final class Inbound {
         return 0;
     }
 
-    private int decodeWithOneTime(byte[] bytes, int length, boolean hasMore) {
+    private int decodeWithOneTime(byte[] bytes, int from, int to, boolean hasMore) {
         ReadTime time = loop.router().time();
         time.beginRead();
         try {
-            return reader.decode(bytes, length, hasMore);
+            return reader.decode(bytes, from, to, hasMore);
         } finally {
             time.endRead();
         }
@@ -147,19 +146,19 @@ public final class Inbound {
 
     /** Buffers the bytes that cannot be decoded until a decision is made, and suspends reading. */
     private void hold(byte[] bytes, int from, int to) {
-        byte[] before = heldBytes == null ? new byte[0] : heldBytes;
-        byte[] all = Arrays.copyOf(before, before.length + to - from);
-        System.arraycopy(bytes, from, all, before.length, to - from);
-        heldBytes = all;
+        if (heldBytes == null) {
+            heldBytes = new HeldInput();
+        }
+        heldBytes.add(bytes, from, to);
         setAutoRead(false);
     }
 
     /** Resumes decoding after a decision. */
     public void resume() {
-        byte[] bytes = heldBytes;
+        HeldInput held = heldBytes;
         heldBytes = null;
-        if (bytes != null && !reader.isClosing()) {
-            decode(bytes, bytes.length, false);
+        if (held != null && !reader.isClosing()) {
+            decodeHeld(held);
             serveReceivers();
         }
         readAgain();
@@ -167,6 +166,15 @@ public final class Inbound {
         if (ended && heldBytes == null) {
             end();
         }
+    }
+
+    private void decodeHeld(HeldInput held) {
+        boolean goesOn = true;
+        while (goesOn && !held.isEmpty()) {
+            byte[] bytes = held.first();
+            goesOn = held.consume(decodeWithOneTime(bytes, held.position(), bytes.length, false));
+        }
+        heldBytes = held.isEmpty() || reader.isClosing() ? null : held;
     }
 
     /** Handles the end of the peer's input. */

@@ -73,6 +73,19 @@ public abstract class LinkHandler extends ChannelInboundHandlerAdapter implement
         inbound().resume();
     }
 
+    /** Continues decoding from a timer. As in a read, a failure closes this connection, and leaves the loop's other timers alone. */
+    final void resumeDecodingAfter(@Nullable Runnable operation) {
+        try {
+            loop.crossLoop().receive();
+            if (operation != null) {
+                operation.run();
+            }
+            resumeDecoding();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            link.context().pipeline().fireExceptionCaught(e);
+        }
+    }
+
     @Override
     public final void userEventTriggered(ChannelHandlerContext channel, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {

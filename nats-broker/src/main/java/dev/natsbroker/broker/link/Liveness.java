@@ -25,6 +25,11 @@ public final class Liveness {
         /** The timer has fired; a PING may follow. */
         default void pingTimerFired() {}
 
+        /** Whether a rate limit has delayed its input since the previous call, so that a PONG may be unread. */
+        default boolean wasThrottled() {
+            return false;
+        }
+
         /** Sends a PING and flushes. */
         void sendPing();
 
@@ -92,7 +97,9 @@ public final class Liveness {
 
     private void fire() {
         target.pingTimerFired();
-        if (needsPing()) {
+        if (target.wasThrottled()) {
+            unanswered = 0;
+        } else if (needsPing()) {
             if (unanswered >= target.pingMax()) {
                 target.closeAsStale();
                 return;

@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -38,6 +39,7 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
     private final ByteBufAllocator allocator = ByteBufAllocator.DEFAULT;
     private final SpareChunks spareChunks;
     private final LoopCounters counters = new LoopCounters();
+    private final LongAdder throttledNanos = new LongAdder();
     private final PublishingThreads publishingThreads;
     private final CrossLoopDelivery crossLoop;
     private final Router router;
@@ -193,6 +195,11 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
     /** Sets the revocation watcher. Any thread. */
     public void watchRevocations(RevocationWatcher watcher) {
         revocations = watcher;
+    }
+
+    /** The time that the loop's connections have waited for rate limits. Any thread. */
+    public LongAdder throttledNanos() {
+        return throttledNanos;
     }
 
     /** The loop's timers. */

@@ -24,11 +24,7 @@ public final class HeaderEdit {
 
     /** Copies {@code message} into {@code target} with the header set. */
     public Message copy(Message message, OutboundMessage target) {
-        target.to(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
-        if (message.isShownAsAnother()) {
-            target.shownAs(message.shownBuffer(), message.shownOffset(), message.shownLength());
-        }
-        return copyBody(message, target.reply(message.buffer(), message.replyOffset(), message.replyLength()));
+        return copyBody(message, target.addressedLike(message));
     }
 
     /** Like {@link #copy}, for a {@code target} whose subjects are already set. */

@@ -14,4 +14,12 @@ public interface MessageSender {
     default long roundTripNanos() {
         return describe().roundTripNanos();
     }
+
+    /** Whether the calling thread reads the sender's connection, and so may {@link #pause} it. */
+    default boolean canPause() {
+        return false;
+    }
+
+    /** Reads nothing more from the sender for {@code nanos} on the broker's clock. */
+    default void pause(long nanos) {}
 }

@@ -38,6 +38,15 @@ public final class OutboundMessage {
         return to(subject, 0, subject.length);
     }
 
+    /** Begins a message with the subjects and the reply subject of {@code other}. */
+    public OutboundMessage addressedLike(Message other) {
+        to(other.subjectBuffer(), other.subjectOffset(), other.subjectLength());
+        if (other.isShownAsAnother()) {
+            shownAs(other.shownBuffer(), other.shownOffset(), other.shownLength());
+        }
+        return reply(other.buffer(), other.replyOffset(), other.replyLength());
+    }
+
     /** Sets the subject that receivers see, if it differs from the routing subject. */
     public OutboundMessage shownAs(byte[] subject, int offset, int size) {
         put(subject, offset, size);

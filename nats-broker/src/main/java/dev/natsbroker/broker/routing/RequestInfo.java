@@ -3,6 +3,7 @@ package dev.natsbroker.broker.routing;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.message.HeaderEdit;
 import dev.natsbroker.broker.message.MessageSender;
+import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.message.SignedUser;
 import java.util.Objects;
@@ -14,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * time, plus all client details if the import sets {@code share}.
  */
 public final class RequestInfo {
-    private static final String NAME = "Nats-Request-Info";
 
     private final String server;
     private final Supplier<@Nullable String> cluster;
@@ -65,7 +65,7 @@ public final class RequestInfo {
                 || !known.account.equals(account)
                 || !Objects.equals(known.service, service)) {
             String value = origin == null ? ofAccount(account, service) : json(origin, service);
-            known = new Written(this, origin, account, roundTrip, service, new HeaderEdit(NAME, value));
+            known = new Written(this, origin, account, roundTrip, service, new HeaderEdit(SenderHeader.NAME, value));
             recent.written[slot] = known;
         }
         return known.header;
@@ -78,7 +78,7 @@ public final class RequestInfo {
                 new StringBuilder(origin == null ? ofAccount(firstAccount, service) : json(origin, service));
         json.setLength(json.length() - 1);
         appendIfGiven(json, "reply", reply);
-        return new HeaderEdit(NAME, json.append('}').toString());
+        return new HeaderEdit(SenderHeader.NAME, json.append('}').toString());
     }
 
     private static String ofAccount(String account, @Nullable String service) {

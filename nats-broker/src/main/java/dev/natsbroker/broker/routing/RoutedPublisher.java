@@ -1,12 +1,16 @@
 package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.message.HeaderLines;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
+import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.Matches;
+import java.nio.charset.StandardCharsets;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -14,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Publishes to the subscribers of an account through a router. Owned by the router's thread. */
 public final class RoutedPublisher implements Publisher {
+    private static final byte[] STORED_SUBJECT = "Nats-Subject:".getBytes(StandardCharsets.US_ASCII);
+
     private final Router router;
     private final MatchCache matchCache;
     private final LongSupplier stallNanos;
@@ -31,7 +37,16 @@ public final class RoutedPublisher implements Publisher {
 
     @Override
     public int publish(OutboundMessage message) {
-        return router.publish(message.view(), matchCache, MessageSource.SYSTEM);
+        Message view = message.view();
+        boolean losesSender = matchCache.account().verifiesSenderOf(view) && isUnderOtherSubject(view);
+        return router.publish(losesSender ? SenderHeader.removeFrom(view) : view, matchCache, MessageSource.SYSTEM);
+    }
+
+    /** Republishing and Direct Get show a stored message under a subject that its sender has not chosen. */
+    private static boolean isUnderOtherSubject(Message message) {
+        int start = message.bodyOffset();
+        return !message.isShownAsAnother()
+                && HeaderLines.find(message.buffer(), start, start + message.headersLength(), STORED_SUBJECT) >= 0;
     }
 
     @Override

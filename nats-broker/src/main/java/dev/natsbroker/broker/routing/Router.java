@@ -5,6 +5,7 @@ import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.MappingTable;
 import dev.natsbroker.broker.subject.Matches;
@@ -28,6 +29,7 @@ public final class Router {
     private final RemoteDelivery remote;
     private final Tracing tracing;
     private final AccountHops hops = new AccountHops();
+    private final OutboundMessage withSender = new OutboundMessage();
     private final ReadTime time = new ReadTime();
     private final Map<Account, MatchCache> caches = new IdentityHashMap<>();
 
@@ -52,6 +54,11 @@ public final class Router {
     /** The messages that this thread is forwarding to other accounts. */
     AccountHops hops() {
         return hops;
+    }
+
+    /** The reused copy of a message that gets a {@link VerifiedSender}. */
+    OutboundMessage withSender() {
+        return withSender;
     }
 
     /** The timestamp source for this thread's messages. */

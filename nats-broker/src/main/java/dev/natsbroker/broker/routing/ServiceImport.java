@@ -170,6 +170,6 @@ public final class ServiceImport implements AccountBridge {
         HeaderEdit header = batchReply == null
                 ? info.header(origin, first, service, crossing.requesters)
                 : info.headerWithReply(origin, first, service, batchReply);
-        header.copyBody(request, message);
+        header.copyBody(exporter.withoutClaimedSender(request), message);
     }
 }

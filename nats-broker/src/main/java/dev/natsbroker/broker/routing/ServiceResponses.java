@@ -234,7 +234,8 @@ public final class ServiceResponses implements AccountBridge {
         // client.
         response.origin(null);
         try {
-            return router.publish(response, matchCache, MessageSource.SERVICE_IMPORT);
+            return router.publish(
+                    matchCache.account().withoutClaimedSender(response), matchCache, MessageSource.SERVICE_IMPORT);
         } finally {
             response.reroute(own, ownOffset, ownLength);
             response.origin(responder);

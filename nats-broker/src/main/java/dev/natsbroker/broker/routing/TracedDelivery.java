@@ -43,10 +43,10 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
             return offer(message, subscription, subscription, account);
         }
         StreamImport imported = shadow.imported();
-        Message there = export(message, imported);
+        Message there = export(imported.admit(message), imported);
         Subscription receiver = shadow.receiver();
         if (imported.allowsTrace()) {
-            return offer(there, receiver, subscription, imported.importer());
+            return offer(there, receiver, subscription, imported.importer().name());
         }
         return !trace.isOnly()
                 && receiver.sink().deliver(shadow.isInternal() ? disabled(there) : there, receiver, batch);
@@ -112,7 +112,8 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
             denial = DeliveryDenial.CONNECTION_CLOSED;
         }
         if (imported.allowsTrace()) {
-            trace.forwarded(Objects.requireNonNull(link.traced()), imported.importer(), "", denial);
+            trace.forwarded(
+                    Objects.requireNonNull(link.traced()), imported.importer().name(), "", denial);
         }
         return denial == null;
     }
@@ -121,7 +122,7 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
     private Message export(Message message, StreamImport imported) {
         byte[] subject =
                 imported.subjects().map(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
-        trace.exported(imported.importer(), subject);
+        trace.exported(imported.importer().name(), subject);
         Message there = new Message();
         there.point(message.buffer(), 0, 0, message.replyOffset(), message.replyLength());
         there.subject(subject, 0, subject.length);

@@ -73,8 +73,7 @@ class OptionsInUseTest {
     void shouldReadEachFieldOfAStreamAndOfAConsumerOutsideTheirChecks() {
         List<String> passive = List.of(JETSTREAM + ".model", JETSTREAM + ".rules", PackageTable.BASE + ".monitoring");
 
-        assertThat(unreadBelow(StreamConfig.class, passive))
-                .containsExactly("StreamConfig.description", "StreamConfig.metadata");
+        assertThat(unreadBelow(StreamConfig.class, passive)).containsExactly("StreamConfig.description");
         assertThat(unreadBelow(ConsumerConfig.class, passive))
                 .containsExactly("ConsumerConfig.description", "ConsumerConfig.metadata");
     }

@@ -45,6 +45,7 @@ final class InboundGateway extends Gateway {
     private final UnwantedAccounts unwanted;
     private List<String> advertisedUrls = List.of();
     private boolean hasConnected;
+    private boolean verifiesSenders;
     private volatile @Nullable PeerHandshake peer;
     /** The account of the last message, and its receivers; null if this server does not have it. */
     private byte @Nullable [] latestName;
@@ -132,6 +133,7 @@ final class InboundGateway extends Gateway {
             return;
         }
         peer = said;
+        verifiesSenders = said.is(PeerHandshake.VERIFIES_SENDERS);
         gateways().joined(this, name, said.texts("gateway_urls"));
         introduceAgain(); // a server may have joined during the handshake
         connection().established();
@@ -187,7 +189,8 @@ final class InboundGateway extends Gateway {
         }
         DeliveryBatch batch = connection().loop().router().batch();
         receivers.account().traffic().countReceived(ConnectionKind.GATEWAY, 1, received.size(), batch);
-        Message message = received.message();
+        Message message =
+                verifiesSenders ? received.message() : receivers.account().withoutClaimedSender(received.message());
         source.hidesReply(message.hasReply()
                 && GatewayReplies.hide(message, receivers.account(), gateways().replies()));
         if (GatewayReplies.isReply(message)) {

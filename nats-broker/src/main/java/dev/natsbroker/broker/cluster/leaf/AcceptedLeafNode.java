@@ -19,8 +19,11 @@ import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.link.TlsInfo;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ProtocolError;
+import dev.natsbroker.broker.routing.Router;
+import dev.natsbroker.broker.routing.VerifiedSender;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     /** The permissions that were sent to the leaf node, which enforces them itself. */
     private @Nullable Permissions announced;
 
+    private @Nullable VerifiedSender sender;
     private int maxPayload;
     private int maxSubscriptions = AccountLimits.UNLIMITED;
 
@@ -197,6 +201,7 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     private void bind(UserIdentity user, Account account) {
         announced = user.permissions();
         useLimits(user, account);
+        useIdentity(user, account);
         PermissionOptions allowed = announced == null ? PermissionOptions.allowAll() : announced.options();
         SubjectRules wanted = LeafRules.with(allowed.subscribe(), said.texts("deny_pub"));
         boolean isExtended = nodes().extension().agrees(said, account);
@@ -236,6 +241,18 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
                 smaller(ofAccount.maxSubscriptions(), user.limits().maxSubscriptions()));
     }
 
+    private void useIdentity(UserIdentity user, Account account) {
+        connection().throttle().limit(account, user);
+        sender = VerifiedSender.ofLeafNode(account, user.verified());
+    }
+
+    /** A message without space for the header gets none: rejecting it would disconnect all clients of the leaf node. */
+    @Override
+    Message withSender(Message message, Router router) {
+        Message verified = Objects.requireNonNull(sender).applyTo(message, router);
+        return verified.bodyLength() > nodes().maxPayload() ? super.withSender(message, router) : verified;
+    }
+
     @Override
     void refresh() {
         authentication.refresh();
@@ -245,7 +262,9 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     /** A leaf node receives its permissions only when it authenticates, so it must reconnect to get new ones. */
     @Override
     public void readmitted(UserIdentity user) {
-        useLimits(user, Objects.requireNonNull(peer()).account());
+        Account account = Objects.requireNonNull(peer()).account();
+        useLimits(user, account);
+        useIdentity(user, account);
         if (!Permissions.areSame(announced, user.permissions())) {
             nodes().log()
                     .info(connection().label() + "The permissions of " + user.logName()

@@ -247,7 +247,8 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
             trace.mapped(message);
         }
         if (goesOn) {
-            router.publish(message, receivers, isMapped ? mappedSource : source, trace);
+            Message verified = peer.account().verifiesSenders() ? node.withSender(message, router) : message;
+            router.publish(verified, receivers, isMapped ? mappedSource : source, trace);
         }
     }
 

@@ -7,11 +7,13 @@ import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerSession;
 import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerGrammar;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.protocol.PeerMessage;
 import dev.natsbroker.broker.protocol.ProtocolError;
+import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -97,7 +99,7 @@ abstract class LeafNode implements PeerSession {
 
     @Override
     public boolean isDecoding() {
-        return !connection.isClosing() && !isDeciding;
+        return !connection.isClosing() && !isDeciding && !connection.throttle().isPaused();
     }
 
     @Override
@@ -188,6 +190,7 @@ abstract class LeafNode implements PeerSession {
             return;
         }
         connection.countReceived(received.size());
+        connection.throttle().admit(received.size()); // delays the next operation, not this one
         Message message = received.message();
         MappedReplies.unmapSubject(message);
         byte[] buffer = message.subjectBuffer();
@@ -202,6 +205,11 @@ abstract class LeafNode implements PeerSession {
                             + Subjects.quote(new String(buffer, offset, length, StandardCharsets.UTF_8)),
                     CloseReason.PROTOCOL_VIOLATION);
         }
+    }
+
+    /** A message of the remote server, as it enters an account that verifies senders. A server that has not logged in here has no sender. */
+    Message withSender(Message message, Router router) {
+        return SenderHeader.removeFrom(message);
     }
 
     /** Whether {@code peer} may publish to the subject here. */

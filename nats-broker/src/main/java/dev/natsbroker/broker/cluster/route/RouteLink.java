@@ -44,6 +44,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
     private final MessageSource source;
     private final QueueNames arrivedQueues;
     private final boolean supportsQueueRetry;
+    private final boolean verifiesSenders;
     private final MatchCache receivers;
     private volatile @Nullable OfLeaf lastLeaf;
     private @Nullable InterestListener listener;
@@ -61,6 +62,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         this.arrivedQueues = queues;
         PeerHandshake said = route.peer();
         this.supportsQueueRetry = said != null && QueueRetry.isKnownTo(said);
+        this.verifiesSenders = said != null && said.is(PeerHandshake.VERIFIES_SENDERS);
         this.receivers = link.loop().router().cacheOf(account);
     }
 
@@ -174,7 +176,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
             source.origin(null);
         }
         source.forGroupsOnly(supportsQueueRetry && QueueRetry.isMarked(arrivedQueues));
-        Message shown = message.message();
+        Message shown = verifiesSenders ? message.message() : account.withoutClaimedSender(message.message());
         source.hidesReply(shown.hasReply() && GatewayReplies.hide(shown, account, route.gatewayReplies()));
         if (GatewayReplies.isReply(shown)) {
             GatewayReplies.arrive(shown);

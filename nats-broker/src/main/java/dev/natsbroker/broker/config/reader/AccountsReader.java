@@ -12,9 +12,11 @@ import dev.natsbroker.broker.config.TraceOptions;
 import dev.natsbroker.broker.config.UserOptions;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.value.ConfigScalars;
 import dev.natsbroker.broker.config.value.Keys;
 import dev.natsbroker.broker.config.value.NkeyText;
 import dev.natsbroker.broker.config.value.Problems;
+import dev.natsbroker.broker.subject.Subjects;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -99,7 +101,8 @@ final class AccountsReader {
                 draft.jetStream,
                 draft.exports,
                 draft.imports,
-                draft.tracing);
+                draft.tracing,
+                draft.verifiedSender);
     }
 
     private void field(Draft draft, String key, ConfigValue value) {
@@ -111,6 +114,7 @@ final class AccountsReader {
             case "default_permissions" -> draft.defaultPermissions = permissions.read(value);
             case "mappings", "maps" -> draft.mappings = mappings.read(value);
             case "limits" -> draft.limits = limits(value);
+            case "verified_sender" -> draft.verifiedSender = filters(key, value);
             case "nkey" -> {
                 requireAccountKey(value);
                 problems.withoutEffect(key, value, "a configured account is identified by its name");
@@ -121,6 +125,17 @@ final class AccountsReader {
             case "msg_trace", "trace_dest" -> draft.tracing = TraceReader.read(key, value, problems);
             default -> problems.unknownField(key, value);
         }
+    }
+
+    private List<String> filters(String key, ConfigValue value) {
+        List<String> filters = ConfigScalars.strings(key, value, problems);
+        for (String filter : filters) {
+            if (!Subjects.isValid(filter)) {
+                throw value.error(
+                        key + " has the invalid subject " + GoFormat.quote(filter) + "; use a filter such as orders.>");
+            }
+        }
+        return filters;
     }
 
     private static void requireAccountKey(ConfigValue value) {
@@ -135,6 +150,7 @@ final class AccountsReader {
         if (fields == null) {
             throw block.error("Expected account limits to be a map/struct, got " + GoFormat.text(block));
         }
+        RateLimitReader rates = new RateLimitReader();
         int[] limits = {
             AccountLimits.UNLIMITED, AccountLimits.UNLIMITED, AccountLimits.UNLIMITED, AccountLimits.UNLIMITED
         };
@@ -145,13 +161,13 @@ final class AccountsReader {
                 case "max_payload", "max_pay" -> limits[2] = Keys.toInt(value.integer());
                 case "max_leafnodes", "max_leafs" -> limits[3] = Keys.toInt(value.integer());
                 default -> {
-                    if (!value.referenced()) {
+                    if (!rates.read(key, value) && !value.referenced()) {
                         problems.error(value, "Unknown field " + GoFormat.quote(key) + " parsing account limits");
                     }
                 }
             }
         });
-        return new AccountLimits(limits[0], limits[1], limits[2], limits[3]);
+        return new AccountLimits(limits[0], limits[1], limits[2], limits[3], rates.rate());
     }
 
     /** Mutable state of the account being parsed. */
@@ -163,6 +179,7 @@ final class AccountsReader {
         private @Nullable PermissionOptions defaultPermissions;
         private @Nullable JetStreamAccountOptions jetStream;
         private @Nullable TraceOptions tracing;
+        private List<String> verifiedSender = List.of();
         private List<ExportOptions> exports = List.of();
         private List<ImportOptions> imports = List.of();
     }

@@ -5,6 +5,7 @@ import static dev.natsbroker.broker.config.value.ConfigScalars.emptyToNull;
 import dev.natsbroker.broker.config.LeafNodeOptions;
 import dev.natsbroker.broker.config.LeafUser;
 import dev.natsbroker.broker.config.PermissionOptions;
+import dev.natsbroker.broker.config.PublishRate;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.UserOptions;
 import dev.natsbroker.broker.config.conf.ConfigValue;
@@ -124,6 +125,9 @@ final class LeafNodesReader {
         } else {
             options.account(single.account);
         }
+        if (!single.isGiven() && !single.rate.equals(PublishRate.NONE)) {
+            throw block.error("limits needs a user beside it; or set it in each entry of users");
+        }
         if (single.proxyRequired && users.isEmpty()) {
             throw block.error(
                     "proxy_required needs a user or users beside it; or set it for the users of the accounts");
@@ -140,7 +144,8 @@ final class LeafNodesReader {
     private static LeafUser requiringProxy(LeafUser leaf) {
         UserOptions user = leaf.user();
         return new LeafUser(
-                new UserOptions(user.user(), user.password(), user.nkey(), user.permissions(), Set.of(), true),
+                new UserOptions(
+                        user.user(), user.password(), user.nkey(), user.permissions(), Set.of(), true, user.rate()),
                 leaf.account());
     }
 
@@ -165,6 +170,7 @@ final class LeafNodesReader {
             case "nkey" -> draft.nkey = emptyToNull(value.string());
             case "account" -> draft.account = emptyToNull(value.string());
             case "permissions" -> draft.permissions = permissions.read(value);
+            case "limits" -> draft.rate = RateLimitReader.ofUser(value, problems);
             case "proxy_required" -> draft.proxyRequired = value.bool();
             default -> problems.unknownField(key, value);
         }
@@ -178,6 +184,7 @@ final class LeafNodesReader {
         private @Nullable String account;
         private @Nullable PermissionOptions permissions;
         private boolean proxyRequired;
+        private PublishRate rate = PublishRate.NONE;
 
         private boolean isGiven() {
             return user != null || nkey != null;
@@ -189,7 +196,7 @@ final class LeafNodesReader {
             }
             try {
                 return new LeafUser(
-                        new UserOptions(user, password, nkey, permissions, Set.of(), proxyRequired), account);
+                        new UserOptions(user, password, nkey, permissions, Set.of(), proxyRequired, rate), account);
             } catch (IllegalArgumentException e) {
                 throw block.error("leafnode authorization: " + e.getMessage());
             }

@@ -4,6 +4,7 @@ import static dev.natsbroker.broker.config.value.ConfigScalars.emptyToNull;
 
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.PermissionOptions;
+import dev.natsbroker.broker.config.PublishRate;
 import dev.natsbroker.broker.config.UserOptions;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
@@ -58,7 +59,7 @@ final class UsersReader {
         }
         if (draft.nkey.isEmpty()) {
             return new UserOptions(
-                    draft.user, draft.password, null, draft.permissions, draft.types, draft.proxyRequired);
+                    draft.user, draft.password, null, draft.permissions, draft.types, draft.proxyRequired, draft.rate);
         }
         if (!NkeyText.isPublic(draft.nkey, NkeyText.USER)) {
             throw last.error("Not a valid public nkey for a user");
@@ -66,7 +67,7 @@ final class UsersReader {
         if (!draft.user.isEmpty() || draft.password != null) {
             throw last.error("Nkey users do not take usernames or passwords");
         }
-        return new UserOptions(null, null, draft.nkey, draft.permissions, draft.types, draft.proxyRequired);
+        return new UserOptions(null, null, draft.nkey, draft.permissions, draft.types, draft.proxyRequired, draft.rate);
     }
 
     private void read(Draft draft, String key, ConfigValue value) {
@@ -78,6 +79,7 @@ final class UsersReader {
                 problems.guard(() -> draft.permissions = permissions.read(value));
             case "allowed_connection_types", "connection_types", "clients" ->
                 problems.guard(() -> draft.types = connectionTypes(value));
+            case "limits" -> draft.rate = RateLimitReader.ofUser(value, problems);
             case "proxy_required" -> draft.proxyRequired = value.bool();
             default -> problems.unknownField(key, value);
         }
@@ -107,6 +109,7 @@ final class UsersReader {
         private @Nullable PermissionOptions permissions;
         private Set<ConnectionType> types = Set.of();
         private boolean proxyRequired;
+        private PublishRate rate = PublishRate.NONE;
     }
 
     /** A string entry may contain "user:password". */

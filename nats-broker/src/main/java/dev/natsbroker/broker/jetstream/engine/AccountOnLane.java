@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.StreamStorage;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.lane.LaneReceiver;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
@@ -83,6 +84,11 @@ final class AccountOnLane implements StreamHost {
     @Override
     public int maxPayload() {
         return limits.maxPayloadBytes();
+    }
+
+    @Override
+    public boolean verifiesSenderOf(Message message) {
+        return account.verifiesSenderOf(message);
     }
 
     @Override

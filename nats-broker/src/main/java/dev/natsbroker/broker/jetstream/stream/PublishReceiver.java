@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.batch.StreamBatches;
 import dev.natsbroker.broker.jetstream.stream.check.PublishChecks;
+import dev.natsbroker.broker.jetstream.stream.check.StreamRate;
 import dev.natsbroker.broker.jetstream.stream.check.TraceErrors;
 import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
@@ -26,6 +27,7 @@ final class PublishReceiver implements LaneReceiver {
     private final PublishChecks checks;
     private final MessageIds ids;
     private final StreamCommit commit;
+    private final StreamRate rate;
     private final IncomingMessage incoming = new IncomingMessage();
     private boolean isFailureLogged;
 
@@ -43,12 +45,18 @@ final class PublishReceiver implements LaneReceiver {
         this.checks = checks;
         this.ids = ids;
         this.commit = commit;
+        this.rate = new StreamRate(context);
+    }
+
+    @Override
+    public boolean admit(Message message) {
+        return rate.admit(message);
     }
 
     @Override
     public void receive(Message message) {
         if (context.isActive()) {
-            incoming.take(message);
+            incoming.take(message, context.host().verifiesSenderOf(message));
             ingest.transform(incoming);
             dispatch();
         } else if (context.host().isReplicated()) {
@@ -93,7 +101,7 @@ final class PublishReceiver implements LaneReceiver {
         if (!context.isActive()) {
             return null;
         }
-        incoming.take(message);
+        incoming.take(message, context.host().verifiesSenderOf(message));
         ingest.transform(incoming);
         PublishChecks.Verdict verdict = checks.check(incoming);
         String error = switch (verdict) {

@@ -34,6 +34,7 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
     public void bindTo(MeterRegistry registry) {
         bindConnections(registry);
         bindTraffic(registry);
+        new ThrottleMeters(registry).bind(view);
         view.loops().forEach(loop -> bindLoop(registry, loop));
         ServersView servers = view.servers();
         if (servers != null) {

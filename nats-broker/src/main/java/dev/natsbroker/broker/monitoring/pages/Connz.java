@@ -63,6 +63,8 @@ record Connz(
             long inBytes,
             long outBytes,
             @OmitEmpty long stalls,
+            @OmitEmpty boolean throttled,
+            @OmitEmpty String throttledTime,
             int subscriptions) {}
 
     /** The client's description of itself. */

@@ -74,7 +74,8 @@ record ConnzRow(ClientSnapshot client, @Nullable Instant stop, String reason) {
                 traffic.inBytes(),
                 traffic.outMessages(),
                 traffic.outBytes(),
-                0);
+                0,
+                peer.throttle());
     }
 
     boolean isLeafNode() {

@@ -181,6 +181,7 @@ public final class ConnzSource {
 
     private static Connz.Use use(ClientSnapshot client) {
         ClientSnapshot.Traffic traffic = client.traffic();
+        long throttledNanos = traffic.throttle().pausedNanos();
         return new Connz.Use(
                 traffic.pendingBytes(),
                 traffic.inMessages(),
@@ -188,6 +189,8 @@ public final class ConnzSource {
                 traffic.inBytes(),
                 traffic.outBytes(),
                 traffic.stalls(),
+                traffic.throttle().isPaused(),
+                throttledNanos == 0 ? "" : Durations.text(throttledNanos),
                 client.subscriptions());
     }
 

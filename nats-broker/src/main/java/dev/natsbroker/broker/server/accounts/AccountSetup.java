@@ -42,6 +42,8 @@ final class AccountSetup {
         for (AccountOptions account : options.accounts().values()) {
             Account configured = accounts.require(account.name());
             configured.tracing(account.tracing());
+            // In the system account the header names the account that a request is served for.
+            configured.verifySenders(configured.isSystem() ? List.of() : account.verifiedSender());
             configured.configure(
                     account.limits(),
                     tableOf(withDomain(options, account.name(), account.mappings()), options, random));

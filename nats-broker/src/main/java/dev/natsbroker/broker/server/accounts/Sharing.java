@@ -141,7 +141,8 @@ final class Sharing {
             Account exporter = accounts.require(imported.account());
             SubjectPairing subjects = SubjectPairing.of(imported.subject(), imported.localSubject());
             if (imported.kind() == SharedKind.STREAM) {
-                streams.add(new StreamImport(exporter, subjects, account.name(), imported.allowTrace()));
+                streams.add(
+                        new StreamImport(exporter, subjects, accounts.require(account.name()), imported.allowTrace()));
             } else if (exporter != account || !imported.subject().equals(imported.localSubject())) {
                 services.add(service(account, exporter, imported, exports.get(i), subjects.reversed()));
             }

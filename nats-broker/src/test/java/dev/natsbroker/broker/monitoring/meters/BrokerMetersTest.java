@@ -41,6 +41,8 @@ class BrokerMetersTest {
                         "nats.broker.slow.consumers[]",
                         "nats.broker.stale.connections[]",
                         "nats.broker.stalled.clients[]",
+                        "nats.broker.throttled.connections[]",
+                        "nats.broker.throttled.time[]",
                         "nats.broker.messages[tag(direction=in)]",
                         "nats.broker.messages[tag(direction=out)]",
                         "nats.broker.message.bytes[tag(direction=in)]",

@@ -104,6 +104,11 @@ public final class StreamQuantum {
         }
 
         @Override
+        public boolean admit(Message message) {
+            return receiver.admit(message);
+        }
+
+        @Override
         public void receive(Message message) {
             StreamQuantum.this.receive(receiver, message);
         }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.stream.core;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.lane.LaneReceiver;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
@@ -69,6 +70,11 @@ public interface StreamHost {
     /** Why the account or the server has no space for {@code bytes} more, as an API error, or null if there is space. */
     @Nullable
     Rejection spaceFor(boolean memory, long bytes);
+
+    /** Whether the subject of {@code message} has a verified sender, whose header is stored with it. */
+    default boolean verifiesSenderOf(Message message) {
+        return false;
+    }
 
     /** The server's maximum message size, in bytes. */
     default int maxPayload() {

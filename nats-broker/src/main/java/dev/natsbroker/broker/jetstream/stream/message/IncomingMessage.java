@@ -44,7 +44,7 @@ public final class IncomingMessage {
     private long lastOfSubject;
 
     /** Wraps a message that a client has published, without copying, and scans its headers. */
-    public void take(Message published) {
+    public void take(Message published, boolean keepsSender) {
         byte[] bytes = published.buffer();
         int body = published.bodyOffset();
         int headersLength = published.headersLength();
@@ -52,7 +52,7 @@ public final class IncomingMessage {
         message.payload(bytes, body + headersLength, published.bodyLength() - headersLength);
         reply(bytes, published.replyOffset(), published.replyLength());
         begin(false);
-        headers(bytes, body, headersLength);
+        headers(bytes, body, headersLength, keepsSender);
     }
 
     /**
@@ -65,11 +65,12 @@ public final class IncomingMessage {
         message.payload(payload, 0, payload.length);
         reply(NOTHING, 0, 0);
         begin(fromSource);
-        headers(headerBlock, 0, headerBlock.length);
+        // A staged message has kept only a verified sender. A schedule can copy the message of another publisher.
+        headers(headerBlock, 0, headerBlock.length, !fromSource);
     }
 
     /** Wraps a message that another stream has delivered, without copying; it needs no ack. */
-    public void takeCopy(Message delivered) {
+    public void takeCopy(Message delivered, boolean keepsSender) {
         byte[] bytes = delivered.buffer();
         int body = delivered.bodyOffset();
         int headersLength = delivered.headersLength();
@@ -77,7 +78,7 @@ public final class IncomingMessage {
         message.payload(bytes, body + headersLength, delivered.bodyLength() - headersLength);
         reply(NOTHING, 0, 0);
         begin(true);
-        headers(bytes, body, headersLength);
+        headers(bytes, body, headersLength, keepsSender);
     }
 
     private void begin(boolean fromSource) {
@@ -90,7 +91,7 @@ public final class IncomingMessage {
         lastOfSubject = 0;
     }
 
-    private void headers(byte[] bytes, int offset, int length) {
+    private void headers(byte[] bytes, int offset, int length, boolean keepsSender) {
         message.headers(bytes, offset, length);
         if (length == 0) {
             headers.clear();
@@ -103,7 +104,9 @@ public final class IncomingMessage {
         }
         if (headers.has(PublishHeader.REQUEST_INFO)) {
             importedBatchReply = mayBeOfImportedBatch() ? batchReplyIn(headers.text(PublishHeader.REQUEST_INFO)) : null;
-            rewrite(edit().remove(PublishHeader.REQUEST_INFO.headerName()));
+            if (!keepsSender) {
+                rewrite(edit().remove(PublishHeader.REQUEST_INFO.headerName()));
+            }
         }
     }
 

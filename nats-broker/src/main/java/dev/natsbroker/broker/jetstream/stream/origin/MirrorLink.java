@@ -118,7 +118,7 @@ final class MirrorLink extends OriginLink {
         if (sequence != originSequence + 1 && number != deliverySequence + 1) {
             return false;
         }
-        incoming.takeCopy(message);
+        incoming.takeCopy(message, context.host().verifiesSenderOf(message));
         stripHeaders(incoming);
         transforms.apply(incoming.message(), context.services().random());
         StreamHost.Rejection noSpace = spaceFor(incoming.message());

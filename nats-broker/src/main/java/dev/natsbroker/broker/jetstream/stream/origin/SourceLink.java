@@ -181,7 +181,7 @@ final class SourceLink extends OriginLink {
     }
 
     private boolean store(Message message, long sequence) {
-        incoming.takeCopy(message);
+        incoming.takeCopy(message, context.host().verifiesSenderOf(message));
         NewMessage target = incoming.message();
         MirrorLink.stripHeaders(incoming);
         incoming.rewrite(incoming.edit()

@@ -1,0 +1,53 @@
+package dev.natsbroker.broker.routing;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.HeaderEdit;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.SenderHeader;
+import dev.natsbroker.broker.message.VerifiedUser;
+
+/** Names one authenticated connection in the messages that it publishes to its account's verified subjects. Immutable. */
+public final class VerifiedSender {
+    private final Account account;
+    private final HeaderEdit header;
+
+    private VerifiedSender(Account account, VerifiedUser user, String furtherFields) {
+        StringBuilder json = new StringBuilder("{\"acc\":").append(GoJson.compactText(account.name()));
+        if (!user.name().isEmpty()) {
+            json.append(",\"user\":").append(GoJson.compactText(user.name()));
+        }
+        if (!user.tags().isEmpty()) {
+            json.append(",\"tags\":").append(GoJson.compactText(user.tags()));
+        }
+        this.account = account;
+        this.header = new HeaderEdit(
+                SenderHeader.NAME, ascii(json.append(furtherFields).append('}')));
+    }
+
+    /** A client. */
+    public static VerifiedSender ofClient(Account account, VerifiedUser user) {
+        return new VerifiedSender(account, user, "");
+    }
+
+    /** A leaf node, which stands for all its clients: this server has authenticated none of them. */
+    public static VerifiedSender ofLeafNode(Account account, VerifiedUser user) {
+        return new VerifiedSender(account, user, ",\"kind\":\"Leafnode\"");
+    }
+
+    /** Some client libraries reject other characters in a header. */
+    private static String ascii(CharSequence json) {
+        StringBuilder escaped = new StringBuilder();
+        json.chars().forEach(c -> escaped.append(c <= '~' ? Character.toString(c) : "\\u%04x".formatted(c)));
+        return escaped.toString();
+    }
+
+    /**
+     * Returns the message to route, which is valid until the next call with {@code router}. The publisher's own header is removed on other subjects
+     * too, because a stream can move a message to a verified one.
+     */
+    public Message applyTo(Message message, Router router) {
+        Message cleaned = SenderHeader.removeFrom(message);
+        return account.verifiesSenderOf(cleaned) ? header.copy(cleaned, router.withSender()) : cleaned;
+    }
+}
