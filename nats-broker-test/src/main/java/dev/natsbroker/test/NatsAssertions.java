@@ -47,7 +47,7 @@ public final class NatsAssertions {
     }
 
     /**
-     * Returns assertions about those {@link #published} messages that have dead letter headers.
+     * Returns assertions about those {@link #published} messages that have dead letter headers, including the broker's own.
      *
      * @param pattern the dead letter subject, which may have wildcards
      * @throws IllegalArgumentException if {@code pattern} is not a valid subject

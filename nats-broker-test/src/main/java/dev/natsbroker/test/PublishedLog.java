@@ -15,14 +15,16 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Records the messages that the clients of an account have recently published. It does not count as a subscriber, so requests without one
- * still get "no responders".
+ * Records the messages that the clients of an account have recently published, and the broker's dead letters. It does not count as a
+ * subscriber, so requests without one still get "no responders".
  *
  * <p>Bounded: beyond {@value #MESSAGES_MAX} messages or 64 MiB the oldest are dropped. JetStream requests ({@code $JS.>}) are not recorded.
  * Thread-safe: event loops append and tests read under one lock.
@@ -31,6 +33,8 @@ final class PublishedLog implements MessageSink, AutoCloseable {
     static final int MESSAGES_MAX = 10_000;
     private static final long BYTES_MAX = 64L << 20;
 
+    private static final String ID = "Nats-Msg-Id";
+    private static final String DEAD_LETTER_PATH = "\nNats-Dead-Letter-Path:";
     private static final byte[] EVERYTHING = {'>'};
     private static final byte[] SID = "test".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] JETSTREAM = "$JS.".getBytes(StandardCharsets.US_ASCII);
@@ -63,9 +67,20 @@ final class PublishedLog implements MessageSink, AutoCloseable {
     public boolean deliver(Message message, Subscription own, DeliveryBatch batch) {
         MessageSender origin = message.origin();
         if (origin != null && !isForJetStream(message)) {
-            add(copyOf(message, origin));
+            add(copyOf(message, origin.describe().name()));
+        } else if (origin == null && isDeadLetterOfBroker(message)) {
+            addOnce(copyOf(message, null));
         }
         return false;
+    }
+
+    /** Excludes the deliveries of a stored dead letter, and the responses that contain one. */
+    private static boolean isDeadLetterOfBroker(Message message) {
+        return message.hasReply()
+                && !message.awaitsAck()
+                && !message.isShownAsAnother()
+                && text(message.buffer(), message.bodyOffset(), message.headersLength())
+                        .contains(DEAD_LETTER_PATH);
     }
 
     private static boolean isForJetStream(Message message) {
@@ -73,7 +88,7 @@ final class PublishedLog implements MessageSink, AutoCloseable {
                 && Subjects.equal(JETSTREAM, 0, message.shownBuffer(), message.shownOffset(), JETSTREAM.length);
     }
 
-    private static PublishedMessage copyOf(Message message, MessageSender origin) {
+    private static PublishedMessage copyOf(Message message, @Nullable String client) {
         byte[] buffer = message.buffer();
         int payload = message.bodyOffset() + message.headersLength();
         return new PublishedMessage(
@@ -81,7 +96,7 @@ final class PublishedLog implements MessageSink, AutoCloseable {
                 message.hasReply() ? text(buffer, message.replyOffset(), message.replyLength()) : null,
                 headersOf(text(buffer, message.bodyOffset(), message.headersLength())),
                 Arrays.copyOfRange(buffer, payload, message.bodyOffset() + message.bodyLength()),
-                origin.describe().name());
+                client);
     }
 
     private static String text(byte[] source, int offset, int length) {
@@ -99,6 +114,18 @@ final class PublishedLog implements MessageSink, AutoCloseable {
             }
         });
         return headers;
+    }
+
+    /** The broker repeats a dead letter until a stream has it, and several servers may see it. */
+    private void addOnce(PublishedMessage letter) {
+        lock.lock();
+        try {
+            if (messages.stream().noneMatch(other -> Objects.equals(other.header(ID), letter.header(ID)))) {
+                add(letter);
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void add(PublishedMessage message) {
