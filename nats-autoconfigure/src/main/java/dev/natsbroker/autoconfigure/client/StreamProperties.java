@@ -46,6 +46,15 @@ public class StreamProperties {
     /** Maximum size of a message. */
     private @Nullable DataSize maxMessageSize;
 
+    /** Maximum number of messages accepted per second. Has no effect on nats-server. */
+    private @Nullable Long maxMessagesPerSecond;
+
+    /** Maximum number of bytes accepted per second. Has no effect on nats-server. */
+    private @Nullable DataSize maxBytesPerSecond;
+
+    /** Subject on which the server stores the dead letters of all consumers. Has no effect on nats-server. */
+    private @Nullable String deadLetterSubject;
+
     /** Window in which messages with the same id are deduplicated. */
     private @Nullable Duration duplicateWindow;
 
@@ -160,6 +169,30 @@ public class StreamProperties {
 
     public void setMaxMessageSize(@Nullable DataSize maxMessageSize) {
         this.maxMessageSize = maxMessageSize;
+    }
+
+    public @Nullable Long getMaxMessagesPerSecond() {
+        return maxMessagesPerSecond;
+    }
+
+    public void setMaxMessagesPerSecond(@Nullable Long maxMessagesPerSecond) {
+        this.maxMessagesPerSecond = maxMessagesPerSecond;
+    }
+
+    public @Nullable DataSize getMaxBytesPerSecond() {
+        return maxBytesPerSecond;
+    }
+
+    public void setMaxBytesPerSecond(@Nullable DataSize maxBytesPerSecond) {
+        this.maxBytesPerSecond = maxBytesPerSecond;
+    }
+
+    public @Nullable String getDeadLetterSubject() {
+        return deadLetterSubject;
+    }
+
+    public void setDeadLetterSubject(@Nullable String deadLetterSubject) {
+        this.deadLetterSubject = deadLetterSubject;
     }
 
     public @Nullable Duration getDuplicateWindow() {

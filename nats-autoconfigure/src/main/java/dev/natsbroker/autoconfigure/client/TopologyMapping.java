@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.client;
 
+import dev.natsbroker.spring.topology.BrokerMetadata;
 import dev.natsbroker.spring.topology.ConsumerDeclaration;
 import dev.natsbroker.spring.topology.DefaultReplicas;
 import dev.natsbroker.spring.topology.Topology;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.PropertyMapper;
 import org.springframework.util.unit.DataSize;
@@ -64,6 +66,7 @@ final class TopologyMapping {
                 .storageType(properties.getStorage())
                 .discardPolicy(properties.getDiscard())
                 .replicas(properties.getReplicas())
+                .metadata(metadata(properties))
                 .allowDirect(properties.isAllowDirect());
         PropertyMapper map = PropertyMapper.get();
         map.from(properties::getDescription).to(stream::description);
@@ -82,6 +85,19 @@ final class TopologyMapping {
         map.from(properties::isDenyDelete).to(stream::denyDelete);
         map.from(properties::isDenyPurge).to(stream::denyPurge);
         return properties.hasReplicas() ? stream.build() : DefaultReplicas.of(stream.build());
+    }
+
+    private static Map<String, String> metadata(StreamProperties properties) {
+        Map<String, String> metadata = new TreeMap<>();
+        PropertyMapper map = PropertyMapper.get();
+        map.from(properties::getMaxMessagesPerSecond)
+                .to(rate -> metadata.put(BrokerMetadata.MAX_MSGS_PER_SECOND.key(), rate.toString()));
+        map.from(properties::getMaxBytesPerSecond)
+                .as(DataSize::toBytes)
+                .to(rate -> metadata.put(BrokerMetadata.MAX_BYTES_PER_SECOND.key(), rate.toString()));
+        map.from(properties::getDeadLetterSubject)
+                .to(subject -> metadata.put(BrokerMetadata.DEAD_LETTER.key(), subject));
+        return metadata;
     }
 
     private static ConsumerConfiguration consumer(String durable, ConsumerProperties properties) {

@@ -54,6 +54,12 @@ public @interface JetStreamListener {
     /** Number of threads that process messages; 1 preserves their order. */
     String concurrency() default "";
 
+    /**
+     * The name of a placeholder in {@link #subjects}. Messages with the same value there are handled one at a time and in order, across threads,
+     * instances and retries. The listener does not consume from a server that cannot guarantee this.
+     */
+    String orderBy() default "";
+
     /** Maximum number of messages that the listener holds; use 1 for long-running work, so that no message is queued locally. */
     String prefetch() default "";
 
@@ -122,7 +128,7 @@ public @interface JetStreamListener {
 
     /**
      * The dead letter subject, in which {@code {stream}}, {@code {consumer}} and {@code {subject}} are replaced. It should be captured by a
-     * stream. {@code none} disables the container factory's default.
+     * stream. {@code none} disables the container factory's default. The server stores the dead letters if it can, and otherwise the listener.
      */
     String deadLetter() default "";
 

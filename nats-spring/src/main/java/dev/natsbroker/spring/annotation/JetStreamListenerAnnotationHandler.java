@@ -53,6 +53,8 @@ final class JetStreamListenerAnnotationHandler implements ListenerAnnotationHand
                 consumer.isEmpty() ? null : consumer);
         endpoint.setMethod(bean.bean(), bean.invocableMethod(method), annotation.batch());
         endpoint.setSubjects(values.texts("subjects", annotation.subjects()));
+        String orderBy = values.text("orderBy", annotation.orderBy());
+        endpoint.setOrderBy(orderBy.isEmpty() ? null : orderBy);
         endpoint.setSendTo(bean.sendTo(method));
         endpoint.setConnection(values.text("connection", annotation.connection()));
         endpoint.setTimeout(values.duration("timeout", annotation.timeout()));

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.config;
 
+import dev.natsbroker.spring.core.Sender;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.Ack;
 import dev.natsbroker.spring.listener.jetstream.ConsumerSettings;
@@ -14,6 +15,7 @@ import dev.natsbroker.spring.listener.jetstream.RetrySettings;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -36,6 +38,7 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
     private @Nullable UnaryOperator<RetrySettings> retry;
     private @Nullable JetStreamMessageHandler handler;
     private @Nullable JetStreamBatchHandler batchHandler;
+    private @Nullable String orderBy;
     private boolean batch;
     private @Nullable Executor executor;
 
@@ -53,6 +56,11 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
     /** Sets the filter subjects, which may contain wildcards and placeholders. */
     public void setSubjects(List<String> subjects) {
         this.subjects = subjects.stream().map(SubjectPattern::parse).toList();
+    }
+
+    /** Names the placeholder of the subjects whose messages are handled one at a time, in order, for each value; null for none. */
+    public void setOrderBy(@Nullable String placeholder) {
+        this.orderBy = placeholder;
     }
 
     /** Sets the handler to invoke for each message. */
@@ -125,8 +133,23 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
             builder.filterSubjects(
                     subjects.stream().map(SubjectPattern::subject).toArray(String[]::new));
         }
+        if (orderBy != null) {
+            builder.orderByToken(positionOf(orderBy));
+        }
         consumerSettings.accept(builder);
         return builder.build();
+    }
+
+    private int positionOf(String placeholder) {
+        List<Integer> positions = subjects.stream()
+                .map(subject -> subject.positionOf(placeholder))
+                .distinct()
+                .toList();
+        Assert.isTrue(
+                positions.size() == 1,
+                () -> "Listener '" + getId() + "' is ordered by {" + placeholder
+                        + "} and needs subjects that all have it at the same position, but has " + subjects);
+        return positions.get(0);
     }
 
     private ListenerSettings settings(NatsListenerContainerFactory defaults) {
@@ -178,6 +201,11 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
                 () -> "Listener '" + getId()
                         + "' takes batches and has @SendTo: the result of a batch cannot be attributed to one message");
         ListenerMethod called = listenerMethod(defaults, Ack.class, List.class);
+        Assert.isTrue(
+                Arrays.stream(called.getMethodParameters())
+                        .noneMatch(parameter -> parameter.nestedIfOptional().getNestedParameterType() == Sender.class),
+                () -> "Listener '" + getId()
+                        + "' takes batches and a Sender, but each message has its own: use Sender.of(message)");
         return new JetStreamBatchMethodHandler(
                 getId(),
                 called,

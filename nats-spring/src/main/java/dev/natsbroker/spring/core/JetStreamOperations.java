@@ -46,6 +46,26 @@ public interface JetStreamOperations {
             String stream, String consumer, int maxMessages, Duration maxWait, Class<T> type);
 
     /**
+     * Starts returning dead letters, each to the consumer that gave up on it. The server continues in the background.
+     *
+     * @param stream the stream that stores the dead letters
+     * @throws JetStreamException if the server rejects the request, does not respond, or does not support redrive
+     */
+    default RedriveStatus redrive(String stream, Redrive redrive) {
+        return execute(RedriveRequest.start(stream, redrive, RedriveRequest.DEFAULT_TIMEOUT));
+    }
+
+    /** Returns the progress of the last {@link #redrive} of a stream. */
+    default RedriveStatus redriveStatus(String stream) {
+        return execute(RedriveRequest.status(stream, RedriveRequest.DEFAULT_TIMEOUT));
+    }
+
+    /** Cancels the {@link #redrive} of a stream; the dead letters that it has not reached stay there. */
+    default RedriveStatus cancelRedrive(String stream) {
+        return execute(RedriveRequest.cancel(stream, RedriveRequest.DEFAULT_TIMEOUT));
+    }
+
+    /**
      * Executes a callback with direct access to the client library, e.g. to use {@code connection.jetStreamManagement()}.
      *
      * @throws JetStreamException if the server rejects a request

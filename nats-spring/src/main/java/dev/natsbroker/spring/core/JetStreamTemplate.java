@@ -115,6 +115,21 @@ public class JetStreamTemplate implements JetStreamOperations {
     }
 
     @Override
+    public RedriveStatus redrive(String stream, Redrive redrive) {
+        return execute(RedriveRequest.start(stream, redrive, timeout));
+    }
+
+    @Override
+    public RedriveStatus redriveStatus(String stream) {
+        return execute(RedriveRequest.status(stream, timeout));
+    }
+
+    @Override
+    public RedriveStatus cancelRedrive(String stream) {
+        return execute(RedriveRequest.cancel(stream, timeout));
+    }
+
+    @Override
     public <T extends @Nullable Object> T execute(ConnectionCallback<T> action) {
         try {
             return action.doWith(connectionFactory.getConnection());

@@ -11,6 +11,9 @@ public final class NatsHeaders {
     /** Code of an error reply, on the wire (ADR-32). */
     public static final String SERVICE_ERROR_CODE = "Nats-Service-Error-Code";
 
+    /** Who published the message, as JSON; see {@link Sender}. */
+    public static final String REQUEST_INFO = "Nats-Request-Info";
+
     /** Subject of a dead letter's original message. */
     public static final String DEAD_LETTER_SUBJECT = "Nats-Dead-Letter-Subject";
 

@@ -8,6 +8,7 @@ import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.Preparation;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamOptions;
+import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -180,11 +181,27 @@ public final class TopologyProvisioner implements SmartLifecycle {
         ConsumerProvisioning<ConsumerDeclaration> consumers =
                 ConsumerProvisioning.ofDeclared(connection, options, provision);
         try {
-            topology.streams().values().forEach(streams::provision);
+            topology.streams()
+                    .values()
+                    .forEach(declared ->
+                            warnOfIgnoredKeys(streams.provision(declared).getConfiguration()));
             topology.consumers().forEach(consumers::provision);
         } catch (NatsConnectionException e) {
             answerLimit = shorter(answerLimit.multipliedBy(2), LONGEST_ANSWER);
             throw e;
+        }
+    }
+
+    private static void warnOfIgnoredKeys(StreamConfiguration stream) {
+        for (BrokerMetadata key : BrokerMetadata.values()) {
+            String value = key.configured(stream.getMetadata());
+            if (value != null && !value.equals("none") && key.inForce(stream.getMetadata()) == null) {
+                log.warn(
+                        "Stream '{}' has {} = {}, which this server does not apply",
+                        stream.getName(),
+                        key.key(),
+                        value);
+            }
         }
     }
 

@@ -22,7 +22,7 @@ public interface Ack {
     static Ack of(Message message, Duration confirmTimeout) {
         return new Delivery(
                 message,
-                new Delivery.DeliverySettings(true, confirmTimeout),
+                new Delivery.DeliverySettings(true, confirmTimeout, () -> false),
                 new Counters(new ListenerCounters()),
                 System.nanoTime());
     }
@@ -56,7 +56,10 @@ public interface Ack {
     /** Negatively acknowledges the message, requesting redelivery after {@code delay}. */
     void nak(Duration delay);
 
-    /** Terminates the message, so that it is not redelivered. The server's advisory includes {@code reason}. */
+    /**
+     * Terminates the message, so that it is not redelivered. The server's advisory includes {@code reason}. Where the server would dead-letter it,
+     * a listener acknowledges it instead, without an advisory.
+     */
     void term(String reason);
 
     /** Signals that processing is in progress, which resets the ack wait timer. */

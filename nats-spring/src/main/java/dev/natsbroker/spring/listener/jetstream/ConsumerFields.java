@@ -48,6 +48,10 @@ final class ConsumerFields {
         if (wanted.mode() == DeliveryMode.PUSH) {
             builder.deliverGroup(deliverGroup(wanted));
         }
+        KeyOrder order = KeyOrder.of(wanted);
+        if (order != null) {
+            builder.metadata(order.addTo(builder.build().getMetadata()));
+        }
     }
 
     static @Nullable String deliverGroup(ConsumerSettings wanted) {
@@ -77,6 +81,11 @@ final class ConsumerFields {
         found.check("inactive_threshold", existing.getInactiveThreshold(), wanted.inactiveThreshold());
         if (push && wanted.mode() == DeliveryMode.PUSH) {
             found.check("deliver_group", existing.getDeliverGroup(), deliverGroup(wanted));
+        }
+        KeyOrder order = KeyOrder.of(wanted);
+        Difference inOrder = order == null ? null : order.differenceFrom(existing);
+        if (inOrder != null) {
+            found.list.add(inOrder);
         }
         return found.list;
     }

@@ -28,19 +28,24 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
     private final AckPolicy ackPolicy;
     private final StreamDefinitions definitions;
     private final StreamProvisioning streams;
+    private final @Nullable DeadLetterProvisioner deadLetters;
 
     ConsumerProvisioner(
             Connection connection,
             ConsumerSettings settings,
             AckPolicy ackPolicy,
             StreamDefinitions definitions,
-            JetStreamOptions options) {
+            JetStreamOptions options,
+            @Nullable String deadLetterSubject) {
         super(connection, options, settings.provision(), Wisher.LISTENER);
         this.connection = connection;
         this.settings = settings;
         this.ackPolicy = ackPolicy;
         this.definitions = definitions;
         this.streams = new StreamProvisioning(connection, options, Provision.CREATE);
+        this.deadLetters = deadLetterSubject == null || ackPolicy == AckPolicy.None
+                ? null
+                : new DeadLetterProvisioner(settings, deadLetterSubject);
     }
 
     /**
@@ -71,7 +76,13 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
      * @throws TopologyException if it is missing or does not match, and may not be created or updated
      */
     ConsumerInfo consumer() {
-        return provision(settings);
+        ConsumerInfo info = provision(settings);
+        KeyOrder order = KeyOrder.of(settings);
+        if (order != null) {
+            order.requireInForce(info);
+        }
+        DeadLetterProvisioner letters = deadLetters;
+        return letters == null ? info : ask(describe(settings), jetStream -> letters.align(jetStream, info));
     }
 
     /** The existing consumer; null if it or its stream is missing. */
@@ -110,7 +121,9 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
         if (wanted.mode() == DeliveryMode.PUSH) {
             builder.deliverSubject(connection.createInbox());
         }
-        return jetStream.createConsumer(wanted.stream(), builder.build());
+        return deadLetters == null
+                ? jetStream.createConsumer(wanted.stream(), builder.build())
+                : deadLetters.create(jetStream, builder.build());
     }
 
     @Override

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param description a human-readable description
  * @param provision how the consumer is provisioned
  * @param inactiveThreshold how long the server retains an inactive consumer; null for no limit
+ * @param orderByToken position of the subject token, from 1, whose messages are delivered one at a time for each value; null for none
  */
 public record ConsumerSettings(
         String stream,
@@ -45,7 +46,8 @@ public record ConsumerSettings(
         @Nullable String deliverGroup,
         @Nullable String description,
         Provision provision,
-        @Nullable Duration inactiveThreshold) {
+        @Nullable Duration inactiveThreshold,
+        @Nullable Integer orderByToken) {
     /** Validates that the settings are consistent. */
     public ConsumerSettings {
         filterSubjects = List.copyOf(filterSubjects);
@@ -68,6 +70,47 @@ public record ConsumerSettings(
             throw new IllegalArgumentException("Start time is " + startTime + " and deliver policy " + deliverPolicy
                     + ": a time goes with ByStartTime, and only with it");
         }
+        if (orderByToken != null) {
+            KeyOrder.of(filterSubjects, orderByToken); // fails if the subjects have no such key
+        }
+    }
+
+    /** Creates settings for a consumer that is not ordered by a key. */
+    public ConsumerSettings(
+            String stream,
+            @Nullable String consumer,
+            DeliveryMode mode,
+            List<String> filterSubjects,
+            @Nullable DeliverPolicy deliverPolicy,
+            @Nullable Long startSequence,
+            @Nullable ZonedDateTime startTime,
+            @Nullable Duration ackWait,
+            @Nullable Integer maxAckPending,
+            @Nullable Integer maxDeliver,
+            @Nullable Boolean headersOnly,
+            @Nullable ReplayPolicy replayPolicy,
+            @Nullable String deliverGroup,
+            @Nullable String description,
+            Provision provision,
+            @Nullable Duration inactiveThreshold) {
+        this(
+                stream,
+                consumer,
+                mode,
+                filterSubjects,
+                deliverPolicy,
+                startSequence,
+                startTime,
+                ackWait,
+                maxAckPending,
+                maxDeliver,
+                headersOnly,
+                replayPolicy,
+                deliverGroup,
+                description,
+                provision,
+                inactiveThreshold,
+                null);
     }
 
     /** Creates settings for a consumer without an inactive threshold. */
@@ -143,6 +186,7 @@ public record ConsumerSettings(
         private @Nullable String description;
         private Provision provision = Provision.CREATE;
         private @Nullable Duration inactiveThreshold;
+        private @Nullable Integer orderByToken;
 
         private Builder(String stream, @Nullable String consumer) {
             this.stream = stream;
@@ -235,6 +279,12 @@ public record ConsumerSettings(
             return this;
         }
 
+        /** Orders the messages that have the same token at this position of their subject, from 1. The server must support it. */
+        public Builder orderByToken(@Nullable Integer value) {
+            this.orderByToken = value;
+            return this;
+        }
+
         /** Builds the settings. */
         public ConsumerSettings build() {
             return new ConsumerSettings(
@@ -253,7 +303,8 @@ public record ConsumerSettings(
                     deliverGroup,
                     description,
                     provision,
-                    inactiveThreshold);
+                    inactiveThreshold,
+                    orderByToken);
         }
     }
 }

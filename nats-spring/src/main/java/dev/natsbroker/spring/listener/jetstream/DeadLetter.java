@@ -6,6 +6,7 @@ import io.nats.client.Message;
 import io.nats.client.api.MessageInfo;
 import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsJetStreamMetaData;
+import io.nats.client.support.JsonValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,6 +60,19 @@ record DeadLetter(
         return "dead-letter." + stream + "." + consumer + "." + sequence;
     }
 
+    /** The reason of a termination from which the server writes the same cause and message headers. */
+    String termReason() {
+        // The server omits an empty header, which a listener of dead letters may require.
+        String message = causeMessage().isEmpty() ? cause.getClass().getName() : causeMessage();
+        Map<String, JsonValue> fields =
+                Map.of("cause", new JsonValue(cause.getClass().getName()), "message", new JsonValue(message));
+        return new JsonValue(fields).toJson();
+    }
+
+    private String causeMessage() {
+        return headerText(String.valueOf(cause.getMessage()));
+    }
+
     /** Expands the placeholders of {@code template} to the subject for this dead letter. */
     String subject(String template) {
         return template.replace("{stream}", stream)
@@ -72,7 +86,7 @@ record DeadLetter(
      */
     Headers headersWithin(long limit) {
         Headers all = identity();
-        putWithin(limit, all, NatsHeaders.DEAD_LETTER_MESSAGE, List.of(headerText(String.valueOf(cause.getMessage()))));
+        putWithin(limit, all, NatsHeaders.DEAD_LETTER_MESSAGE, List.of(causeMessage()));
         List<Map.Entry<String, List<String>>> own = headers == null
                 ? List.of()
                 : headers.entrySet().stream()

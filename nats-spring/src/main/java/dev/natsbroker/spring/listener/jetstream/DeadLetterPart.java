@@ -16,6 +16,9 @@ record DeadLetterPart(Headers headers, byte[] payload, String id) {
     /** Space reserved for the id and part number headers. */
     private static final int ROOM = 100;
 
+    /** Space reserved for the headers that only the server adds. */
+    private static final long SERVER_ROOM = 1_024;
+
     /** Maximum header size that a stream accepts (err_code 10097); the headers of a stored message are within it. */
     private static final int HEADERS_MAX = 65_535;
 
@@ -34,6 +37,12 @@ record DeadLetterPart(Headers headers, byte[] payload, String id) {
             return List.of(new DeadLetterPart(headers, payload, id));
         }
         return split(headers, payload, (int) size, id);
+    }
+
+    /** Whether the server can store the dead letter as one message of at most {@code limit} bytes. */
+    static boolean fitsWhole(DeadLetter letter, long limit) {
+        long headers = letter.headersWithin(Long.MAX_VALUE).serializedLength() + SERVER_ROOM;
+        return headers <= HEADERS_MAX && headers + letter.payload().length <= limit;
     }
 
     private static List<DeadLetterPart> split(Headers headers, byte[] payload, int size, String id) {

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +39,7 @@ final class Delivery implements Ack {
     static Delivery end() {
         return new Delivery(
                 NatsMessage.builder().subject("end").build(),
-                new DeliverySettings(false, Duration.ZERO),
+                new DeliverySettings(false, Duration.ZERO, () -> false),
                 new Counters(new ListenerCounters()),
                 0);
     }
@@ -48,8 +49,9 @@ final class Delivery implements Ack {
      *
      * @param acknowledged false if the consumer's ack policy is none
      * @param confirmTimeout the timeout of {@link Ack#ackSync()}
+     * @param deadLettersTerminated whether the server stores a dead letter for a terminated message
      */
-    record DeliverySettings(boolean acknowledged, Duration confirmTimeout) {}
+    record DeliverySettings(boolean acknowledged, Duration confirmTimeout, BooleanSupplier deadLettersTerminated) {}
 
     Message message() {
         return message;
@@ -119,6 +121,15 @@ final class Delivery implements Ack {
 
     @Override
     public void term(String reason) {
+        if (settings.deadLettersTerminated().getAsBoolean()) {
+            settle(counters.terminated, message::ack); // the only way to drop it without a dead letter
+        } else {
+            sendTerm(reason);
+        }
+    }
+
+    /** Terminates the message, also if the server then stores a dead letter. */
+    void sendTerm(String reason) {
         byte[] payload = ("+TERM " + reason.replaceAll("\\s+", " ")).getBytes(StandardCharsets.UTF_8);
         settle(counters.terminated, () -> message.getConnection().publish(message.getReplyTo(), payload));
     }

@@ -21,6 +21,7 @@ final class Failures {
     private final JetStreamErrorHandler errorHandler;
     private final Duration retryInterval;
     private final @Nullable DeadLetterPublisher deadLetters;
+    private final ServerDeadLetters server;
     private final boolean acknowledged;
     private final Supplier<Connection> connection;
     private final Counters counters;
@@ -34,6 +35,7 @@ final class Failures {
     Failures(
             ListenerSettings settings,
             @Nullable DeadLetterPublisher deadLetters,
+            ServerDeadLetters server,
             boolean acknowledged,
             Supplier<Connection> connection,
             Counters counters,
@@ -42,6 +44,7 @@ final class Failures {
         this.errorHandler = settings.errorHandler();
         this.retryInterval = settings.retryInterval();
         this.deadLetters = deadLetters;
+        this.server = server;
         this.acknowledged = acknowledged;
         this.connection = connection;
         this.counters = counters;
@@ -54,6 +57,11 @@ final class Failures {
 
     void setRetention(RetentionPolicy retention) {
         this.deletesTerminated = retention != RetentionPolicy.Limits;
+    }
+
+    /** Whether the server is known to store a dead letter for a terminated message. */
+    boolean serverDeadLettersTerminated() {
+        return server.wereInForce();
     }
 
     /** Whether this is the last delivery, regardless of how it is acknowledged. */
@@ -140,30 +148,52 @@ final class Failures {
     }
 
     private void giveUp(Delivery delivery, Throwable failure) {
-        if (deadLetters == null && acknowledged && deletesTerminated) {
-            leaveInStream(delivery, failure);
-            return;
-        }
-        if (deadLetters == null) {
-            log.error(
-                    "Listener '{}' gives up on {} after delivery {}; there is no dead letter subject, so it is not redelivered",
-                    listener,
-                    delivery,
-                    delivery.deliveries(),
-                    failure);
-            end(delivery, "failed: " + failure);
-            return;
-        }
+        DeadLetter letter = DeadLetter.of(delivery.message(), failure);
         try {
-            deadLetters.publish(connection.get(), DeadLetter.of(delivery.message(), failure));
+            if (isForServer(letter)) {
+                countDeadLetter(delivery, failure);
+                delivery.sendTerm(letter.termReason());
+                messages.forget(delivery.message());
+            } else if (deadLetters != null) {
+                deadLetters.publish(connection.get(), letter);
+                countDeadLetter(delivery, failure);
+                end(delivery, "dead letter: " + failure);
+            } else {
+                giveUpWithoutDeadLetter(delivery, failure);
+            }
         } catch (NatsException e) {
             keep(delivery, failure, e);
-            return;
         }
+    }
+
+    private boolean isForServer(DeadLetter letter) {
+        if (deadLetters == null) {
+            return server.wereInForce() && server.areInForce();
+        }
+        // Only the listener can split a dead letter.
+        return acknowledged
+                && server.areInForce()
+                && DeadLetterPart.fitsWhole(letter, connection.get().getMaxPayload());
+    }
+
+    private void countDeadLetter(Delivery delivery, Throwable failure) {
         counters.deadLettered.increment();
         log.error(
                 "Listener '{}' dead-lettered {} after delivery {}", listener, delivery, delivery.deliveries(), failure);
-        end(delivery, "dead letter: " + failure);
+    }
+
+    private void giveUpWithoutDeadLetter(Delivery delivery, Throwable failure) {
+        if (acknowledged && deletesTerminated) {
+            leaveInStream(delivery, failure);
+            return;
+        }
+        log.error(
+                "Listener '{}' gives up on {} after delivery {}; there is no dead letter subject, so it is not redelivered",
+                listener,
+                delivery,
+                delivery.deliveries(),
+                failure);
+        end(delivery, "failed: " + failure);
     }
 
     /** The stream has the only copy. The handler does not receive the message again until the process restarts. */

@@ -72,7 +72,8 @@ final class Handling implements Worker.WorkerListener {
         this.executor = parts.executor();
         this.failures = failures;
         this.onReleased = onReleased;
-        this.deliverySettings = new Delivery.DeliverySettings(acknowledged, settings.confirmTimeout());
+        this.deliverySettings = new Delivery.DeliverySettings(
+                acknowledged, settings.confirmTimeout(), failures::serverDeadLettersTerminated);
         this.room = acknowledged ? null : new Room(settings.prefetch());
         this.lastSequence = parts.lastSequence();
         this.ordered = parts.consumer().mode() == DeliveryMode.ORDERED;

@@ -47,6 +47,7 @@ final class JetStreamConsumption implements Recovery.Target {
     private final ConnectionListener connectionListener = this::onConnectionEvent;
     private final AtomicLong lastSequence;
     private final @Nullable DeadLetterPublisher deadLetters;
+    private final ServerDeadLetters serverDeadLetters;
     private final Recovery recovery;
     private final ReentrantLock lock = new ReentrantLock();
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -74,13 +75,21 @@ final class JetStreamConsumption implements Recovery.Target {
                 : new DeadLetterPublisher(
                         settings.deadLetterSubject(), settings.jetStreamOptions(), settings.confirmTimeout());
         this.deadLetters = publisher;
+        this.serverDeadLetters = new ServerDeadLetters(provisioner);
         this.recovery = new Recovery(parts, connection, this);
-        this.failures =
-                new Failures(settings, publisher, acknowledged, () -> connection, counters, parts.failedMessages());
+        this.failures = new Failures(
+                settings,
+                publisher,
+                serverDeadLetters,
+                acknowledged,
+                () -> connection,
+                counters,
+                parts.failedMessages());
         this.handling = new Handling(parts, acknowledged, handlers, failures, this::released);
         this.deadLetterWatch = publisher == null || !acknowledged
                 ? null
-                : new MaxDeliveriesWatch(connection, consumer.stream(), name(), settings, publisher, counters);
+                : new MaxDeliveriesWatch(
+                        connection, consumer.stream(), name(), settings, publisher, serverDeadLetters, counters);
     }
 
     /**
@@ -110,7 +119,8 @@ final class JetStreamConsumption implements Recovery.Target {
     static ConsumerProvisioner provisioner(
             Connection connection, ConsumerSettings consumer, ListenerSettings settings, StreamDefinitions streams) {
         AckPolicy ackPolicy = isAcknowledged(consumer, settings) ? AckPolicy.Explicit : AckPolicy.None;
-        return new ConsumerProvisioner(connection, consumer, ackPolicy, streams, settings.jetStreamOptions());
+        return new ConsumerProvisioner(
+                connection, consumer, ackPolicy, streams, settings.jetStreamOptions(), settings.deadLetterSubject());
     }
 
     private String name() {
@@ -209,6 +219,7 @@ final class JetStreamConsumption implements Recovery.Target {
     private void use(ConsumerInfo info) {
         ConsumerConfiguration configuration = info.getConsumerConfiguration();
         counters.initialLag = info.getNumPending();
+        serverDeadLetters.note(info);
         failures.setMaxDeliver(configuration.getMaxDeliver());
         ackWait = shortestAckWait(configuration);
         deliverSubject = configuration.getDeliverSubject();

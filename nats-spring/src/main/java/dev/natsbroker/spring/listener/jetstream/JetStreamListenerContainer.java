@@ -69,6 +69,11 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
             throw new IllegalArgumentException("Listener '" + settings.id() + "' is ordered and has concurrency "
                     + settings.concurrency() + ": several handlers have no order, use 1");
         }
+        if (consumer.orderByToken() != null && !JetStreamConsumption.isAcknowledged(consumer, settings)) {
+            throw new IllegalArgumentException(
+                    "Listener '" + settings.id() + "' is ordered by a key, which needs acknowledgements:"
+                            + " use mode PULL or PUSH, and an ack mode other than NONE");
+        }
         this.consumer = consumer;
         this.settings = settings;
         this.handlers = handlers;

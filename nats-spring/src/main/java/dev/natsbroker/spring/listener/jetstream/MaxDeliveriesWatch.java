@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Dead-letters messages that have reached max deliver, which the server reports with an advisory. Only one of the instances that share a
- * consumer handles it. An advisory without a subscriber is lost; the message then stays in its stream.
+ * consumer handles it. An advisory without a subscriber is lost; the message then stays in its stream. Where the server stores dead
+ * letters, they are only counted and logged.
  *
  * <p>Runs on its own dispatcher thread.
  */
@@ -37,6 +38,7 @@ final class MaxDeliveriesWatch {
     private final JetStreamOptions options;
     private final Duration retryInterval;
     private final DeadLetterPublisher deadLetters;
+    private final ServerDeadLetters server;
     private final Counters counters;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Inbound inbound;
@@ -47,6 +49,7 @@ final class MaxDeliveriesWatch {
             String consumer,
             ListenerSettings settings,
             DeadLetterPublisher deadLetters,
+            ServerDeadLetters server,
             Counters counters) {
         this.connection = connection;
         this.stream = stream;
@@ -54,6 +57,7 @@ final class MaxDeliveriesWatch {
         this.options = settings.jetStreamOptions();
         this.retryInterval = settings.retryInterval();
         this.deadLetters = deadLetters;
+        this.server = server;
         this.counters = counters;
         this.inbound = new Inbound(connection, this::onAdvisory);
     }
@@ -88,6 +92,16 @@ final class MaxDeliveriesWatch {
 
     private boolean isDone(long sequence, long deliveries) {
         try {
+            if (server.areInForce()) {
+                counters.deadLettered.increment();
+                log.error(
+                        "The server dead-letters message {} of stream '{}' after {} deliveries to '{}'",
+                        sequence,
+                        stream,
+                        deliveries,
+                        consumer);
+                return true;
+            }
             JetStreamManagement jsm = connection.jetStreamManagement(options);
             MessageInfo message = jsm.getMessage(stream, sequence);
             DeadLetter letter = DeadLetter.of(message, stream, consumer, deliveries);

@@ -1,9 +1,12 @@
 package dev.natsbroker.spring.listener.method;
 
+import dev.natsbroker.spring.core.NatsHeaders;
+import dev.natsbroker.spring.core.Sender;
 import io.nats.client.Connection;
 import io.nats.client.impl.Headers;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.MethodParameter;
@@ -100,6 +103,27 @@ final class ArgumentResolvers {
                 return headers == null ? new Headers() : headers;
             }
             return type == Connection.class ? received.getConnection() : received;
+        }
+    }
+
+    /** The {@link Sender}, which is required unless the argument is nullable or an {@code Optional}. */
+    static final class OfSender implements HandlerMethodArgumentResolver {
+        @Override
+        public boolean supportsParameter(MethodParameter parameter) {
+            return parameter.nestedIfOptional().getNestedParameterType() == Sender.class;
+        }
+
+        @Override
+        public @Nullable Object resolveArgument(MethodParameter parameter, Message<?> message) {
+            io.nats.client.Message received = message instanceof ListenerMessage view ? view.getNativeMessage() : null;
+            Sender sender = received == null ? null : Sender.of(received);
+            if (sender == null && !parameter.isOptional()) {
+                throw new MissingHeaderException(
+                        "The message on " + ListenerMethod.subjectOf(message)
+                                + " has no sender; add its subject to verified_sender of the account, or make the argument optional",
+                        NatsHeaders.REQUEST_INFO);
+            }
+            return parameter.getParameterType() == Optional.class ? Optional.ofNullable(sender) : sender;
         }
     }
 }

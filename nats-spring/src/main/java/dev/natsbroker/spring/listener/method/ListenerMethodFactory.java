@@ -41,6 +41,7 @@ public final class ListenerMethodFactory {
         all.add(new HeadersMethodArgumentResolver());
         all.add(new DestinationVariableMethodArgumentResolver(conversion));
         all.add(new ArgumentResolvers.OfNative());
+        all.add(new ArgumentResolvers.OfSender());
         all.add(new ArgumentResolvers.OfMessage(converter));
         all.add(new ArgumentResolvers.OfPayload(converter, validator));
         this.resolvers = List.copyOf(all);

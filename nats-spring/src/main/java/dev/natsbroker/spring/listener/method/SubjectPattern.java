@@ -98,6 +98,19 @@ public final class SubjectPattern {
         return positions.keySet();
     }
 
+    /**
+     * The position of a placeholder's token, from 1.
+     *
+     * @throws IllegalArgumentException if there is no such placeholder
+     */
+    public int positionOf(String name) {
+        Integer index = positions.get(name);
+        if (index == null) {
+            throw new IllegalArgumentException("Subject '" + pattern + "' needs a placeholder {" + name + "}");
+        }
+        return index + 1;
+    }
+
     /** Whether {@code actual}, a subject without wildcards, matches this pattern. */
     public boolean matches(String actual) {
         String[] wanted = subject.split("\\.", -1);

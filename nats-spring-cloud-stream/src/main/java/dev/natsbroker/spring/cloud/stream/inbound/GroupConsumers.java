@@ -50,6 +50,8 @@ final class GroupConsumers {
     /** Creates the consumer if it is missing, so that it receives messages published from now on. Blocks until the server responds. */
     void provision(GroupConsumer consumer) {
         JetStreamListenerEndpoint endpoint = consumer.endpoint(consumer.name());
+        // With the server's dead letters, a polled message that the application rejects would become one.
+        endpoint.setSettings(settings -> settings.deadLetterSubject(null));
         endpoint.setHandler((message, ack) -> {});
         JetStreamListenerContainer container = (JetStreamListenerContainer) factory.createContainer(endpoint);
         keep(consumer, container);

@@ -1,0 +1,35 @@
+package dev.natsbroker.spring.listener.jetstream;
+
+import dev.natsbroker.spring.topology.BrokerMetadata;
+import io.nats.client.api.ConsumerInfo;
+import org.jspecify.annotations.Nullable;
+
+/** Knows whether the server dead-letters the messages of a consumer that are terminated or reach max deliver. Thread-safe. */
+final class ServerDeadLetters {
+    private final ConsumerProvisioner consumer;
+    private volatile boolean inForce;
+
+    ServerDeadLetters(ConsumerProvisioner consumer) {
+        this.consumer = consumer;
+    }
+
+    /** Records what the consumer's info says, and returns it. */
+    boolean note(@Nullable ConsumerInfo info) {
+        boolean found = info != null
+                && BrokerMetadata.DEAD_LETTER.inForce(
+                                info.getConsumerConfiguration().getMetadata())
+                        != null;
+        inForce = found;
+        return found;
+    }
+
+    /** The server's last response. */
+    boolean wereInForce() {
+        return inForce;
+    }
+
+    /** Asks the server, and blocks. After an update of the consumer or its stream, an old response would lose or duplicate a dead letter. */
+    boolean areInForce() {
+        return note(consumer.find());
+    }
+}

@@ -1,0 +1,67 @@
+package dev.natsbroker.spring.listener.jetstream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.natsbroker.spring.BrokerFixture;
+import dev.natsbroker.spring.topology.Provision;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class KeyOrderTest {
+    @RegisterExtension
+    static final BrokerFixture nats = new BrokerFixture();
+
+    @RegisterExtension
+    final JetStreamFixture fixture = new JetStreamFixture(nats);
+
+    private ConsumerSettings.Builder consumer() {
+        return fixture.consumerSettings().filterSubjects(fixture.subject("*"));
+    }
+
+    private void provision(ConsumerSettings.Builder consumer) {
+        fixture.container(nats.connectionFactory(), consumer, fixture.settings(), (message, ack) -> {})
+                .provision();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a.*.*, 3, a.*.*, 2",
+        "a.*.x a.*.y, 2, a.*.*, 1",
+        "a.* b.*, 2, *.*, 2",
+        "a.*.x a.*.y.z, 2, a.*.>, 1",
+        "a.*.x b.*.>, 2, *.*.>, 2"
+    })
+    void shouldCoverAllSubjectsByOneRule(String subjects, int position, String filter, int wildcard) {
+        assertThat(KeyOrder.of(List.of(subjects.split(" ")), position)).isEqualTo(new KeyOrder(filter, wildcard));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a.*, 0", "a.*, 1", "a.*, 3", "a.>, 2", "a.* a.*.x, 2"})
+    void shouldRejectATokenThatIsNoKey(String subjects, int position) {
+        assertThatThrownBy(() -> KeyOrder.of(List.of(subjects.split(" ")), position))
+                .hasMessageContaining("cannot be ordered by token " + position);
+    }
+
+    @Test
+    void shouldNeedAcknowledgements() {
+        assertThatThrownBy(() -> provision(consumer().orderByToken(2).mode(DeliveryMode.ORDERED)))
+                .hasMessageContaining("needs acknowledgements");
+    }
+
+    @Test
+    void shouldRejectAnUnorderedConsumerUntilItIsUpdated() throws Exception {
+        fixture.createStream();
+        provision(consumer());
+
+        assertThatThrownBy(() -> provision(consumer().orderByToken(2)))
+                .hasMessageContaining("broker.max_ack_pending_per_subject is not set");
+        assertThatThrownBy(() -> provision(consumer().orderByToken(2).provision(Provision.NONE)))
+                .hasMessageContaining("is not in force");
+        provision(consumer().orderByToken(2).provision(Provision.UPDATE));
+        provision(consumer().orderByToken(2).provision(Provision.VALIDATE));
+    }
+}
