@@ -15,6 +15,7 @@
     <module>orders</module>
     <module>pricing-service</module>
     <module>order-processing</module>
+    <module>order-service</module>
     <module>exactly-once</module>
     <module>session-store</module>
     <module>file-sharing</module>
