@@ -7,9 +7,10 @@ import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.lsm.MapSnapshot;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The message ids' part of one checkpoint: filled by {@link StoredIds} on the lane, written on the sync thread. */
@@ -18,14 +19,15 @@ public final class IdCheckpoint {
     /** The entries are encoded by the writing thread. */
     final Map<Path, DedupeTable.Entries> grown = new LinkedHashMap<>();
 
-    final Map<Long, Path> unsynced = new TreeMap<>();
+    final List<Path> unsynced = new ArrayList<>();
 
     @Nullable
     MapSnapshot index;
 
     /** Writes and syncs the files; returns whether the message directory needs a sync. */
     public boolean writeParts(Disk disk, long asset) throws IOException {
-        for (Path path : unsynced.values()) {
+        unsynced.removeIf(path -> !disk.exists(path)); // an attempt that ran out of space later has deleted the obsolete ones
+for (Path path : unsynced) {
             try (DiskFile file = disk.openExisting(path)) {
                 file.force();
             }

@@ -27,8 +27,8 @@ final class IdFiles {
     /** Parts that have a file, with the checkpoint in its name. */
     private final TreeMap<Long, Long> parts = new TreeMap<>();
 
-    /** Parts that were written ahead of their checkpoint, which has to sync them. */
-    private final Set<Long> unsynced = new TreeSet<>();
+    /** Files that were written ahead of their checkpoint, which has to sync them. */
+    private final Set<Path> unsynced = new TreeSet<>();
 
     private final List<Path> superseded = new ArrayList<>();
 
@@ -100,7 +100,7 @@ final class IdFiles {
             throw e;
         }
         assign(part, checkpoint);
-        unsynced.add(part);
+        unsynced.add(path);
     }
 
     /** Drops all parts but those from {@code first} to {@code last}, and adds the files that are no longer needed to {@code obsolete}. */
@@ -114,14 +114,14 @@ final class IdFiles {
         superseded.clear();
     }
 
-    /** Returns and clears the parts that still need a sync. */
-    List<Long> takeUnsynced() {
-        List<Long> taken = unsynced.stream().filter(this::has).toList();
+    /** Returns and clears the files that still need a sync. That includes obsolete ones: a crash before their deletion leaves them to be read. */
+    List<Path> takeUnsynced() {
+        List<Path> taken = List.copyOf(unsynced);
         unsynced.clear();
         return taken;
     }
 
-    void giveBack(Collection<Long> notSynced) {
+    void giveBack(Collection<Path> notSynced) {
         unsynced.addAll(notSynced);
     }
 }

@@ -283,7 +283,7 @@ public final class StoredIds implements MessageIdTable {
         markedAt = isMarked(messages) ? next : -1;
         long first = spilled.isEmpty() ? recent.firstNumber() / idsPerPart : spilled.firstPart();
         files.retain(first, markedAt >= 0 ? first : isEmpty() ? -1 : (next - 1) / idsPerPart, obsolete);
-        files.takeUnsynced().forEach(part -> work.unsynced.put(part, files.pathOf(part)));
+        work.unsynced.addAll(files.takeUnsynced());
         work.index = spilled.snapshot();
         spilled.supersede(number, obsolete);
         return work;
@@ -310,7 +310,7 @@ public final class StoredIds implements MessageIdTable {
     /** Takes back a checkpoint that was not written or not committed, so that the next one writes the same. */
     public void giveBack(IdCheckpoint work) {
         work.grown.values().forEach(entries -> written = Math.min(written, entries.from()));
-        files.giveBack(work.unsynced.keySet());
+        files.giveBack(work.unsynced);
         markedAt = -1;
     }
 
