@@ -78,6 +78,19 @@ class JnatsDeadLettersTest {
     }
 
     @Test
+    void shouldTerminateWithoutADeadLetterOnRequest() throws InterruptedException {
+        create("workqueue");
+        var advisories = client.connection().subscribe("$JS.EVENT.ADVISORY.CONSUMER.MSG_TERMINATED.>");
+        client.publish("s.a");
+
+        failAll("+TERM {'dead_letter':false,'message':'spam'}");
+
+        assertThat(advisories.nextMessage(Await.LIMIT).getData()).asString().contains("\"reason\":\"spam\"");
+        assertThat(client.count("S")).isZero();
+        assertThat(client.count("DEAD")).isZero();
+    }
+
+    @Test
     void shouldHoldMessagesWhileTheTargetIsMissingOrFull() throws InterruptedException {
         client.stream("CREATE", "S", ",'retention':'workqueue'");
         client.consumer("S", "c", DEAD);

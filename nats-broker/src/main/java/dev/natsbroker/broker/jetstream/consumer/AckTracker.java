@@ -217,8 +217,11 @@ final class AckTracker {
         if (extensions.awaitsUpgrade()) {
             return false;
         }
-        boolean answer = becomesDeadLetter(reason) || acknowledge(reply.streamSequence, reply.consumerSequence, false);
-        advisories.terminated(reply.consumerSequence, reply.streamSequence, reply.deliveries, reason);
+        String discarded = state.isExtended() ? TermReason.ofDiscard(reason) : null;
+        boolean answer = (discarded == null && becomesDeadLetter(reason))
+                || acknowledge(reply.streamSequence, reply.consumerSequence, false);
+        advisories.terminated(
+                reply.consumerSequence, reply.streamSequence, reply.deliveries, discarded == null ? reason : discarded);
         return answer;
     }
 

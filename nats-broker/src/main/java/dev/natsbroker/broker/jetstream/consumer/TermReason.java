@@ -2,11 +2,13 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.json.GoJson;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
- * Why a message becomes a dead letter, fit for header values.
+ * Why the delivery of a message has ended, fit for header values.
  *
  * @param cause the kind of failure
  * @param message its description, or empty
@@ -24,21 +26,30 @@ record TermReason(String cause, String message) {
 
     /** Reads what follows {@code +TERM}: an object with {@code cause} and {@code message}, or any text. */
     static TermReason parse(String text) {
-        TermReason plain = new TermReason(TERMINATED, text);
-        if (!text.startsWith("{")) {
-            return plain;
-        }
+        JsonNode json = objectIn(text);
+        JsonNode cause = json.path("cause");
+        JsonNode message = json.path("message");
+        return cause.isString() || message.isString()
+                ? new TermReason(cause.stringValue(TERMINATED), message.stringValue(""))
+                : new TermReason(TERMINATED, text);
+    }
+
+    /** The reason of a termination that declines its dead letter with {@code "dead_letter":false}; null for any other. */
+    static @Nullable String ofDiscard(String text) {
+        JsonNode json = objectIn(text);
+        JsonNode wanted = json.path("dead_letter");
+        return wanted.isBoolean() && !wanted.booleanValue()
+                ? json.path("message").stringValue("")
+                : null;
+    }
+
+    private static JsonNode objectIn(String text) {
         try {
-            JsonNode json = GoJson.tree(text.getBytes(StandardCharsets.UTF_8));
-            JsonNode cause = json.path("cause");
-            JsonNode message = json.path("message");
-            return cause.isString() || message.isString()
-                    ? new TermReason(
-                            cause.isString() ? cause.asString() : TERMINATED,
-                            message.isString() ? message.asString() : "")
-                    : plain;
+            return text.startsWith("{")
+                    ? GoJson.tree(text.getBytes(StandardCharsets.UTF_8))
+                    : MissingNode.getInstance();
         } catch (JacksonException e) {
-            return plain;
+            return MissingNode.getInstance();
         }
     }
 

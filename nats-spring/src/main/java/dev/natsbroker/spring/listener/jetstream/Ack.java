@@ -56,10 +56,7 @@ public interface Ack {
     /** Negatively acknowledges the message, requesting redelivery after {@code delay}. */
     void nak(Duration delay);
 
-    /**
-     * Terminates the message, so that it is not redelivered. The server's advisory includes {@code reason}. Where the server would dead-letter it,
-     * a listener acknowledges it instead, without an advisory.
-     */
+    /** Terminates the message, so that it is neither redelivered nor dead-lettered. The server's advisory includes {@code reason}. */
     void term(String reason);
 
     /** Signals that processing is in progress, which resets the ack wait timer. */

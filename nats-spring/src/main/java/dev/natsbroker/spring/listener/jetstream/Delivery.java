@@ -4,8 +4,10 @@ import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.listener.ListenerCounters;
 import io.nats.client.Message;
 import io.nats.client.impl.NatsMessage;
+import io.nats.client.support.JsonValue;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
@@ -122,7 +124,7 @@ final class Delivery implements Ack {
     @Override
     public void term(String reason) {
         if (settings.deadLettersTerminated().getAsBoolean()) {
-            settle(counters.terminated, message::ack); // the only way to drop it without a dead letter
+            sendTerm(new JsonValue(Map.of("dead_letter", JsonValue.FALSE, "message", new JsonValue(reason))).toJson());
         } else {
             sendTerm(reason);
         }

@@ -26,8 +26,9 @@ public final class IdCheckpoint {
 
     /** Writes and syncs the files; returns whether the message directory needs a sync. */
     public boolean writeParts(Disk disk, long asset) throws IOException {
-        unsynced.removeIf(path -> !disk.exists(path)); // an attempt that ran out of space later has deleted the obsolete ones
-for (Path path : unsynced) {
+        unsynced.removeIf(
+                path -> !disk.exists(path)); // an attempt that ran out of space later has deleted the obsolete ones
+        for (Path path : unsynced) {
             try (DiskFile file = disk.openExisting(path)) {
                 file.force();
             }
