@@ -88,6 +88,37 @@ class RollingUpgradeTest {
         }
     }
 
+    @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void shouldAcceptDeadLettersOnlyWhenAllServersAreUpgraded() throws Exception {
+        // given
+        for (int i = 0; i < SERVERS - 1; i++) {
+            servers.add(new ClusterServer(ClusterServer.current(), folder, "S" + i, servers));
+        }
+        servers.add(new ClusterServer(List.of(LastRelease.launcher().toString()), folder, "S2", servers));
+        awaitHealthy();
+        createStream();
+        startLoad();
+        String create = "CONSUMER.CREATE.ORDERS.strict";
+        String config = """
+                {"stream_name":"ORDERS","config":{"durable_name":"strict","ack_policy":"explicit","metadata":{"broker.dead_letter":"dead"}}}""";
+
+        try (RetryingClient client = new RetryingClient(servers, 0)) {
+            makeLeader(client, "S0");
+
+            // when
+            Answer before = client.request(List.of(new Request("$JS.API." + create, config)))
+                    .get(0);
+            replace(2);
+            JsonNode after = client.api(create, config);
+
+            // then
+            assertThat(before.body()).contains("server S2 runs release 0.2.0");
+            assertThat(after.at("/config/metadata/broker.in_force.dead_letter").asString())
+                    .isEqualTo("dead");
+        }
+    }
+
     private void replace(int index) throws Exception {
         ClusterServer old = servers.get(index);
         old.stop();

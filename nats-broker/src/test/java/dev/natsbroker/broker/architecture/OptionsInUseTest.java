@@ -74,8 +74,9 @@ class OptionsInUseTest {
         List<String> passive = List.of(JETSTREAM + ".model", JETSTREAM + ".rules", PackageTable.BASE + ".monitoring");
 
         assertThat(unreadBelow(StreamConfig.class, passive)).containsExactly("StreamConfig.description");
+        // Consumers read the limits through SubjectLimitRules.inForce, which also knows their metadata key.
         assertThat(unreadBelow(ConsumerConfig.class, passive))
-                .containsExactly("ConsumerConfig.description", "ConsumerConfig.metadata");
+                .containsExactly("ConsumerConfig.description", "ConsumerConfig.maxAckPendingPerSubject");
     }
 
     @Test

@@ -155,6 +155,19 @@ class LeafJetStreamTest {
     }
 
     @Test
+    void shouldRejectADeadLetterSubjectFromAClientOfALeafNode() throws Exception {
+        try (Connection here = Brokers.connect(edge)) {
+            String config = "{'name':'S','metadata':{'broker.dead_letter':'dead'}}";
+
+            JsonNode response = Await.success(
+                    () -> "the hub responds",
+                    () -> new ExtensionClient(here).ask("$JS.hub.API.STREAM.CREATE.S", config));
+
+            assertThat(ExtensionClient.errorOf(response)).contains("needs the permission to publish");
+        }
+    }
+
+    @Test
     void shouldTakeARedriveRequestInOneDomainOnly() throws Exception {
         try (Connection there = Brokers.connect(hub);
                 Connection here = Brokers.connect(edge)) {
