@@ -242,7 +242,8 @@ public final class ReferenceServer implements TestServer {
 
     /** Lets the server end in order. */
     public void stop() {
-        process.destroy();
+        // Process.destroy also closes the pipe, and the next log line would kill the server with SIGPIPE.
+        process.toHandle().destroy();
         awaitStopped(Await.LIMIT);
         close();
     }
