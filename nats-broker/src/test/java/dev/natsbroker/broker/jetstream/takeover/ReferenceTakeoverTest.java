@@ -49,7 +49,8 @@ class ReferenceTakeoverTest {
     /** nats-server writes consumers and some deletions lazily, so what it serves after the rollback is right, too. */
     @Sweep(6)
     void shouldServeWhatAStoppedOrKilledServerServed(long seed) throws Exception {
-        Map<String, String> served = play(seed, seed % 2 == 0);
+        boolean kill = seed % 2 == 0;
+        Map<String, String> served = play(seed, kill);
         Map<String, String> taken;
         try (NatsBroker broker = deployment.start("S")) {
             taken = AccountClient.describeAll(broker.port());
@@ -59,9 +60,43 @@ class ReferenceTakeoverTest {
 
         assertThat(deployment.errors()).isEmpty();
         assertThat(taken.keySet()).containsAll(served.keySet());
-        taken.forEach((asset, text) -> assertThat(text.split(" "))
-                .as(asset)
-                .isSubsetOf((served.get(asset) + ' ' + rolledBack.get(asset)).split(" ")));
+        taken.forEach((asset, text) -> {
+            if (kill && List.of("JOBS", "EVENTS").contains(asset)) {
+                assertStateBetween(text, served.get(asset), rolledBack.get(asset));
+                var stored = taken.keySet().stream()
+                        .filter(key -> key.startsWith(asset + ' '))
+                        .mapToLong(key -> Long.parseLong(key.split(" ")[1]))
+                        .summaryStatistics();
+                assertThat(text.split(" "))
+                        .contains("state/messages=" + stored.getCount(), "state/first_seq=" + stored.getMin());
+            } else {
+                assertThat(text.split(" "))
+                        .as(asset)
+                        .isSubsetOf((served.get(asset) + ' ' + rolledBack.get(asset)).split(" "));
+            }
+        });
+    }
+
+    /** A kill can undo removals, and some of their acks. nats-server serves all those messages again, a takeover only the unacknowledged ones. */
+    private static void assertStateBetween(String taken, String served, String rolledBack) {
+        String[] fields = taken.split(" ");
+        for (int i = 0; i < fields.length; i++) {
+            String before = served.split(" ")[i];
+            String after = rolledBack.split(" ")[i];
+            if (fields[i].matches("state/(messages|bytes|first_seq)=.*")) {
+                assertThat(numberOf(fields[i]))
+                        .as(taken)
+                        .isBetween(
+                                Math.min(numberOf(before), numberOf(after)),
+                                Math.max(numberOf(before), numberOf(after)));
+            } else {
+                assertThat(fields[i]).as(taken).isIn(before, after);
+            }
+        }
+    }
+
+    private static long numberOf(String field) {
+        return Long.parseLong(field.substring(field.indexOf('=') + 1));
     }
 
     private Map<String, String> play(long seed, boolean kill) throws Exception {
