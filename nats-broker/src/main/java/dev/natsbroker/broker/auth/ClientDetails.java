@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of its library
  * @param protocol the protocol version in its CONNECT
  * @param tls the negotiated TLS parameters; null without TLS
+ * @param mqttClient its MQTT client identifier; null for other protocols
  */
 public record ClientDetails(
         long id,
@@ -20,7 +21,25 @@ public record ClientDetails(
         @Nullable String language,
         @Nullable String version,
         int protocol,
-        @Nullable TlsDetails tls) {
+        @Nullable TlsDetails tls,
+        @Nullable String mqttClient) {
     /** The placeholder where no details are known or needed. */
     public static final ClientDetails UNKNOWN = new ClientDetails(0, "", null, null, null, 0, null);
+
+    /** Describes a peer that does not use MQTT. */
+    public ClientDetails(
+            long id,
+            String address,
+            @Nullable String name,
+            @Nullable String language,
+            @Nullable String version,
+            int protocol,
+            @Nullable TlsDetails tls) {
+        this(id, address, name, language, version, protocol, tls, null);
+    }
+
+    /** Returns a copy with the given MQTT client identifier. */
+    public ClientDetails withMqttClient(@Nullable String clientId) {
+        return new ClientDetails(id, address, name, language, version, protocol, tls, clientId);
+    }
 }

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The single place that admits connections of clients, WebSocket clients and leaf nodes. A peer is rejected unless a rule of its port's
+ * The single place that admits connections of clients, WebSocket and MQTT clients, and leaf nodes. A peer is rejected unless a rule of its port's
  * {@link PortPolicy} admits it. Immutable; a reload or an account change creates a new instance, against which each {@link Authentication} is
  * then checked.
  */
@@ -67,7 +67,7 @@ public final class ConnectionAdmission {
     private CompletionStage<AuthResult> admit(Credentials credentials, @Nullable String proxy) {
         return portOf(credentials.type())
                 .authenticator()
-                .authenticate(credentials)
+                .authenticate(credentials.withMqttToken())
                 .thenApply(result -> through(proxy, credentials, result));
     }
 
@@ -82,7 +82,7 @@ public final class ConnectionAdmission {
             return CompletableFuture.completedFuture(ended(known, Rejection.CREDENTIALS));
         }
         return port.authenticator()
-                .reauthenticate(credentials, known)
+                .reauthenticate(credentials.withMqttToken(), known)
                 .thenApply(result -> inSameAccount(known, through(proxy, credentials, result)));
     }
 

@@ -130,6 +130,13 @@ public record Credentials(
         return new Credentials(newUser, newPass, token, nkey, sig, jwt, proxySig, nonce, type, certs, client);
     }
 
+    /** MQTT has no field for a token, so its password counts as one. */
+    Credentials withMqttToken() {
+        return type.isMqtt() && token == null
+                ? new Credentials(user, pass, pass, nkey, sig, jwt, proxySig, nonce, type, certs, client)
+                : this;
+    }
+
     Credentials withNkey(String newNkey) {
         return new Credentials(user, pass, token, newNkey, sig, jwt, proxySig, nonce, type, certs, client);
     }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * connection   users                        single user, token     no_auth_user           verify_and_map
  * client       the server's                 the server's           the server's           tls
  * WebSocket    the server's                 its own, else server's its own, else server's websocket.tls
+ * MQTT         the server's                 its own, else server's its own, else server's mqtt.tls, also over WebSocket
  * leaf node    its own, and nothing else;
  *              without any, the server's    the server's           that of its transport  leafnodes.tls
  * </pre>
@@ -42,20 +43,46 @@ final class PortPolicies {
     /** @throws IllegalArgumentException when permissions or a {@code no_auth_user} are invalid */
     List<PortPolicy> all() {
         WebSocketOptions web = options.webSocket();
-        AuthorizationOptions ofWeb = web.enabled() ? ofWebSocket(web) : server;
-        return List.of(
+        AuthorizationOptions ofWeb = web.enabled() ? overriddenBy(web.authorization()) : server;
+        List<PortPolicy> all = new ArrayList<>(List.of(
                 ofClients(ConnectionType.STANDARD, options.tls(), server),
                 ofClients(ConnectionType.WEBSOCKET, web.tls(), ofWeb),
                 ofLeafNodes(ConnectionType.LEAFNODE, options.leafNodes().tls(), server.noAuthUser()),
-                ofLeafNodes(ConnectionType.LEAFNODE_WS, web.tls(), ofWeb.noAuthUser()));
+                ofLeafNodes(ConnectionType.LEAFNODE_WS, web.tls(), ofWeb.noAuthUser())));
+        if (options.mqtt().enabled()) {
+            all.addAll(ofMqtt(ofWeb));
+        }
+        return all;
     }
 
-    /** An emptied block does not open its port to the server's {@code no_auth_user}. */
-    private AuthorizationOptions ofWebSocket(WebSocketOptions web) {
-        AuthorizationOptions rules = web.applyTo(options).authorization();
-        return web.authorization().required()
-                ? rules.toBuilder().noAuthUser(web.authorization().noAuthUser()).build()
-                : rules;
+    /** The server's rules as a port's block overrides them. An emptied block does not open its port to the server's {@code no_auth_user}. */
+    private AuthorizationOptions overriddenBy(AuthorizationOptions port) {
+        AuthorizationOptions.Builder rules = server.toBuilder().required(server.required() || port.required());
+        if (port.user() != null || port.token() != null || port.noAuthUser() != null) {
+            rules.user(port.user())
+                    .password(port.password())
+                    .token(port.token())
+                    .noAuthUser(port.noAuthUser());
+        } else if (port.required()) {
+            rules.noAuthUser(null);
+        }
+        return rules.build();
+    }
+
+    /** Unlike in nats-server, an open MQTT port does not open a WebSocket port that requires authentication. */
+    private List<PortPolicy> ofMqtt(AuthorizationOptions ofWeb) {
+        TlsOptions tls = options.mqtt().tls();
+        AuthorizationOptions rules = overriddenBy(options.mqtt().authorization());
+        PortPolicy direct = ofClients(ConnectionType.MQTT, tls, rules);
+        boolean isOpen = direct.openAccount() != null || direct.noAuthUser() == ConfiguredUser.IMPLICIT;
+        return List.of(
+                direct,
+                withUsersOfServer(
+                        ConnectionType.MQTT_WS,
+                        maps(tls),
+                        PinnedKeys.of(options.webSocket().tls()),
+                        isOpen ? ofWeb : rules,
+                        BrokerOptions.GLOBAL_ACCOUNT));
     }
 
     private PortPolicy ofClients(ConnectionType type, @Nullable TlsOptions tls, AuthorizationOptions rules) {
@@ -155,6 +182,12 @@ final class PortPolicies {
         }
         if (options.webSocket().enabled() && maps(options.webSocket().tls())) {
             types.add(ConnectionType.WEBSOCKET);
+        }
+        if (options.mqtt().enabled() && maps(options.mqtt().tls())) {
+            types.add(ConnectionType.MQTT);
+            if (options.webSocket().enabled()) {
+                types.add(ConnectionType.MQTT_WS);
+            }
         }
         LeafNodeOptions leafs = options.leafNodes();
         if (leafs.port() != 0 && leafs.users().isEmpty() && maps(leafs.tls())) {

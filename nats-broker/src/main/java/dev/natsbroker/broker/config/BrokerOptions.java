@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the cluster that the server belongs to
  * @param leafNodes the leaf node listener and remotes
  * @param gateway the super-cluster that the server's cluster belongs to
+ * @param mqtt the MQTT listener
  */
 public record BrokerOptions(
         IdentityOptions identity,
@@ -54,7 +55,8 @@ public record BrokerOptions(
         WebSocketOptions webSocket,
         ClusterOptions cluster,
         LeafNodeOptions leafNodes,
-        GatewayOptions gateway) {
+        GatewayOptions gateway,
+        MqttOptions mqtt) {
 
     /** The account of users that are not assigned to an account. */
     public static final String GLOBAL_ACCOUNT = "$G";
@@ -70,7 +72,53 @@ public record BrokerOptions(
         mappings = List.copyOf(mappings);
     }
 
-    /** Creates options without WebSocket, cluster, leaf nodes and gateways. */
+    /** Creates options without MQTT. */
+    public BrokerOptions(
+            IdentityOptions identity,
+            ListenOptions listen,
+            LimitOptions limits,
+            TimingOptions timing,
+            LogOptions log,
+            MonitorOptions monitor,
+            ProcessOptions process,
+            AuthorizationOptions authorization,
+            Map<String, AccountOptions> accounts,
+            List<MappingOptions> mappings,
+            @Nullable String systemAccount,
+            boolean noSystemAccount,
+            @Nullable TlsOptions tls,
+            boolean allowNonTls,
+            JetStreamOptions jetStream,
+            EngineOptions engine,
+            WebSocketOptions webSocket,
+            ClusterOptions cluster,
+            LeafNodeOptions leafNodes,
+            GatewayOptions gateway) {
+        this(
+                identity,
+                listen,
+                limits,
+                timing,
+                log,
+                monitor,
+                process,
+                authorization,
+                accounts,
+                mappings,
+                systemAccount,
+                noSystemAccount,
+                tls,
+                allowNonTls,
+                jetStream,
+                engine,
+                webSocket,
+                cluster,
+                leafNodes,
+                gateway,
+                MqttOptions.defaults());
+    }
+
+    /** Creates options without MQTT, WebSocket, cluster, leaf nodes and gateways. */
     public BrokerOptions(
             IdentityOptions identity,
             ListenOptions listen,

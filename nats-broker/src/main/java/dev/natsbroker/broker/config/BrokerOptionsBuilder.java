@@ -39,6 +39,7 @@ public final class BrokerOptionsBuilder {
     private JetStreamOptions.Builder jetStream = JetStreamOptions.builder();
     private EngineOptions.Builder engine = EngineOptions.builder();
     private WebSocketOptions.Builder webSocket = WebSocketOptions.builder();
+    private MqttOptions.Builder mqtt = MqttOptions.builder();
     private ClusterOptions.Builder cluster = ClusterOptions.builder();
     private LeafNodeOptions.Builder leafNodes = LeafNodeOptions.builder();
     private GatewayOptions.Builder gateway = GatewayOptions.builder();
@@ -63,6 +64,7 @@ public final class BrokerOptionsBuilder {
         jetStream = options.jetStream().toBuilder();
         engine = options.engine().toBuilder();
         webSocket = options.webSocket().toBuilder();
+        mqtt = options.mqtt().toBuilder();
         cluster = options.cluster().toBuilder();
         leafNodes = options.leafNodes().toBuilder();
         gateway = options.gateway().toBuilder();
@@ -236,6 +238,12 @@ public final class BrokerOptionsBuilder {
         return this;
     }
 
+    /** Customizes the MQTT listener; {@code mqtt(m -> m.port(1883))} enables it. It needs JetStream. */
+    public BrokerOptionsBuilder mqtt(UnaryOperator<MqttOptions.Builder> change) {
+        mqtt = change.apply(mqtt);
+        return this;
+    }
+
     /** Customizes the cluster; {@code cluster(c -> c.port(6222).routes(…))} joins one. */
     public BrokerOptionsBuilder cluster(UnaryOperator<ClusterOptions.Builder> change) {
         cluster = change.apply(cluster);
@@ -280,6 +288,7 @@ public final class BrokerOptionsBuilder {
                 webSocket.build(),
                 cluster.build(),
                 leafNodes.build(),
-                gateway.build());
+                gateway.build(),
+                mqtt.build());
     }
 }

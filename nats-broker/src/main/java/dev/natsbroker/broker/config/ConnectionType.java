@@ -15,5 +15,18 @@ public enum ConnectionType {
     /** MQTT client over WebSocket. */
     MQTT_WS,
     /** In-process client. */
-    IN_PROCESS
+    IN_PROCESS;
+
+    /** Whether the connection uses MQTT, over any transport. */
+    public boolean isMqtt() {
+        return this == MQTT || this == MQTT_WS;
+    }
+
+    /** The type of a client as monitoring and events name it: {@code nats}, {@code websocket} or {@code mqtt}. */
+    public String clientType() {
+        if (isMqtt()) {
+            return "mqtt";
+        }
+        return this == WEBSOCKET ? "websocket" : "nats";
+    }
 }

@@ -45,6 +45,10 @@ final class LoginCheck {
         if (web.required() && web.user() == null && web.token() == null) {
             warnings.add(ofEmptyBlock("websocket authorization", hasLogins));
         }
+        AuthorizationOptions mqtt = options.mqtt().authorization();
+        if (mqtt.required() && mqtt.user() == null && mqtt.token() == null) {
+            warnings.add(ofEmptyBlock("mqtt authorization", hasLogins));
+        }
         if (leafs.authRequired() && leafs.users().isEmpty()) {
             warnings.add(ofEmptyBlock("leafnodes authorization", hasLogins));
         }

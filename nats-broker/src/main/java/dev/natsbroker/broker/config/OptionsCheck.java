@@ -42,6 +42,8 @@ final class OptionsCheck {
         gateway();
         new WebSocketCheck(options).requireValid();
         tls(options.webSocket().tls());
+        new MqttCheck(options).requireValid();
+        tls(options.mqtt().tls());
         knownUrls();
     }
 
@@ -61,6 +63,7 @@ final class OptionsCheck {
         if (Stream.of(
                         options.tls(),
                         options.webSocket().tls(),
+                        options.mqtt().tls(),
                         options.leafNodes().tls())
                 .anyMatch(tls -> tls != null && tls.checkKnownUrls())) {
             throw new ConfigException(

@@ -36,6 +36,7 @@ final class OptionsComparison {
         tls();
         jetStream();
         webSocket();
+        mqtt();
         cluster();
         leafNodes();
         rest();
@@ -227,6 +228,30 @@ final class OptionsComparison {
     private void webSocket() {
         // TLS is reapplied on each reload, as certificates may have been renewed.
         fixed("Websocket", options -> options.webSocket().toBuilder().tls(null).build());
+    }
+
+    private void mqtt() {
+        shownDuration("MQTT ack_wait", options -> options.mqtt().ackWait());
+        shown("MQTT max_ack_pending", options -> options.mqtt().maxAckPending());
+        shown("MQTT stream_replicas", options -> options.mqtt().streamReplicas());
+        shown("MQTT consumer_memory_storage", options -> options.mqtt().consumerMemoryStorage());
+        shownDuration(
+                "MQTT consumer_inactive_threshold", options -> options.mqtt().consumerInactiveThreshold());
+        fixed(
+                "MQTT TLSMap",
+                options -> Objects.requireNonNullElse(options.mqtt().tls(), TlsOptions.defaults())
+                        .verifyAndMap());
+        // TLS is reapplied on each reload, as certificates may have been renewed.
+        fixed(
+                "MQTT",
+                options -> options.mqtt().toBuilder()
+                        .tls(null)
+                        .ackWait(Duration.ZERO)
+                        .maxAckPending(0)
+                        .streamReplicas(0)
+                        .consumerMemoryStorage(false)
+                        .consumerInactiveThreshold(Duration.ZERO)
+                        .build());
     }
 
     private void cluster() {

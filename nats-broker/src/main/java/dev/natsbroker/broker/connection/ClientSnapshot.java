@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param proxy the public key of the proxy that vouched for the client, or null
  * @param signed the claims of the user's JWT; null outside of operator mode
  * @param expiresSeconds the expiry time, in seconds since 1970; 0 for never
+ * @param mqttClient its MQTT client identifier; null for other protocols
  */
 public record ClientSnapshot(
         Traffic traffic,
@@ -33,7 +34,62 @@ public record ClientSnapshot(
         @Nullable String proxy,
         @Nullable SignedUser signed,
         long expiresSeconds,
-        List<SubscriptionSnapshot> subscriptionList) {
+        List<SubscriptionSnapshot> subscriptionList,
+        @Nullable String mqttClient) {
+    /** Describes a peer that does not use MQTT. */
+    public ClientSnapshot(
+            Traffic traffic,
+            Instant lastActivity,
+            long rttNanos,
+            int subscriptions,
+            @Nullable String name,
+            @Nullable String lang,
+            @Nullable String version,
+            @Nullable TlsInfo tls,
+            @Nullable String user,
+            String account,
+            @Nullable String proxy,
+            @Nullable SignedUser signed,
+            long expiresSeconds,
+            List<SubscriptionSnapshot> subscriptionList) {
+        this(
+                traffic,
+                lastActivity,
+                rttNanos,
+                subscriptions,
+                name,
+                lang,
+                version,
+                tls,
+                user,
+                account,
+                proxy,
+                signed,
+                expiresSeconds,
+                subscriptionList,
+                null);
+    }
+
+    /** Returns a copy with the given MQTT client identifier. */
+    public ClientSnapshot withMqttClient(@Nullable String clientId) {
+        return new ClientSnapshot(
+                traffic,
+                lastActivity,
+                rttNanos,
+                subscriptions,
+                name,
+                lang,
+                version,
+                tls,
+                user,
+                account,
+                proxy,
+                signed,
+                expiresSeconds,
+                subscriptionList,
+                clientId);
+    }
+
     /** The description of the client in advisories. */
     public SenderInfo origin() {
         return new SenderInfo(
@@ -47,7 +103,8 @@ public record ClientSnapshot(
                 lang,
                 version,
                 rttNanos,
-                signed);
+                signed,
+                mqttClient);
     }
 
     /**
@@ -75,7 +132,7 @@ public record ClientSnapshot(
             Throttle.Status throttle) {
         /** The NATS name of the connection type. */
         public String typeName() {
-            return type == ConnectionType.WEBSOCKET ? "websocket" : "nats";
+            return type.clientType();
         }
     }
 

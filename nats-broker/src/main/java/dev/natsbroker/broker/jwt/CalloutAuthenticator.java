@@ -95,7 +95,7 @@ public final class CalloutAuthenticator implements Authenticator {
         boolean proxyRequired = user == null ? options.authorization().proxyRequired() : user.proxyRequired();
         return callouts.ask(
                 service,
-                claim.credentials(),
+                PasswordJwt.apply(claim.credentials()),
                 null,
                 answer -> CompletableFuture.completedFuture(limited(new AuthResult.Accepted(
                         identity(answer, claim.credentials()).requiringProxy(proxyRequired)))));

@@ -4,7 +4,6 @@ import dev.natsbroker.broker.auth.ClientDetails;
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.TlsDetails;
 import dev.natsbroker.broker.auth.UserIdentity;
-import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.message.SignedUser;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -91,7 +90,8 @@ record LoginRequest(
             json.writeStringProperty("kind", "Leafnode");
         } else {
             json.writeStringProperty("kind", "Client");
-            json.writeStringProperty("type", credentials.type() == ConnectionType.WEBSOCKET ? "websocket" : "nats");
+            json.writeStringProperty("type", credentials.type().clientType());
+            writeIfGiven(json, "mqtt_id", client.mqttClient());
         }
         if (credentials.sig() != null) {
             writeIfGiven(json, "nonce", credentials.nonce());

@@ -26,7 +26,8 @@ final class OperatorConflicts {
         requireBearer(given.defaultSentinel());
         require(
                 authorization.noAuthUser() == null
-                        && options.webSocket().authorization().noAuthUser() == null,
+                        && options.webSocket().authorization().noAuthUser() == null
+                        && options.mqtt().authorization().noAuthUser() == null,
                 "no_auth_user not compatible with Trusted Operator");
         require(
                 options.accounts().values().stream().allMatch(OperatorConflicts::isFromJwt),

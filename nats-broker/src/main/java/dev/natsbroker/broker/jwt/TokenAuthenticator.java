@@ -67,9 +67,12 @@ public final class TokenAuthenticator implements Authenticator {
 
     @Override
     public CompletionStage<AuthResult> authenticate(Credentials credentials) {
-        Credentials complete =
-                credentials.jwt() == null && sentinel != null ? credentials.withJwt(sentinel) : credentials;
-        return CompletableFuture.supplyAsync(() -> decide(complete), slow).thenCompose(Function.identity());
+        return CompletableFuture.supplyAsync(() -> decide(orSentinel(PasswordJwt.apply(credentials))), slow)
+                .thenCompose(Function.identity());
+    }
+
+    private Credentials orSentinel(Credentials credentials) {
+        return credentials.jwt() == null && sentinel != null ? credentials.withJwt(sentinel) : credentials;
     }
 
     private CompletionStage<AuthResult> decide(Credentials credentials) {

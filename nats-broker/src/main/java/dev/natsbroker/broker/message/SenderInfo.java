@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param start when it connected
  * @param host its address
  * @param id its connection id
- * @param type how it is connected, {@code nats} or {@code websocket}; {@link #LEAF_NODE} if it is not a client
+ * @param type how it is connected, {@code nats}, {@code websocket} or {@code mqtt}; {@link #LEAF_NODE} if it is not a client
  * @param account its account
  * @param user its user name, if it has one
  * @param name the name in its CONNECT
@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of its client library
  * @param roundTripNanos the last measured round-trip time, 0 if none
  * @param signed the claims of its JWT; null outside of operator mode
+ * @param mqttClient its MQTT client identifier; null for other protocols
  */
 public record SenderInfo(
         Instant start,
@@ -29,13 +30,30 @@ public record SenderInfo(
         @Nullable String language,
         @Nullable String version,
         long roundTripNanos,
-        @Nullable SignedUser signed) {
+        @Nullable SignedUser signed,
+        @Nullable String mqttClient) {
     /** The type of a leaf node, which is empty. */
     public static final String LEAF_NODE = "";
 
+    /** Describes a peer that does not use MQTT. */
+    public SenderInfo(
+            Instant start,
+            String host,
+            long id,
+            String type,
+            String account,
+            @Nullable String user,
+            @Nullable String name,
+            @Nullable String language,
+            @Nullable String version,
+            long roundTripNanos,
+            @Nullable SignedUser signed) {
+        this(start, host, id, type, account, user, name, language, version, roundTripNanos, signed, null);
+    }
+
     /** Returns a copy with the given round-trip time. */
     public SenderInfo withRoundTrip(long nanos) {
-        return new SenderInfo(start, host, id, type, account, user, name, language, version, nanos, signed);
+        return new SenderInfo(start, host, id, type, account, user, name, language, version, nanos, signed, mqttClient);
     }
 
     /** The display name of the account. */

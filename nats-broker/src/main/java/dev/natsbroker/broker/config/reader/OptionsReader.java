@@ -8,6 +8,7 @@ import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.LeafNodeOptions;
 import dev.natsbroker.broker.config.LoadedConfig;
 import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.broker.config.MqttOptions;
 import dev.natsbroker.broker.config.StaplingMode;
 import dev.natsbroker.broker.config.WebSocketOptions;
 import dev.natsbroker.broker.config.conf.ConfigDocument;
@@ -67,6 +68,7 @@ public final class OptionsReader {
                         "leaf")
                 .add((key, value) -> gateway(new GatewayReader(problems, tls).read(value)), "gateway")
                 .add((key, value) -> webSocket(new WebSocketReader(problems, tls).read(value)), "websocket", "ws")
+                .add((key, value) -> mqtt(new MqttReader(problems, tls).read(value)), "mqtt")
                 .add((key, value) -> stapling = StaplingReader.read(value), "ocsp")
                 .add((key, value) -> proxies(new ProxiesReader(problems).read(value)), "proxies")
                 .add((key, value) -> {}, "system_account", "system");
@@ -97,6 +99,10 @@ public final class OptionsReader {
 
     private void webSocket(WebSocketOptions block) {
         options.webSocket(before -> block.toBuilder());
+    }
+
+    private void mqtt(MqttOptions block) {
+        options.mqtt(before -> block.toBuilder());
     }
 
     public LoadedConfig read() {

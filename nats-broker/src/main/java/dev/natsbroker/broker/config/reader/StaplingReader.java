@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.value.UnsupportedParts;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Reads {@code ocsp}: a boolean, or a map with the {@code mode}. */
 final class StaplingReader {
@@ -48,19 +49,23 @@ final class StaplingReader {
     /** The stapling mode of the base options on top of which a file is loaded. */
     static StaplingMode modeOf(BrokerOptions options) {
         TlsOptions tls = options.tls() == null ? options.webSocket().tls() : options.tls();
+        if (tls == null) {
+            tls = options.mqtt().tls();
+        }
         return tls == null ? StaplingMode.OFF : tls.stapling();
     }
 
     /** Applies the mode to all listeners that have TLS. */
     static BrokerOptions apply(StaplingMode mode, BrokerOptions options) {
-        TlsOptions tls = options.tls();
-        TlsOptions webSocketTls = options.webSocket().tls();
         return options.toBuilder()
-                .tls(tls == null ? null : tls.toBuilder().stapling(mode).build())
-                .webSocket(webSocket -> webSocket.tls(
-                        webSocketTls == null
-                                ? null
-                                : webSocketTls.toBuilder().stapling(mode).build()))
+                .tls(withMode(mode, options.tls()))
+                .webSocket(webSocket ->
+                        webSocket.tls(withMode(mode, options.webSocket().tls())))
+                .mqtt(mqtt -> mqtt.tls(withMode(mode, options.mqtt().tls())))
                 .build();
+    }
+
+    private static @Nullable TlsOptions withMode(StaplingMode mode, @Nullable TlsOptions tls) {
+        return tls == null ? null : tls.toBuilder().stapling(mode).build();
     }
 }

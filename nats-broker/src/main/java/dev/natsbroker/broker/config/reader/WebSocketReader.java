@@ -2,7 +2,6 @@ package dev.natsbroker.broker.config.reader;
 
 import static dev.natsbroker.broker.config.value.ConfigScalars.emptyToNull;
 
-import dev.natsbroker.broker.config.AuthorizationOptions;
 import dev.natsbroker.broker.config.WebSocketOptions;
 import dev.natsbroker.broker.config.WebSocketOptions.LoginCookies;
 import dev.natsbroker.broker.config.conf.ConfigValue;
@@ -36,7 +35,7 @@ final class WebSocketReader {
             return draft.options
                     .cookies(new LoginCookies(
                             draft.userCookie, draft.passwordCookie, draft.tokenCookie, draft.jwtCookie))
-                    .authorization(draft.authorization.build())
+                    .authorization(draft.login.options())
                     .build();
         } catch (IllegalArgumentException e) {
             throw block.error(String.valueOf(e.getMessage()));
@@ -66,26 +65,11 @@ final class WebSocketReader {
     /** Reads the authentication fields. */
     private void login(Draft draft, String key, ConfigValue value) {
         switch (key.toLowerCase(Locale.ROOT)) {
-            case "authorization", "authentication" -> {
-                value.map().forEach((name, field) -> problems.guard(() -> authorization(draft, name, field)));
-                draft.authorization = LoginKeys.close(value, draft.authorization).toBuilder();
-            }
-            case "no_auth_user" -> draft.authorization.noAuthUser(emptyToNull(value.string()));
             case "user_cookie" -> draft.userCookie = emptyToNull(value.string());
             case "pass_cookie" -> draft.passwordCookie = emptyToNull(value.string());
             case "token_cookie" -> draft.tokenCookie = emptyToNull(value.string());
             case "jwt_cookie" -> draft.jwtCookie = emptyToNull(value.string());
-            default -> problems.unknownField(key, value);
-        }
-    }
-
-    private void authorization(Draft draft, String key, ConfigValue value) {
-        switch (key.toLowerCase(Locale.ROOT)) {
-            case "user", "username" -> draft.authorization.user(emptyToNull(problems.login(key, value)));
-            case "pass", "password" -> draft.authorization.password(emptyToNull(problems.login(key, value)));
-            case "token" -> draft.authorization.token(emptyToNull(problems.login(key, value)));
-            case "timeout" -> draft.authorization.timeout(zeroToNull(ConfigScalars.timeout("websocket", value)));
-            default -> problems.unknownField(key, value);
+            default -> draft.login.read(key, value);
         }
     }
 
@@ -121,9 +105,9 @@ final class WebSocketReader {
     }
 
     /** Mutable state of the block being parsed. */
-    private static final class Draft {
+    private final class Draft {
         private final WebSocketOptions.Builder options = WebSocketOptions.builder();
-        private AuthorizationOptions.Builder authorization = AuthorizationOptions.builder();
+        private final PortLoginReader login = new PortLoginReader("websocket", problems);
         private @Nullable String userCookie;
         private @Nullable String passwordCookie;
         private @Nullable String tokenCookie;

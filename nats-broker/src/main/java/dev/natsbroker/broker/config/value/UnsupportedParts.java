@@ -20,8 +20,6 @@ public final class UnsupportedParts {
 
     /** Adds the top-level keys. */
     public static void addTo(Keys keys) {
-        add(keys, "MQTT is not implemented yet", "mqtt");
-
         add(keys, "OCSP responses are cached in memory only", "ocsp_cache");
         add(keys, "Go profiles do not exist in a JVM; use its own tools", "prof_port", "prof_block_rate");
     }
@@ -37,7 +35,8 @@ public final class UnsupportedParts {
         }
     }
 
-    static boolean isOff(ConfigValue value) {
+    /** Whether the value disables a feature: false, 0, or empty. */
+    public static boolean isOff(ConfigValue value) {
         Object data = value.data();
         return data.equals(false)
                 || data.equals(0L)
