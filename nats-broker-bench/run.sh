@@ -3,13 +3,14 @@
 # PEER is the path of the executable to compare with, e.g. that of a nats-server.
 #   nats-broker-bench/run.sh load PEER [ROUNDS]       messages, requests and streams on our server, compared with another one
 #   nats-broker-bench/run.sh cluster PEER [ROUNDS]    routes and replicated streams on three servers of each kind
+#   nats-broker-bench/run.sh mqtt PEER [ROUNDS]       MQTT messages and sessions, compared with a nats-server and with Mosquitto
 #   nats-broker-bench/run.sh footprint [ROUNDS]       startup time and memory
 #   nats-broker-bench/run.sh tenants PEER [ROUNDS]    imports between accounts and WebSocket, compared with another server
 #   nats-broker-bench/run.sh streams [STREAMS]        5000 streams on three servers: creation, idle cost, a restart
 #   nats-broker-bench/run.sh restarts                 a Spring application on three servers that restart, die and hang in turn
 #   nats-broker-bench/run.sh listeners [ROUNDS]       the overhead of Spring listeners over the plain client library
 #   nats-broker-bench/run.sh jmh [PATTERN]            JMH benchmarks of decoder, subject index, encoder and stream files
-# The first three need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help.
+# The first four need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 server=$root/nats-server
@@ -44,6 +45,10 @@ case ${1:-} in
     [[ $# -ge 2 ]] || usage
     build_server
     exec python3 -B "$programs/compare.py" "$1" "$server" "${@:2}" ;;
+  mqtt)
+    [[ $# -ge 2 ]] || usage
+    build_server
+    exec python3 -B "$programs/mqtt.py" "$server" "${@:2}" ;;
   footprint)
     build_server
     exec python3 -B "$programs/footprint.py" "$server" "${@:2}" ;;

@@ -1,4 +1,4 @@
-// The options and the state of a run of natsload.
+// The options and the state of a run of natsload or mqttload.
 #pragma once
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -51,6 +51,6 @@ static uint64_t now(void) {
 }
 
 static void die(const char *m) {
-    fprintf(stderr, "natsload: %s (%s)\n", m, strerror(errno));
+    fprintf(stderr, "%s: %s (%s)\n", program_invocation_short_name, m, strerror(errno));
     exit(1);
 }

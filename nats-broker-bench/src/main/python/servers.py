@@ -55,7 +55,7 @@ class Server:
         begin = time.monotonic()
         with open(self.log, "a") as log:
             self.process = subprocess.Popen(self.command, stdout=log, stderr=subprocess.STDOUT)
-        wait_until(f"INFO from {self.command[0]}", self._greets)
+        wait_until(f"a greeting from {self.command[0]}", self._greets)
         return time.monotonic() - begin
 
     def _greets(self):
@@ -63,9 +63,12 @@ class Server:
             raise Failure(f"{' '.join(self.command)} ended with {self.process.returncode}:\n{self.log.read_text()[-2000:]}")
         try:
             with socket.create_connection((HOST, self.port), TIMEOUT_SECONDS) as connection:
-                return connection.recv(4) == b"INFO"
+                return self.is_ready(connection)
         except OSError:
             return False
+
+    def is_ready(self, connection):
+        return connection.recv(4) == b"INFO"
 
     def kill(self):
         if self.process:
@@ -129,13 +132,13 @@ class Client:
 
 
 class LoadGenerator:
-    """natsload, compiled into a directory."""
+    """natsload or mqttload, compiled into a directory."""
 
-    def __init__(self, folder):
+    def __init__(self, folder, name="natsload"):
         if not shutil.which("cc"):
             raise Failure("the load generator needs a C compiler: install gcc or clang")
-        self.program = folder / "natsload"
-        subprocess.run(["cc", "-O2", "-o", self.program, Path(__file__).parent.parent / "c" / "natsload.c"], check=True)
+        self.program = folder / name
+        subprocess.run(["cc", "-O2", "-o", self.program, Path(__file__).parent.parent / "c" / f"{name}.c"], check=True)
 
     def run(self, servers, arguments):
         """Puts load on the first server, and measures the CPU time of all servers."""
@@ -143,7 +146,7 @@ class LoadGenerator:
         command = [self.program, *arguments.split(), "--port", str(servers[0].port), "--pid", pids]
         done = subprocess.run(command, capture_output=True, text=True, timeout=2 * TIMEOUT_SECONDS)
         if done.returncode != 0:
-            raise Failure(f"natsload {arguments} on {servers[0].command[0]}: {(done.stderr or done.stdout).strip()}")
+            raise Failure(f"{self.program.name} {arguments} on {servers[0].command[0]}: {(done.stderr or done.stdout).strip()}")
         return json.loads(done.stdout)
 
 

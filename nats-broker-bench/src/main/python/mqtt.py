@@ -1,0 +1,126 @@
+"""Compares the MQTT port of this server with that of a nats-server, and with Mosquitto.
+
+qos0 and qos1 send 128 bytes from one publisher to one subscriber, which checks each message. They run once unmeasured on each server, then in turn;
+the results are medians. `sessions` connects kept sessions with a QoS 1 subscription each, as many as a server takes in 20 s, and restarts the server.
+They are back when each has received a message. Each server syncs as it does by default: Mosquitto writes only when it stops.
+"""
+import argparse
+import getpass
+import os
+import resource
+import shutil
+import statistics
+import sys
+from pathlib import Path
+
+from servers import HOST, TIMEOUT_SECONDS, Failure, LoadGenerator, Server, Workspace, add_selection, selected
+
+MESSAGES = {"qos0": (1_000_000, 16_384), "qos1": (150_000, 512)}  # count and window
+SESSIONS = 15_000
+SIDES = ["ours", "peer", "mosquitto"]
+# By default, nats-server has room for 1,000 subscriptions with QoS 1.
+NATS = """
+listen: "{host}:-1"
+jetstream {{ store_dir: "{folder}", limits {{ default_max_consumers: 1000000 }} }}
+mqtt {{ listen: "{host}:{port}" }}
+"""
+# With the other servers' limit of messages in flight, and none for those that wait.
+MOSQUITTO = """
+listener {port} {host}
+user {user}
+allow_anonymous true
+connection_messages false
+persistence true
+persistence_location {folder}/
+max_inflight_messages 1024
+max_queued_messages 0
+"""
+CONNECT = b"\x10\x0c\x00\x04MQTT\x04\x02\x00\x00\x00\x00"
+ACCEPTED = b"\x20\x02\x00\x00"
+
+
+class MqttServer(Server):
+    """A server whose port is that of MQTT."""
+
+    def __init__(self, workspace, executable, template):
+        super().__init__(executable, workspace.folder, ())
+        folder = Path(workspace.new_folder())
+        file = folder / "server.conf"
+        file.write_text(template.format(host=HOST, port=self.port, folder=folder, user=getpass.getuser()))
+        self.command = [executable, "-c", str(file)]
+        workspace.callback(self.kill)
+
+    def is_ready(self, connection):
+        connection.sendall(CONNECT)
+        return connection.recv(len(ACCEPTED)) == ACCEPTED
+
+    def restart(self):
+        """Returns the seconds from exec to the first CONNACK."""
+        self.process.terminate()
+        self.process.wait(TIMEOUT_SECONDS)
+        return self.start()
+
+
+def messages(generator, servers, name, options):
+    count, window = MESSAGES[name]
+    arguments = f"{name} --msgs {max(16, int(count * options.scale))} --window {window}"
+    rounds = [[generator.run([server], arguments) for server in servers] for _ in range(1 + options.rounds)]
+    return [{"msg/s": statistics.median(each["msgs_per_sec"] for each in results),
+             "processor, ns/msg": statistics.median(each["server_ns_per_msg"] for each in results)} for results in zip(*rounds[1:])]
+
+
+def sessions(generator, server, options):
+    made = generator.run([server], f"subscribe --subs {max(2, int(SESSIONS * options.scale))} --idle {options.idle} --seconds 20")
+    start = server.restart()
+    resumed = generator.run([server], f"resume --subs {made['connections']} --msgs {made['sessions']}")
+    server.kill()
+    return {"subscribed": made["sessions"], "to subscribe, s": made["secs"], "each, KiB": made["kb_per_session"],
+            "restart, s": start, "until back, s": start + resumed["secs"]}
+
+
+def measure(generator, kinds, name, options):
+    """The figures of each side, on new servers."""
+    with Workspace() as workspace:
+        servers = [MqttServer(workspace, *kind) for kind in kinds]
+        for server in servers:
+            server.start()
+        if name in MESSAGES:
+            return messages(generator, servers, name, options)
+        return [sessions(generator, server, options) for server in servers]
+
+
+def print_row(name, figure, cells):
+    print(f"{name:<10}{figure:<19}" + "".join(f"{cell:>12}" for cell in cells), flush=True)
+
+
+def main():
+    ours, *arguments = sys.argv[1:]
+    parser = argparse.ArgumentParser(prog="run.sh mqtt", description=__doc__)
+    parser.add_argument("peer", help="the executable of a nats-server")
+    parser.add_argument("rounds", type=int, nargs="?", default=3)
+    parser.add_argument("--mosquitto", default=shutil.which("mosquitto", path=os.environ["PATH"] + ":/usr/sbin"), help="its executable")
+    parser.add_argument("--sides", nargs="+", choices=SIDES, default=SIDES, help="these servers only")
+    parser.add_argument("--idle", type=float, default=0, metavar="SECONDS", help="how long the sessions are idle before memory is read")
+    add_selection(parser)
+    options = parser.parse_args(arguments)
+    names = selected(parser, options, [*MESSAGES, "sessions"])
+    if "mosquitto" in options.sides and not options.mosquitto:
+        parser.error("mosquitto was not found: install it, name it with --mosquitto, or use --sides ours peer")
+    kinds = {"ours": (ours, NATS), "peer": (options.peer, NATS), "mosquitto": (options.mosquitto, MOSQUITTO)}
+    files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+    resource.setrlimit(resource.RLIMIT_NOFILE, (files, files))
+
+    with Workspace() as tools:
+        generator = LoadGenerator(tools.folder, "mqttload")
+        print_row("scenario", "", options.sides)
+        for name in names:
+            results = measure(generator, [kinds[side] for side in options.sides], name, options)
+            for figure in results[0]:
+                print_row(name, figure, [f"{each[figure]:,.{2 if each[figure] < 100 else 0}f}" for each in results])
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except (Failure, OSError) as problem:
+        sys.exit(f"mqtt: {problem}")
