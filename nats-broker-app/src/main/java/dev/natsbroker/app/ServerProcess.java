@@ -144,7 +144,9 @@ final class ServerProcess {
 
     /** Allows client certificates without a subject. This affects the whole JVM, which the server owns here. */
     private static void allowNamelessCertificates(BrokerOptions options) {
-        if (verifies(options.tls()) || verifies(options.webSocket().tls())) {
+        if (verifies(options.tls())
+                || verifies(options.webSocket().tls())
+                || verifies(options.mqtt().tls())) {
             NamelessCertificates.allow();
         }
     }
@@ -302,6 +304,10 @@ final class ServerProcess {
             if (webSocket != null) {
                 boolean secure = view.options().webSocket().tls() != null;
                 file.add("websocket", secure ? "wss" : "ws", webSocket);
+            }
+            InetSocketAddress mqtt = view.mqttAddress();
+            if (mqtt != null) {
+                file.add("mqtt", view.options().mqtt().tls() == null ? "mqtt" : "mqtts", mqtt);
             }
             file.write();
             portsFile = file;

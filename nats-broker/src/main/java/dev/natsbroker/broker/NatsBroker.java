@@ -66,6 +66,19 @@ public final class NatsBroker implements AutoCloseable {
         return URI.create(scheme + "://" + reachableHost(address) + ":" + address.getPort());
     }
 
+    /**
+     * The port that MQTT clients connect to.
+     *
+     * @throws IllegalStateException if MQTT is not enabled
+     */
+    public int mqttPort() {
+        InetSocketAddress address = view.mqttAddress();
+        if (address == null) {
+            throw new IllegalStateException("MQTT is not enabled: set the port of mqtt, to -1 for a random one");
+        }
+        return address.getPort();
+    }
+
     /** The route URL for other servers on this machine, e.g. {@code nats://127.0.0.1:6222}; null without a cluster. */
     public @Nullable URI clusterUri() {
         return uriOf(ServersView::clusterAddress);

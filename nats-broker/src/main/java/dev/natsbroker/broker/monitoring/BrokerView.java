@@ -45,6 +45,11 @@ public interface BrokerView {
         return null;
     }
 
+    /** The address that MQTT clients connect to, or null without. */
+    default @Nullable InetSocketAddress mqttAddress() {
+        return null;
+    }
+
     /** The address that the monitoring pages are served at, or null without. */
     @Nullable
     InetSocketAddress monitorAddress();

@@ -60,6 +60,7 @@ final class ConfigurationCheck {
         TlsOptions tls = options.tls();
         TlsOptions webSocketTls =
                 options.webSocket().enabled() ? options.webSocket().tls() : null;
+        TlsOptions mqttTls = options.mqtt().enabled() ? options.mqtt().tls() : null;
         return new ServerConfiguration(
                 options,
                 new ConnectionAdmission(
@@ -70,7 +71,8 @@ final class ConfigurationCheck {
                         slowLogins),
                 byJwt,
                 tls == null ? null : new TlsSetup(tls, options.allowNonTls(), clock, log),
-                webSocketTls == null ? null : TlsSetup.withoutInfo(webSocketTls, clock, log));
+                webSocketTls == null ? null : TlsSetup.withoutInfo(webSocketTls, clock, log),
+                mqttTls == null ? null : TlsSetup.withoutInfo(mqttTls, clock, log));
     }
 
     private static Authenticator withOperator(

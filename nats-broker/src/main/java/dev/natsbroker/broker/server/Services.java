@@ -34,6 +34,7 @@ final class Services {
 
     void stop() {
         inOrder.forEach(Service::stopAccepting);
+        inOrder.forEach(Service::prepareStop);
         inOrder.forEach(Service::stop);
         reversed().forEach(Service::close);
     }

@@ -18,6 +18,7 @@ enum PageService {
                     .numbers("offset", "limit", "cid")
                     .choice("state", "open", "closed", "all")
                     .text("user", "user")
+                    .text("mqtt_client", "mqtt_client")
                     .text("acc", "acc")
                     .text("filter_subject", "filter_subject")),
     SUBSZ(

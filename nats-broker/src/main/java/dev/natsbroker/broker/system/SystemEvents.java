@@ -203,6 +203,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         writeToken(json, client);
         json.writeStringProperty("kind", client.type().equals(SenderInfo.LEAF_NODE) ? "Leafnode" : "Client");
         writeIfGiven(json, "client_type", client.type());
+        writeIfGiven(json, "client_id", client.mqttClient());
         json.writeEndObject();
     }
 

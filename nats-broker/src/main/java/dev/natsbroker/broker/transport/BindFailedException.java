@@ -24,6 +24,12 @@ public final class BindFailedException extends RuntimeException {
                 "Unable to listen for websocket connections: " + reason(host + ":" + port, failure), failure);
     }
 
+    /** The port for MQTT clients could not be opened. */
+    public static BindFailedException ofMqtt(String host, int port, Throwable failure) {
+        return new BindFailedException(
+                "Unable to listen for MQTT connections: " + reason(host + ":" + port, failure), failure);
+    }
+
     /** The monitoring port could not be opened. */
     public static BindFailedException ofMonitoring(String host, int port, Throwable failure) {
         return ofMonitoring("can't listen to the monitor port: " + reason(host + ":" + port, failure), failure);

@@ -1,13 +1,12 @@
 package dev.natsbroker.broker.transport;
 
 import dev.natsbroker.broker.connection.ClientConnection;
-import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.link.LoopContext;
 import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** The listener for client connections. */
+/** The listener for NATS or MQTT clients. */
 public final class ClientListener implements AutoCloseable {
     private final SocketListener sockets;
     private final Acceptor acceptor;
@@ -29,7 +28,7 @@ public final class ClientListener implements AutoCloseable {
             String host,
             int port,
             Network network,
-            Clients clients,
+            ClientFactory clients,
             @Nullable TlsSetup tls,
             boolean proxied,
             ChannelInterceptor interceptor) {
@@ -44,14 +43,14 @@ public final class ClientListener implements AutoCloseable {
     /** Creates a client connection for each socket. */
     private static final class Acceptor implements SocketListener.Acceptor {
         private final Network network;
-        private final Clients clients;
+        private final ClientFactory clients;
         private final ChannelInterceptor interceptor;
         private final boolean proxied;
         private volatile @Nullable TlsSetup tls;
 
         Acceptor(
                 Network network,
-                Clients clients,
+                ClientFactory clients,
                 ChannelInterceptor interceptor,
                 boolean proxied,
                 @Nullable TlsSetup tls) {
@@ -64,7 +63,7 @@ public final class ClientListener implements AutoCloseable {
 
         @Override
         public void accept(Channel channel, LoopContext loop) {
-            ClientConnection client = new ClientConnection(clients, loop, (InetSocketAddress) channel.remoteAddress());
+            ClientConnection client = clients.newConnection(loop, (InetSocketAddress) channel.remoteAddress(), null);
             TlsSetup setup = tls;
             channel.pipeline().addFirst("nats", client);
             if (setup == null) {

@@ -89,8 +89,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     }
 
     private void answer(ChannelHandlerContext channel, FullHttpRequest request) {
-        RequestCheck.Rejection rejection =
-                acceptor.check().rejectionOf(request, tls != null, acceptor.leafNodes() != null);
+        RequestCheck.Rejection rejection = acceptor.rejectionOf(request, tls != null);
         if (rejection != null) {
             fail(channel, rejection.reason());
             reject(channel, rejection);
@@ -101,7 +100,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
         boolean masked = !"true".equals(request.headers().get(NO_MASKING));
         WebRequest said =
                 RequestDetails.of(request.headers(), acceptor.options().cookies(), tls);
-        LeafNodeAcceptor leafNodes = RequestCheck.isOfLeafNode(request) ? acceptor.leafNodes() : null;
+        UpgradeTarget target = UpgradeTarget.of(request.uri());
         boolean browser = request.headers().get(HttpHeaderNames.USER_AGENT, "").startsWith(BROWSER);
         // The request may offer several protocols, and Netty's handshaker takes no list.
         request.headers().set(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET);
@@ -110,11 +109,11 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
                 .handshake(
                         channel.channel(),
                         request,
-                        headers(masked, compression),
+                        headers(masked, compression, target),
                         channel.channel().newPromise())
                 .addListener(sent -> {
                     if (sent.isSuccess()) {
-                        upgraded(channel, compression, said, browser, leafNodes);
+                        upgraded(channel, compression, said, browser, target);
                     } else {
                         channel.close();
                     }
@@ -130,11 +129,14 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
                 .build();
     }
 
-    private HttpHeaders headers(boolean masked, @Nullable Compression compression) {
+    private HttpHeaders headers(boolean masked, @Nullable Compression compression, UpgradeTarget target) {
         WebSocketOptions options = acceptor.options();
         HttpHeaders headers = new DefaultHttpHeaders();
         if (compression != null) {
             headers.set(HttpHeaderNames.SEC_WEBSOCKET_EXTENSIONS, Compression.AGREED);
+        }
+        if (target == UpgradeTarget.MQTT) {
+            headers.set(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, "mqtt");
         }
         if (!masked) {
             headers.set(NO_MASKING, "true");
@@ -148,7 +150,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
             @Nullable Compression compression,
             WebRequest said,
             boolean browser,
-            @Nullable LeafNodeAcceptor leafNodes) {
+            UpgradeTarget target) {
         Channel socket = channel.channel();
         if (!socket.isActive()) {
             return;
@@ -157,10 +159,10 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
         if (compression != null) {
             compression.addBefore(channel);
         }
-        if (leafNodes == null) {
-            acceptor.serve(socket, loop, said, browser);
-        } else {
-            acceptor.serveLeafNode(socket, loop, leafNodes, tls);
+        switch (target) {
+            case CLIENT -> acceptor.serveClient(socket, loop, said, browser);
+            case MQTT -> acceptor.serveMqtt(socket, loop, said, browser);
+            case LEAF_NODE -> acceptor.serveLeafNode(socket, loop, tls);
         }
         socket.config().setAutoRead(true);
     }

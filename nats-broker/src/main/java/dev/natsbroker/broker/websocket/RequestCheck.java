@@ -43,7 +43,7 @@ final class RequestCheck {
 
     /** Returns why the request is rejected; null if it is valid. */
     @Nullable
-    Rejection rejectionOf(FullHttpRequest request, boolean encrypted, boolean takesLeafNodes) {
+    Rejection rejectionOf(FullHttpRequest request, boolean encrypted, boolean takesLeafNodes, boolean takesMqtt) {
         if (request.decoderResult().isFailure()) {
             return unreadable(request.decoderResult().cause());
         }
@@ -55,11 +55,11 @@ final class RequestCheck {
         if (problem != null) {
             return new Rejection(HttpResponseStatus.BAD_REQUEST, problem);
         }
-        String path = pathOf(request.uri());
-        if (path.endsWith("/mqtt")) {
+        UpgradeTarget target = UpgradeTarget.of(request.uri());
+        if (target == UpgradeTarget.MQTT && !takesMqtt) {
             return new Rejection(HttpResponseStatus.NOT_FOUND, "mqtt websocket endpoint not enabled");
         }
-        if (isOfLeafNode(request) && !takesLeafNodes) {
+        if (target == UpgradeTarget.LEAF_NODE && !takesLeafNodes) {
             return new Rejection(HttpResponseStatus.NOT_FOUND, "not configured to accept leaf node connections");
         }
         String foreign = problemOfOrigin(headers, encrypted);
@@ -73,16 +73,6 @@ final class RequestCheck {
         return cause instanceof TooLongHttpLineException
                 ? new Rejection(HttpResponseStatus.REQUEST_URI_TOO_LONG, "the request line is too long")
                 : new Rejection(HttpResponseStatus.BAD_REQUEST, "not an HTTP request");
-    }
-
-    /** Whether the request comes from a leaf node. */
-    static boolean isOfLeafNode(FullHttpRequest request) {
-        return pathOf(request.uri()).endsWith("/leafnode");
-    }
-
-    private static String pathOf(String uri) {
-        int end = uri.indexOf('?');
-        return end < 0 ? uri : uri.substring(0, end);
     }
 
     private static @Nullable String problemOf(HttpHeaders headers) {

@@ -8,14 +8,17 @@ import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.ChannelInterceptor;
+import dev.natsbroker.broker.transport.ClientFactory;
 import dev.natsbroker.broker.transport.SocketListener;
 import dev.natsbroker.broker.transport.TlsGate;
 import dev.natsbroker.broker.transport.TlsSetup;
 import io.netty.channel.Channel;
+import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,9 @@ final class WebSocketAcceptor implements SocketListener.Acceptor {
     /** A request for an upgrade has no body. */
     private static final int BODY_MAX = 1 << 10;
 
+    /** A CONNECT packet holds a will and credentials of up to 64 KiB each. */
+    private static final int MQTT_CONNECT_MAX = 256 << 10;
+
     private final WebSocketOptions options;
     private final RequestCheck check;
     private final Clients clients;
@@ -34,6 +40,7 @@ final class WebSocketAcceptor implements SocketListener.Acceptor {
     private final ChannelInterceptor interceptor;
     private volatile @Nullable TlsSetup tls;
     private volatile @Nullable LeafNodeAcceptor leafNodes;
+    private volatile @Nullable ClientFactory mqtt;
 
     WebSocketAcceptor(
             WebSocketOptions options,
@@ -71,37 +78,52 @@ final class WebSocketAcceptor implements SocketListener.Acceptor {
         }
     }
 
-    /** Creates the client connection of an upgraded socket; its frame handlers are inserted before {@code handshake}, which is removed. */
-    void serve(Channel channel, LoopContext loop, WebRequest request, boolean browser) {
+    /** Creates the client connection of an upgraded socket. */
+    void serveClient(Channel channel, LoopContext loop, WebRequest request, boolean browser) {
         ClientConnection client =
                 new ClientConnection(clients, loop, (InetSocketAddress) channel.remoteAddress(), request);
+        open(channel, client, browser);
+        guardUntil(client::isLoggedIn, channel, connectLineMax());
+    }
+
+    /** Creates the MQTT connection of an upgraded socket. */
+    void serveMqtt(Channel channel, LoopContext loop, WebRequest request, boolean browser) {
+        ClientConnection client =
+                Objects.requireNonNull(mqtt).newConnection(loop, (InetSocketAddress) channel.remoteAddress(), request);
+        channel.pipeline().addBefore(OpeningHandshake.NAME, "ws-binary", new BinaryFrameGuard());
+        open(channel, client, browser);
+        guardUntil(client::isLoggedIn, channel, MQTT_CONNECT_MAX);
+    }
+
+    private void open(Channel channel, ClientConnection client, boolean browser) {
         channel.pipeline().addAfter(OpeningHandshake.NAME, "nats", client);
         channel.pipeline().replace(OpeningHandshake.NAME, "ws-frames", new FrameBridge(client::closeReason, browser));
         interceptor.accepted(channel, client);
         client.open();
-        guardUntil(client::isLoggedIn, channel);
     }
 
-    private void guardUntil(BooleanSupplier isLoggedIn, Channel channel) {
+    private long connectLineMax() {
+        return 2L * clients.settings().maxControlLine();
+    }
+
+    private void guardUntil(BooleanSupplier isLoggedIn, Channel channel, long connectMax) {
         if (!isLoggedIn.getAsBoolean()) {
-            long max = READ_AT_ONCE + 2L * clients.settings().maxControlLine();
+            long max = READ_AT_ONCE + connectMax;
             channel.pipeline().addBefore("wsdecoder", "ws-login", new LoginGuard(isLoggedIn, max));
         }
     }
 
     /** Creates the leaf node connection of an upgraded socket. */
-    void serveLeafNode(Channel channel, LoopContext loop, LeafNodeAcceptor nodes, @Nullable TlsInfo handshake) {
-        FramePeer peer = nodes.accept((InetSocketAddress) channel.remoteAddress(), loop);
+    void serveLeafNode(Channel channel, LoopContext loop, @Nullable TlsInfo handshake) {
+        FramePeer peer = Objects.requireNonNull(leafNodes).accept((InetSocketAddress) channel.remoteAddress(), loop);
         channel.pipeline().addAfter(OpeningHandshake.NAME, "nats", peer);
         channel.pipeline().replace(OpeningHandshake.NAME, "ws-frames", new FrameBridge(peer::closeReason, false));
         peer.openWebSocket(handshake);
-        guardUntil(peer::isLoggedIn, channel);
+        guardUntil(peer::isLoggedIn, channel, connectLineMax());
     }
 
-    /** Serves leaf nodes; null if there are none. */
-    @Nullable
-    LeafNodeAcceptor leafNodes() {
-        return leafNodes;
+    void acceptMqtt(ClientFactory factory) {
+        mqtt = factory;
     }
 
     void acceptLeafNodes(LeafNodeAcceptor acceptor) {
@@ -112,8 +134,9 @@ final class WebSocketAcceptor implements SocketListener.Acceptor {
         return options;
     }
 
-    RequestCheck check() {
-        return check;
+    /** Returns why the request is rejected; null if it is valid and its protocol is served. */
+    RequestCheck.@Nullable Rejection rejectionOf(FullHttpRequest request, boolean encrypted) {
+        return check.rejectionOf(request, encrypted, leafNodes != null, mqtt != null);
     }
 
     /** The maximum decompressed size of a client message, in bytes. */

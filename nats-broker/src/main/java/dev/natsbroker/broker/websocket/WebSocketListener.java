@@ -5,6 +5,7 @@ import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.ChannelInterceptor;
+import dev.natsbroker.broker.transport.ClientFactory;
 import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.transport.SocketListener;
 import dev.natsbroker.broker.transport.TlsSetup;
@@ -57,6 +58,11 @@ public final class WebSocketListener implements AutoCloseable {
     /** Also accepts leaf nodes. */
     public void acceptLeafNodes(LeafNodeAcceptor leafNodes) {
         acceptor.acceptLeafNodes(leafNodes);
+    }
+
+    /** Also accepts MQTT clients. */
+    public void acceptMqtt(ClientFactory clients) {
+        acceptor.acceptMqtt(clients);
     }
 
     /** Sets the TLS of new connections; null for plain text. */

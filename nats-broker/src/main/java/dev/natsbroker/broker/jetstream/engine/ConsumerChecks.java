@@ -12,6 +12,9 @@ import java.util.List;
 final class ConsumerChecks {
     private static final int NAME_LENGTH_MAX = 255;
 
+    /** Has a consumer for each MQTT session, so only explicit limits apply to it. */
+    private static final String MQTT_MESSAGES = "$MQTT_msgs";
+
     private ConsumerChecks() {}
 
     /** Fails if the name of a new consumer is too long. */
@@ -41,10 +44,11 @@ final class ConsumerChecks {
     static void requirePlace(
             ConsumerConfig config, Collection<ConsumerConfig> others, StreamConfig stream, JetStreamAccount account) {
         requirePlaceInTier(config, others, stream, account);
-        long max =
-                stream.maxConsumers() > 0 || limitsOf(config, stream, account).maxConsumers() > 0
-                        ? stream.maxConsumers()
-                        : account.context().options().limits().defaultMaxConsumers();
+        long max = stream.maxConsumers() > 0
+                        || limitsOf(config, stream, account).maxConsumers() > 0
+                        || stream.name().equals(MQTT_MESSAGES)
+                ? stream.maxConsumers()
+                : account.context().options().limits().defaultMaxConsumers();
         if (isLimited(config)
                 && max > 0
                 && others.size() >= max

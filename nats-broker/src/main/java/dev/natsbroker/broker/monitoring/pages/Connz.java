@@ -36,6 +36,7 @@ record Connz(
             @OmitEmpty @Nullable String issuerKey,
             @OmitEmpty @Nullable String nameTag,
             @OmitEmpty List<String> tags,
+            @OmitEmpty @Nullable String mqttClient,
             @OmitEmpty @Nullable ProxyKey proxy) {}
 
     /** The connection's id, kind and address. */

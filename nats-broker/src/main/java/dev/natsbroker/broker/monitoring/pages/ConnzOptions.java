@@ -14,6 +14,7 @@ import java.util.Locale;
  * @param user only connections of this user; empty for all
  * @param account only connections of this account; empty for all
  * @param subject only connections with a subscription that overlaps this subject; empty for all
+ * @param mqttClient only connections with this MQTT client identifier; empty for all
  */
 public record ConnzOptions(
         ConnzSort sort,
@@ -25,7 +26,8 @@ public record ConnzOptions(
         State state,
         String user,
         String account,
-        String subject) {
+        String subject,
+        String mqttClient) {
 
     private static final long DEFAULT_LIMIT = 1024;
 
@@ -84,6 +86,7 @@ public record ConnzOptions(
                 state,
                 query.text("user"),
                 query.text("acc"),
-                subject);
+                subject,
+                query.text("mqtt_client"));
     }
 }

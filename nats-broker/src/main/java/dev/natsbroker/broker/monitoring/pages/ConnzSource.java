@@ -97,7 +97,7 @@ public final class ConnzSource {
                         .anyMatch(subscription -> Subjects.collides(subscription.subject(), options.subject()));
     }
 
-    /** Selects one connection by id, preferring an open one to a closed one, or all connections of a user. */
+    /** Selects one connection by id, preferring an open one to a closed one, or all connections of a user or MQTT client. */
     private static List<ConnzRow> select(List<ConnzRow> open, List<ConnzRow> closed, ConnzOptions options) {
         if (options.cid() != 0) {
             List<ConnzRow> found =
@@ -106,17 +106,19 @@ public final class ConnzSource {
                 return found;
             }
             return closed.stream()
-                    .filter(row -> row.id() == options.cid() && isOfUser(row, options))
+                    .filter(row -> row.id() == options.cid() && isOfClient(row, options))
                     .toList();
         }
         List<ConnzRow> rows = new ArrayList<>(open);
         rows.addAll(closed);
-        rows.removeIf(row -> !isOfUser(row, options));
+        rows.removeIf(row -> !isOfClient(row, options));
         return rows;
     }
 
-    private static boolean isOfUser(ConnzRow row, ConnzOptions options) {
-        return options.user().isEmpty() || options.user().equals(row.client().user());
+    private static boolean isOfClient(ConnzRow row, ConnzOptions options) {
+        return (options.user().isEmpty() || options.user().equals(row.client().user()))
+                && (options.mqttClient().isEmpty()
+                        || options.mqttClient().equals(row.client().mqttClient()));
     }
 
     private static Connz.Connection connection(ConnzRow row, ConnzOptions options, Instant now) {
@@ -142,6 +144,7 @@ public final class ConnzSource {
                 signed == null ? null : signed.issuerKey(),
                 options.auth() ? nameTag(row) : null,
                 signed == null ? List.of() : signed.tags(),
+                client.mqttClient(),
                 client.proxy() == null ? null : new ProxyKey(client.proxy()));
     }
 

@@ -76,12 +76,16 @@ record Varz(
     record MessageLimits(double authTimeout, int maxControlLine, int maxPayload, long maxPending) {}
 
     /** Kinds of connections, some of which this server does not have, and JetStream. */
-    record Parts(
-            Object cluster, Object gateway, Object leaf, Map<String, Object> mqtt, Object websocket, Object jetstream) {
+    record Parts(Object cluster, Object gateway, Object leaf, Object mqtt, Object websocket, Object jetstream) {
         static Parts of(
-                @Nullable JetStreamView jetStream, Object cluster, Object gateway, Object leaf, Object webSocket) {
+                @Nullable JetStreamView jetStream,
+                Object cluster,
+                Object gateway,
+                Object leaf,
+                Object mqtt,
+                Object webSocket) {
             Object jetstream = jetStream == null ? Map.of() : JetStreamVarz.of(jetStream);
-            return new Parts(cluster, gateway, leaf, Map.of(), webSocket, jetstream);
+            return new Parts(cluster, gateway, leaf, mqtt, webSocket, jetstream);
         }
     }
 

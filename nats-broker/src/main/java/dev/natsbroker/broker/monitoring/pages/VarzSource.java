@@ -37,6 +37,7 @@ public final class VarzSource {
     private final CertificateExpiry gatewayCertificate = new CertificateExpiry();
     private final CertificateExpiry leafCertificate = new CertificateExpiry();
     private final CertificateExpiry webSocketCertificate = new CertificateExpiry();
+    private final CertificateExpiry mqttCertificate = new CertificateExpiry();
 
     public VarzSource(BrokerView view, RequestCounts requests, ProcessStats process) {
         this.view = view;
@@ -60,6 +61,7 @@ public final class VarzSource {
                         ClusterVarz.of(view, clusterCertificate),
                         LinksVarz.gateway(view, gatewayCertificate),
                         LinksVarz.leaf(view, leafCertificate),
+                        MqttVarz.of(view, mqttCertificate),
                         WebSocketVarz.of(view, webSocketCertificate)),
                 writeOptions(options),
                 time(),

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.server.clients;
 
 import dev.natsbroker.broker.config.ListenOptions;
+import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
 import dev.natsbroker.broker.server.service.Service;
@@ -21,7 +22,7 @@ public record ClientPort(ClientListener listener) implements Service {
                 listen.host(),
                 Math.max(0, listen.port()),
                 server.network(),
-                server.view().clients(),
+                (loop, address, web) -> new ClientConnection(server.view().clients(), loop, address, web),
                 tls,
                 listen.proxyProtocol(),
                 server.environment().interceptors().channels()));

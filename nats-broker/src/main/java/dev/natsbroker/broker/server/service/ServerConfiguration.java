@@ -14,10 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param operator knows the accounts of operator mode; null outside of it
  * @param tls the TLS of the client port; null for plaintext
  * @param webSocketTls the same for the WebSocket port
+ * @param mqttTls the same for the MQTT port
  */
 public record ServerConfiguration(
         BrokerOptions options,
         ConnectionAdmission admission,
         @Nullable TokenAuthenticator operator,
         @Nullable TlsSetup tls,
-        @Nullable TlsSetup webSocketTls) {}
+        @Nullable TlsSetup webSocketTls,
+        @Nullable TlsSetup mqttTls) {}

@@ -26,6 +26,9 @@ public interface Service {
     /** Moves clients and work to other servers. In reverse order. */
     default void enterLameDuckMode() {}
 
+    /** Finishes work that needs other services, before any of them stops. */
+    default void prepareStop() {}
+
     /** Stops its work while the connections to other servers are still open. */
     default void stop() {}
 
