@@ -32,7 +32,7 @@ RUN ln -s /opt/nats-server/bin/nats-server /usr/local/bin/nats-server \
  && mkdir -p /data && chown 1000:1000 /data
 USER 1000:1000
 VOLUME /data
-EXPOSE 4222 8222 6222
+EXPOSE 4222 8222 6222 1883
 # Lame duck mode: clients move to another server before this one stops. That takes up to 30 s: use `docker stop -t 60`.
 STOPSIGNAL SIGUSR2
 ENTRYPOINT ["/opt/nats-server/bin/entrypoint"]

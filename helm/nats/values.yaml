@@ -163,6 +163,7 @@ config:
     merge: {}
     patch: []
 
+  # MQTT 3.1.1 and 5. Needs JetStream, on these servers or on those that they connect to.
   mqtt:
     enabled: false
     port: 1883

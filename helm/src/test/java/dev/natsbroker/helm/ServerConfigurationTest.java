@@ -277,13 +277,18 @@ class ServerConfigurationTest {
         assertThat(options.leafNodes().enabled()).isTrue();
     }
 
-    /** Parts that the server does not have yet: rendered, and refused by it. Whoever builds one moves its line to a test of its own. */
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {"mqtt: {enabled: true} | mqtt", "profiling: {enabled: true} | prof_port"})
-    void shouldRenderPartsThatTheServerDoesNotHave(String config, String key) {
-        assertThatThrownBy(() -> check("config: {" + config + "}"))
-                .hasMessageContaining("\"" + key + "\" is not supported by this version");
+    @Test
+    void shouldOpenThePortForMqttClients() throws IOException {
+        BrokerOptions options =
+                check("config: {jetstream: {enabled: true}, mqtt: {enabled: true, merge: {ack_wait: 10s}}}");
+
+        assertThat(options.mqtt().port()).isEqualTo(1883);
+        assertThat(options.mqtt().ackWait()).hasSeconds(10);
+    }
+
+    @Test
+    void shouldRenderProfilingWhichTheServerRejects() {
+        assertThatThrownBy(() -> check("config: {profiling: {enabled: true}}"))
+                .hasMessageContaining("\"prof_port\" is not supported by this version");
     }
 }

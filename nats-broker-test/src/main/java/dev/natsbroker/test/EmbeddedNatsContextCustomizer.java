@@ -29,6 +29,13 @@ record EmbeddedNatsContextCustomizer(EmbeddedSettings settings) implements Conte
         if (beans instanceof DefaultSingletonBeanRegistry registry) {
             registry.registerDisposableBean("embeddedNats", account::close); // registered first, so destroyed last
         }
+        if (account.broker().options().mqtt().enabled()) {
+            context.getEnvironment()
+                    .getPropertySources()
+                    .addFirst(new MapPropertySource(
+                            "embeddedMqtt",
+                            Map.of("local.mqtt.port", account.broker().mqttPort())));
+        }
         beans.registerSingleton("embeddedNats", account);
         beans.registerSingleton("natsFaults", account.faults());
         beans.registerSingleton("natsAssertions", account.assertions());

@@ -13,7 +13,7 @@ final class MemberOptions {
     private MemberOptions() {}
 
     /**
-     * The options of one server. Only the first uses the requested port.
+     * The options of one server. Only the first uses the requested ports.
      *
      * @throws IllegalArgumentException if the servers could not share their streams
      */
@@ -32,6 +32,9 @@ final class MemberOptions {
             requireSystemAccount(options);
             member.jetStream(
                     js -> js.storeDirectory(storeOf(name, options.jetStream().storeDirectory())));
+        }
+        if (number > 1 && options.mqtt().enabled()) {
+            member.mqtt(mqtt -> mqtt.port(-1));
         }
         return number == 1 ? member.build() : member.port(0).build();
     }

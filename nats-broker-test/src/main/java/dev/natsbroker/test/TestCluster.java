@@ -150,6 +150,7 @@ final class TestCluster implements AutoCloseable {
             NatsBroker before = server.broker();
             server.startAgain(before.options().toBuilder()
                     .port(before.port())
+                    .mqtt(mqtt -> before.options().mqtt().enabled() ? mqtt.port(before.mqttPort()) : mqtt)
                     .cluster(cluster -> cluster.port(server.clusterPort()))
                     .build());
             network().locate(number, server.clusterPort());

@@ -31,6 +31,7 @@ import org.springframework.util.unit.DataSize;
  * @param tls TLS settings of the client listener.
  * @param jetstream JetStream settings.
  * @param websocket WebSocket listener.
+ * @param mqtt MQTT listener.
  * @param cluster Cluster that the server belongs to.
  * @param leafNodes Leaf node connections.
  * @param gateway Gateways to other clusters.
@@ -52,6 +53,7 @@ record AdditionalProperties(
         @DefaultValue Tls tls,
         @DefaultValue JetStream jetstream,
         @DefaultValue Port websocket,
+        @DefaultValue @NestedConfigurationProperty MqttProperties mqtt,
         @DefaultValue ServerPort cluster,
         @DefaultValue Port leafNodes,
         @DefaultValue ServerPort gateway) {

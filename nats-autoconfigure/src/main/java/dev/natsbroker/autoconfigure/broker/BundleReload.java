@@ -16,23 +16,27 @@ import org.springframework.boot.ssl.SslBundles;
 /** Applies a reloaded SSL bundle to all listeners and leaf node remotes that use it, in a single reload of the broker. Immutable. */
 final class BundleReload {
     private final NatsBrokerProperties properties;
+    private final MqttProperties mqtt;
     private final String bundle;
     private final TlsKeyMaterial keys;
 
-    private BundleReload(NatsBrokerProperties properties, String bundle, SslBundle reloaded) {
+    private BundleReload(NatsBrokerProperties properties, MqttProperties mqtt, String bundle, SslBundle reloaded) {
         this.properties = properties;
+        this.mqtt = mqtt;
         this.bundle = bundle;
         this.keys = TlsMapping.keyMaterial(reloaded);
     }
 
     static void watch(
             NatsBrokerProperties properties,
+            MqttProperties mqtt,
             BrokerOptions options,
             Supplier<SslBundles> bundles,
             NatsBrokerLifecycle lifecycle) {
         Stream<Optional<String>> ofPorts = Stream.of(
                 bundleOf(properties.tls(), options.tls()),
                 bundleOf(properties.websocket().tls(), options.webSocket().tls()),
+                bundleOf(mqtt.tls(), options.mqtt().tls()),
                 bundleOf(properties.cluster().tls(), options.cluster().tls()),
                 bundleOf(properties.gateway().tls(), options.gateway().tls()),
                 bundleOf(properties.leafNodes().tls(), options.leafNodes().tls()));
@@ -44,8 +48,8 @@ final class BundleReload {
                 .forEach(name -> bundles.get()
                         .addBundleUpdateHandler(
                                 name,
-                                reloaded -> lifecycle.useKeys(
-                                        running -> new BundleReload(properties, name, reloaded).applyTo(running))));
+                                reloaded -> lifecycle.useKeys(running ->
+                                        new BundleReload(properties, mqtt, name, reloaded).applyTo(running))));
     }
 
     /** Also empty if the configuration file or a customizer has replaced the bundle with files. */
@@ -78,6 +82,7 @@ final class BundleReload {
                 .tls(renewed(properties.tls(), options.tls()))
                 .webSocket(port -> port.tls(renewed(
                         properties.websocket().tls(), options.webSocket().tls())))
+                .mqtt(port -> port.tls(renewed(mqtt.tls(), options.mqtt().tls())))
                 .cluster(port -> port.tls(
                         renewed(properties.cluster().tls(), options.cluster().tls())))
                 .gateway(port -> port.tls(

@@ -15,7 +15,7 @@ final class ConfNames {
     static final String USER = "(?:/authorization|" + ACCOUNT + "|" + LEAF_NODES + ")/users/\\d+";
     static final String PERMISSIONS =
             "(?:" + USER + "/permissions|(?:/authorization|" + ACCOUNT + ")/defaultpermissions)";
-    static final String PORT = "/websocket|/cluster|/gateway|" + LEAF_NODES;
+    static final String PORT = "/websocket|/mqtt|/cluster|/gateway|" + LEAF_NODES;
 
     /** In order of application: a block is renamed before the keys in it. */
     private static final List<Block> RENAMED = List.of(
@@ -37,10 +37,12 @@ final class ConfNames {
             Block.of(
                     ACCOUNT + "/imports/\\d+",
                     "stream.account=account stream.subject=stream service.account=account service.subject=service"),
-            Block.of("/cluster|/gateway|/websocket", """
+            Block.of("/cluster|/gateway|/websocket|/mqtt", """
                     authorization.user=user authorization.username=user authorization.password=password
                     authorization.timeout=auth-timeout"""),
-            Block.of("/websocket", "authorization.token=token"),
+            Block.of("/websocket|/mqtt", "authorization.token=token"),
+            // The released record of tls has no component for it.
+            Block.of("/mqtt", "tls.ocsp-peer=ocsp-peer"),
             Block.of(
                     LEAF_NODES,
                     "authorization.users=users authorization.timeout=auth-timeout authorization.account=account"),
@@ -55,6 +57,7 @@ final class ConfNames {
             "/(re)?connecterrorreports",
             "(/gateway|" + LEAF_NODES + ")/writetimeout",
             "/gateway/connectretries",
+            "/mqtt/consumerreplicas",
             REMOTE + "/(wscompress|wscompression|wsnomasking|(jetstream|js)clustermigrate(/.*)?)",
             "/jetstream/(maxoutstandingcatchup|metacompact|metacompactsize|metacompactsync|maxconcurrentio)",
             ACCOUNT + "/jetstream/clustertraffic"));

@@ -57,6 +57,11 @@ final class EmptyLogins {
                 && !verifies(options.webSocket().tls())) {
             requireUnset("websocket.user", "websocket.password", "websocket.token");
         }
+        if (options.mqtt().enabled()
+                && !hasLogin(options.mqtt().authorization())
+                && !verifies(options.mqtt().tls())) {
+            requireUnset("mqtt.user", "mqtt.password", "mqtt.token");
+        }
         if (options.leafNodes().port() != 0
                 && options.leafNodes().users().isEmpty()
                 && !verifies(options.leafNodes().tls())) {

@@ -151,6 +151,13 @@ public final class NatsBrokerOptionsMapper {
                                 "websocket.tls",
                                 properties.websocket().tls(),
                                 additional.websocket().tls())))
+                .mqtt(mqtt -> MqttMapping.map(
+                        mqtt,
+                        additional.mqtt(),
+                        tls.ofPort(
+                                "mqtt.tls",
+                                additional.mqtt().tls(),
+                                new AdditionalProperties.Tls(additional.mqtt().ocspPeer()))))
                 .cluster(cluster -> servers.cluster(cluster, properties.cluster(), additional.cluster()))
                 .leafNodes(leafNodes -> servers.leafNodes(leafNodes, properties.leafNodes(), additional.leafNodes()))
                 .gateway(gateway -> servers.gateway(gateway, properties.gateway(), additional.gateway()))

@@ -126,9 +126,11 @@ final class TrustMapping {
         if (mode.equals("never")) {
             return null;
         }
-        if (options.tls() == null && options.webSocket().tls() == null) {
+        if (options.tls() == null
+                && options.webSocket().tls() == null
+                && options.mqtt().tls() == null) {
             throw problem(
-                    "ocsp is set without tls or websocket.tls; set one of them, or move ocsp to the file that has them");
+                    "ocsp is set without tls, websocket.tls or mqtt.tls; set one of them, or move ocsp to the file that has them");
         }
         return ConfText.block("mode", mode);
     }

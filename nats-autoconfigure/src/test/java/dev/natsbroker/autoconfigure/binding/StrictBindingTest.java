@@ -266,6 +266,7 @@ class StrictBindingTest {
             accounts: {APP: {users: []}}                                     | accounts.APP.users
             accounts.A.exports: [{stream: s, accounts: []}]                  | exports[0].accounts
             websocket: {port: -1, no-tls: true, token: ''}                   | websocket.token
+            mqtt: {port: -1, token: ''}                                      | mqtt.token
             websocket: {allowed-origins: []}                                 | allowed-origins
             cluster: {port: -1, user: '', password: ''}                      | cluster.user
             cluster: {port: -1, user: a, password: ''}                       | cluster.password

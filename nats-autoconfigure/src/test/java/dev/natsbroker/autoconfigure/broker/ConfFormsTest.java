@@ -68,6 +68,8 @@ class ConfFormsTest {
                 "gateway: { name: a, listen: 7222, gateways: [ { name: b, url: \"nats://b:7222\" } ] }",
                 "leafnodes: { remotes: [ { url: \"nats://a\", disabled: true }, { url: \"nats://b\", creds: c } ] }",
                 "leafnodes: { listen: 7422, authorization: { users: [ { user: a, password: b } ] } }",
+                "mqtt: { listen: 1883, ack_wait: \"1m30s\", reject_qos2_publish: true, authorization: { token: t } }",
+                "mqtt: { port: 8883, consumer_replicas: 3, tls: { verify: true, ocsp_peer: true } }\nocsp: true",
                 "websocket: { listen: \":8080\", no_tls: true, authorization: { token: t } }",
                 "tls: { ocsp_peer: true, handshake_first: \"0.5s\" }\nocsp: true"
             })

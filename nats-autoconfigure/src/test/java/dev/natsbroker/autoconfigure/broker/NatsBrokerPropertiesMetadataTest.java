@@ -54,6 +54,7 @@ class NatsBrokerPropertiesMetadataTest {
                         "nats.broker.authorization.token",
                         "nats.broker.accounts",
                         "nats.broker.tls.bundle",
+                        "nats.broker.mqtt.tls.bundle",
                         "nats.broker.jetstream.sync-interval",
                         "nats.broker.engine.event-loops");
     }
@@ -66,7 +67,7 @@ class NatsBrokerPropertiesMetadataTest {
                 .map(property -> property.path("name").asString())
                 .collect(Collectors.toSet());
 
-        Set<String> onPage = Pattern.compile("`(nats\\.broker\\.[a-z.-]+)`")
+        Set<String> onPage = Pattern.compile("`(nats\\.broker\\.[a-z0-9.-]+)`")
                 .matcher(page)
                 .results()
                 .map(match -> match.group(1))
@@ -80,8 +81,10 @@ class NatsBrokerPropertiesMetadataTest {
                 .filteredOn(name -> !Set.of("nats.broker.enabled", "nats.broker.embedded", "nats.broker.config-file")
                         .contains(name))
                 .filteredOn(name -> !name.startsWith("nats.broker.authorization.default-permissions."))
-                .filteredOn(name -> !name.matches("nats[.]broker[.](websocket|cluster|leaf-nodes|gateway)[.]tls[.].*"))
+                .filteredOn(
+                        name -> !name.matches("nats[.]broker[.](websocket|mqtt|cluster|leaf-nodes|gateway)[.]tls[.].*"))
                 .filteredOn(name -> !name.startsWith("nats.broker.resolver-tls."))
+                .filteredOn(name -> !name.startsWith("nats.broker.mqtt.ocsp-peer."))
                 .allSatisfy(name -> assertThat(onPage).contains(name));
         assertThat(onPage)
                 .filteredOn(name -> !name.equals("nats.broker.authorization.default-permissions"))

@@ -52,6 +52,7 @@ public record AuthRequest(
      * @param type {@code nats}, {@code websocket} or {@code mqtt}; null for a leaf node
      * @param language language of its client library, null if not reported
      * @param version version of its library, null if not reported
+     * @param mqttId its MQTT client identifier, which the server has not verified; null for other protocols
      */
     public record Client(
             String host,
@@ -60,7 +61,20 @@ public record AuthRequest(
             @Nullable String kind,
             @Nullable String type,
             @Nullable String language,
-            @Nullable String version) {}
+            @Nullable String version,
+            @Nullable String mqttId) {
+        /** Describes a client that does not use MQTT. */
+        public Client(
+                String host,
+                long id,
+                @Nullable String name,
+                @Nullable String kind,
+                @Nullable String type,
+                @Nullable String language,
+                @Nullable String version) {
+            this(host, id, name, kind, type, language, version, null);
+        }
+    }
 
     /**
      * The client's TLS connection.

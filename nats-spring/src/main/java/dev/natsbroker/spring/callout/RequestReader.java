@@ -78,7 +78,8 @@ final class RequestReader {
                 text(info, "kind"),
                 text(info, "type"),
                 text(connect, "lang"),
-                text(connect, "version"));
+                text(connect, "version"),
+                text(info, "mqtt_id"));
     }
 
     private static Credentials credentials(JsonValue nats) {
