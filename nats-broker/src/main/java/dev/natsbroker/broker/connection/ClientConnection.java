@@ -1,43 +1,44 @@
 package dev.natsbroker.broker.connection;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.link.Inbound;
 import dev.natsbroker.broker.link.LinkHandler;
-import dev.natsbroker.broker.link.Liveness;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.OutboundLink;
-import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.link.Throttle;
 import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.message.ConnectionKind;
-import dev.natsbroker.broker.message.DeliveryBatch;
-import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.MessageSink;
+import dev.natsbroker.broker.message.MessageSender;
+import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ConnectOptions;
-import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.runtime.ServerLog;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of a client: its {@link ClientSession} interprets what is received, and its {@link OutboundLink} sends.
+ * The connection of a client: its {@link ClientProtocol} interprets what is received, and its {@link OutboundLink} sends.
  *
- * <p>Owned by its event loop; publishers on other threads call {@link #deliver}.
+ * <p>Owned by its event loop, except where noted.
  */
-public final class ClientConnection extends LinkHandler implements MessageSink, Liveness.Target {
+public final class ClientConnection extends LinkHandler implements MessageSender {
     private final long id;
     private final Clients clients;
     private final @Nullable WebRequest web;
-    private final ClientSession session;
-    private final ClientReader reader;
+    private final ConnectionType type;
+    private final ClientProtocol session;
     private final Inbound inbound;
     private final Throttle throttle;
     private final ClientLabel label;
@@ -55,17 +56,34 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
     /** Creates a connection; {@code web} is the upgrade request of a WebSocket client, or null. */
     public ClientConnection(
             Clients clients, LoopContext loop, InetSocketAddress remoteAddress, @Nullable WebRequest web) {
+        this(
+                clients,
+                loop,
+                remoteAddress,
+                web,
+                web == null ? ConnectionType.STANDARD : ConnectionType.WEBSOCKET,
+                connection -> new ClientSession(connection, clients, loop));
+    }
+
+    /** Creates a connection that speaks the given protocol. */
+    public ClientConnection(
+            Clients clients,
+            LoopContext loop,
+            InetSocketAddress remoteAddress,
+            @Nullable WebRequest web,
+            ConnectionType type,
+            Function<ClientConnection, ClientProtocol> protocol) {
         super(loop, settingsOf(clients, web).link());
+        this.type = type;
         this.id = clients.nextId();
         this.clients = clients;
         this.web = web;
         this.tls = web == null ? null : web.tls();
-        this.label = new ClientLabel(remoteAddress, id, web);
+        this.label = new ClientLabel(remoteAddress, id, type, web);
         this.throttle = new Throttle(this, clients.clock());
         this.start = Moment.now(clients.clock());
-        this.session = new ClientSession(this, clients, loop);
-        this.reader = new ClientReader(this, clients.decoderOf(loop));
-        this.inbound = new Inbound(link, reader);
+        this.session = protocol.apply(this);
+        this.inbound = new Inbound(link, session.newReader());
     }
 
     /** Registers the connection and sends INFO, unless the server is full. Called on the event loop. */
@@ -140,7 +158,7 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
 
     @Override
     public void throttled() {
-        session.reject(ProtocolError.CONNECTION_THROTTLED.line());
+        session.throttled();
         close(CloseReason.MAX_CONNECTIONS_EXCEEDED);
     }
 
@@ -162,7 +180,7 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
     }
 
     /** Counts a stall of this client by slow receivers, if it is long enough to report. */
-    void countStall(long nanos) {
+    public void countStall(long nanos) {
         if (nanos >= OutboundLink.LONG_STALL_NANOS) {
             stalls++;
             clients.countStall();
@@ -170,92 +188,27 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
     }
 
     /** Counts messages of this client, with {@code bytes} of headers and payload in total. */
-    void countPublished(int messages, long bytes) {
+    public void countPublished(int messages, long bytes) {
         inMessages += messages;
         inBytes += bytes;
         loop.counters().received(messages, bytes);
     }
 
+    @Override
+    public boolean canPause() {
+        return loop.isCurrent();
+    }
+
+    @Override
+    public void pause(long nanos) {
+        throttle.pause(nanos);
+    }
+
     // ---- writing ----
 
-    @Override
-    public boolean deliver(Message message, Subscription subscription, DeliveryBatch batch) {
-        if (subscription.isClosed() || isClosing() || !session.mayReceive(message, subscription)) {
-            return false;
-        }
-        Staging target = link.staging(batch);
-        if (!link.hasSpace(target, batch)) {
-            return false;
-        }
-        long number = subscription.countDelivery(batch == loop.batch());
-        if (number < 0) {
-            return false;
-        }
-        link.begin(target, batch);
-        try {
-            ClientMessages.append(target, message, subscription.sid(), session.receivesHeaders());
-        } catch (OutOfMemoryError e) {
-            link.outOfMemory();
-            return false;
-        }
-        session.traceDelivery(message, subscription);
-        if (message.hasReply()) {
-            session.replyReceived(message);
-        }
-        if (number == subscription.deliveredMax()) {
-            loop.run(() -> session.subscriptionDone(subscription));
-        }
-        return true;
-    }
-
-    @Override
-    public boolean denies(Message message, Subscription subscription) {
-        return !session.mayReceive(message, subscription);
-    }
-
-    @Override
-    public TracedConnection traced() {
-        String name = snapshot(false).origin().name();
-        return new TracedConnection(ConnectionKind.CLIENT, id, name == null ? "" : name, false);
-    }
-
-    /** The output that the event loop has staged for the client. */
-    Staging staged() {
-        return link.staged();
-    }
-
-    // ---- liveness ----
-
-    @Override
-    public long pingIntervalNanos() {
-        return settings().pingIntervalNanos();
-    }
-
-    @Override
-    public int pingMax() {
-        return clients.settings().pingMax();
-    }
-
-    @Override
-    public void pingTimerFired() {
-        clients.debug(this, "Client Ping Timer");
-    }
-
-    @Override
-    public boolean wasThrottled() {
-        return throttle.takeWasPaused();
-    }
-
-    @Override
-    public void sendPing() {
-        session.sendPing();
-        flush();
-    }
-
-    @Override
-    public void closeAsStale() {
-        session.fail(ProtocolError.STALE_CONNECTION);
-        flush();
+    /** The outbound side of the connection. */
+    public OutboundLink link() {
+        return link;
     }
 
     // ---- closing ----
@@ -266,9 +219,8 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         clients.debug(this, "Client connection closed: " + reason.text());
         session.countPublished();
         clients.close(this, reason);
-        session.end();
+        session.end(reason);
         inbound.discard();
-        reader.discard();
     }
 
     @Override
@@ -309,30 +261,29 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
 
     /** Whether the client is authenticated, and so may send operations other than CONNECT. */
     public boolean isLoggedIn() {
-        return !session.connectRequired();
+        return session.login().isBound();
     }
 
     /** The client's permissions, or null if it is unrestricted. Any thread. */
     public @Nullable Permissions permissions() {
-        return session.permissions();
+        return session.login().permissions();
     }
 
     /** Requests the client to reconnect to another server. Returns false if the client does not support that. Any thread. */
     public boolean requestDeparture() {
-        if (!session.takesInfo()) {
+        if (!session.canDepart()) {
             return false;
         }
         loop.run(session::announceDeparture);
         return true;
     }
 
-    /** The session of this connection. */
-    ClientSession session() {
+    ClientProtocol session() {
         return session;
     }
 
     /** The settings of the client's listener. */
-    ClientSettings settings() {
+    public ClientSettings settings() {
         return settingsOf(clients, web);
     }
 
@@ -340,12 +291,13 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         return web == null ? clients.settings() : clients.webSocketSettings();
     }
 
-    ConnectionType type() {
-        return web == null ? ConnectionType.STANDARD : ConnectionType.WEBSOCKET;
+    /** How the client is connected. Any thread. */
+    public ConnectionType type() {
+        return type;
     }
 
     /** The CONNECT options, completed with those from the HTTP request. */
-    ConnectOptions complete(ConnectOptions options) {
+    public ConnectOptions complete(ConnectOptions options) {
         return web == null ? options : web.complete(options);
     }
 
@@ -364,9 +316,33 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
         return label.isAddressSettled() ? label.ip() : null;
     }
 
-    /** Records that the client has authenticated, as the named user if it has a name. */
-    void identify(ConnectOptions options, String account, @Nullable String userName) {
-        label.identify(options, account, userName);
+    /** Names the authenticated client in its log lines. */
+    public void identify() {
+        label.identify(session.options(), account(), session.login().userName());
+    }
+
+    @Override
+    public SenderInfo describe() {
+        return snapshot(false).origin();
+    }
+
+    @Override
+    public String account() {
+        return session.login().accountName();
+    }
+
+    @Override
+    public long roundTripNanos() {
+        return session.roundTripNanos();
+    }
+
+    /** The connection in message traces. Any thread. */
+    public TracedConnection traced() {
+        return new TracedConnection(
+                ConnectionKind.CLIENT,
+                id,
+                Objects.requireNonNullElse(session.options().name(), ""),
+                false);
     }
 
     @Override
@@ -376,20 +352,56 @@ public final class ClientConnection extends LinkHandler implements MessageSink, 
 
     /** A snapshot for monitoring. Any thread. */
     public ClientSnapshot snapshot(boolean withSubscriptions) {
-        return session.snapshot(
-                new ClientSnapshot.Traffic(
-                        id,
-                        type(),
-                        ip(),
-                        label.port(),
-                        start.dateAt(Moment.now(clients.clock())),
-                        link.pendingBytes(),
-                        inMessages,
-                        inBytes,
-                        link.messages(),
-                        link.messageBytes(),
-                        stalls,
-                        throttle.status()),
-                withSubscriptions);
+        Login login = session.login();
+        ConnectOptions options = session.options();
+        long idleNanos = clients.clock().nanoTime() - session.lastActivityNanos();
+        return new ClientSnapshot(
+                        traffic(),
+                        clients.clock().now().minusNanos(idleNanos),
+                        session.roundTripNanos(),
+                        session.subscriptionCount(),
+                        options.name(),
+                        options.lang(),
+                        options.version(),
+                        tls,
+                        login.userName(),
+                        login.accountName(),
+                        login.proxy(),
+                        login.signed(),
+                        login.userLimits().expiresSeconds(),
+                        withSubscriptions
+                                ? session.subscriptions().stream()
+                                        .map(this::snapshotOf)
+                                        .toList()
+                                : List.of())
+                .withMqttClient(session.mqttClient());
+    }
+
+    private ClientSnapshot.SubscriptionSnapshot snapshotOf(Subscription subscription) {
+        byte[] queue = subscription.queue();
+        return new ClientSnapshot.SubscriptionSnapshot(
+                account(),
+                new String(subscription.subject(), UTF_8),
+                queue == null ? null : new String(queue, UTF_8),
+                new String(subscription.sid(), UTF_8),
+                subscription.delivered(),
+                subscription.deliveredMax(),
+                id);
+    }
+
+    private ClientSnapshot.Traffic traffic() {
+        return new ClientSnapshot.Traffic(
+                id,
+                type(),
+                ip(),
+                label.port(),
+                start.dateAt(Moment.now(clients.clock())),
+                link.pendingBytes(),
+                inMessages,
+                inBytes,
+                link.messages(),
+                link.messageBytes(),
+                stalls,
+                throttle.status());
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.connection;
 
+import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.subject.Subjects;
 import io.netty.util.NetUtil;
@@ -10,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The prefix of each log line about a client: {@code 127.0.0.1:4711 - cid:5 - "v2.1:java:name" - "$G/user:u" - }; {@code wid} for a WebSocket
- * client. The client library and the user are fixed at the first authentication. Set by the client's event loop, read by any thread; the text
+ * client, {@code mid} for an MQTT client. The client library and the user are fixed at the first authentication. Set by the client's event loop, read by any thread; the text
  * is built lazily.
  */
 final class ClientLabel {
     private volatile InetSocketAddress remote;
     private final long id;
+    private final ConnectionType type;
     private final @Nullable WebRequest web;
     private boolean awaitsAddress;
     private @Nullable String software;
@@ -24,9 +26,10 @@ final class ClientLabel {
     private volatile @Nullable String text;
 
     /** @param web the request of a WebSocket client, else null */
-    ClientLabel(InetSocketAddress remote, long id, @Nullable WebRequest web) {
+    ClientLabel(InetSocketAddress remote, long id, ConnectionType type, @Nullable WebRequest web) {
         this.remote = remote;
         this.id = id;
+        this.type = type;
         this.web = web;
     }
 
@@ -110,7 +113,13 @@ final class ClientLabel {
                 .append(v6 ? "[" + ip() + "]" : ip())
                 .append(':')
                 .append(remote.getPort())
-                .append(web == null ? " - cid:" : " - wid:")
+                .append(
+                        switch (type) {
+                            case WEBSOCKET -> " - wid:";
+                            case MQTT -> " - mid:";
+                            case MQTT_WS -> " - mid_ws:";
+                            default -> " - cid:";
+                        })
                 .append(id)
                 .append(" - ");
         if (withIdentity) {

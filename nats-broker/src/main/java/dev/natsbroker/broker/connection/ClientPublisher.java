@@ -5,10 +5,8 @@ import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.Message;
-import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
-import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.protocol.ControlLines;
@@ -18,21 +16,15 @@ import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.Tracing;
 import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.trace.Trace;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** Handles PUB and HPUB of one client: checks, mappings, routing and the "no responders" status. Owned by the event loop. */
-final class ClientPublisher implements MessageSender {
-    private static final byte[] GATEWAY_REPLY = ascii("_GR_.");
-    private static final byte[] SERVICE_REPLY = ascii("_R_.");
-    private static final byte[] JETSTREAM_ACK = ascii("$JS.ACK.");
-    private static final byte[] RAFT_GROUP = ascii("$NRG.");
-
-    /** Servers trust messages on these subjects that arrive over a route, so not even a system account client may publish to them. */
-    private static final byte[] REPLICATION = ascii("$NRG.JVM.");
+final class ClientPublisher {
 
     private final ClientConnection connection;
+    private final ClientSession session;
+    private final ClientSink sink;
     private final Login login;
     private final ProtocolTrace protocolTrace;
     private final LoopContext loop;
@@ -40,23 +32,25 @@ final class ClientPublisher implements MessageSender {
     private boolean noResponders;
     private MessageSource source;
 
-    ClientPublisher(ClientConnection connection, Login login, ProtocolTrace protocolTrace, LoopContext loop) {
+    ClientPublisher(ClientConnection connection, ClientSession session, ClientSink sink, ProtocolTrace protocolTrace) {
         this.connection = connection;
-        this.login = login;
+        this.session = session;
+        this.sink = sink;
+        this.login = session.login();
         this.protocolTrace = protocolTrace;
-        this.loop = loop;
+        this.loop = connection.loop();
         this.source = new MessageSource(ConnectionKind.CLIENT, null);
     }
 
     void configure(ConnectOptions options, boolean headers) {
         pedantic = options.pedantic();
         noResponders = options.noResponders() && headers;
-        source = new MessageSource(ConnectionKind.CLIENT, options.echo() ? null : connection);
+        source = new MessageSource(ConnectionKind.CLIENT, options.echo() ? null : sink);
     }
 
     void publish(Message message) {
 
-        message.origin(this);
+        message.origin(connection);
         MatchCache matchCache = login.matchCache();
         if (Tracing.isAskedFor(message, matchCache)) {
             publishTraced(message, matchCache);
@@ -91,7 +85,7 @@ final class ClientPublisher implements MessageSender {
     /** A response permission covers one response, while every server on the path sends a trace event. */
     private boolean mayReportTo(byte[] subject) {
         Permissions permissions = login.permissions();
-        if (isReserved(subject, 0, subject.length)
+        if (ReservedSubjects.isReserved(subject, 0, subject.length, login.account())
                 || (permissions != null && !permissions.mayPublish(subject, 0, subject.length))) {
             denySubject(subject, 0, subject.length, null);
             return false;
@@ -104,7 +98,7 @@ final class ClientPublisher implements MessageSender {
         int offset = message.subjectOffset();
         int length = message.subjectLength();
         if (pedantic && !Subjects.isValidPublish(bytes, offset, length)) {
-            connection.session().fail(ProtocolError.INVALID_PUBLISH_SUBJECT);
+            session.fail(ProtocolError.INVALID_PUBLISH_SUBJECT);
         }
         boolean goesOn = Router.map(message, matchCache);
         if (message.subjectBuffer() != bytes) {
@@ -128,14 +122,14 @@ final class ClientPublisher implements MessageSender {
         Message verified = login.sender().applyTo(message, loop.router());
         // Another server would close its connection to this one for an oversized message.
         if (verified.bodyLength() > connection.settings().maxPayload()) {
-            connection.session().fail(ProtocolError.MAX_PAYLOAD);
+            session.fail(ProtocolError.MAX_PAYLOAD);
         } else {
             route(verified, true, matchCache, trace);
         }
     }
 
     private void route(Message message, boolean goesOn, MatchCache matchCache, @Nullable Trace trace) {
-        connection.session().acknowledge();
+        session.acknowledge();
         ResponseWatcher watcher = matchCache.account().responseWatcher();
         if (watcher != null && goesOn) {
             watcher.published(message);
@@ -147,55 +141,21 @@ final class ClientPublisher implements MessageSender {
     }
 
     private boolean isAllowed(Message message, @Nullable Trace trace) {
-        if (!isAllowed(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), trace)) {
+        if (!login.mayPublish(message)) {
+            denySubject(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), trace);
             return false;
         }
-        if (message.hasReply() && isReservedReply(message)) {
+        if (message.hasReply()
+                && ReservedSubjects.isReservedReply(message.buffer(), message.replyOffset(), message.replyLength())) {
             denyReply(message, trace);
             return false;
         }
         return true;
     }
 
-    private boolean isAllowed(byte[] subject, int offset, int length, @Nullable Trace trace) {
-        byte first = subject[offset];
-        if ((first == '_' || first == '$') && isReserved(subject, offset, length)) {
-            denySubject(subject, offset, length, trace);
-            return false;
-        }
-        Permissions permissions = login.permissions();
-        if (permissions != null && !login.mayPublish(permissions, subject, offset, length)) {
-            denySubject(subject, offset, length, trace);
-            return false;
-        }
-
-        return true;
-    }
-
-    private boolean isReserved(byte[] subject, int offset, int length) {
-        return startsWith(subject, offset, length, GATEWAY_REPLY)
-                || startsWith(subject, offset, length, REPLICATION)
-                || (startsWith(subject, offset, length, RAFT_GROUP)
-                        && !login.account().isSystem());
-    }
-
-    private static boolean isReservedReply(Message message) {
-        byte[] bytes = message.buffer();
-        int offset = message.replyOffset();
-        int length = message.replyLength();
-        byte first = bytes[offset];
-        if (first != '_' && first != '$') {
-            return false;
-        }
-        return startsWith(bytes, offset, length, SERVICE_REPLY)
-                || (length > JETSTREAM_ACK.length && startsWith(bytes, offset, length, JETSTREAM_ACK))
-                || startsWith(bytes, offset, length, REPLICATION)
-                || (length > GATEWAY_REPLY.length && startsWith(bytes, offset, length, GATEWAY_REPLY));
-    }
-
     private void denySubject(byte[] subject, int offset, int length, @Nullable Trace trace) {
         String quoted = Subjects.quote(Arrays.copyOfRange(subject, offset, offset + length));
-        connection.session().deny(ControlLines.publishDenied(quoted), "Publish Violation - Subject " + quoted);
+        session.deny(ControlLines.publishDenied(quoted), "Publish Violation - Subject " + quoted);
         if (trace != null) {
             trace.refused("Permissions Violation for Publish to " + quoted);
         }
@@ -204,7 +164,7 @@ final class ClientPublisher implements MessageSender {
     private void denyReply(Message message, @Nullable Trace trace) {
         int offset = message.replyOffset();
         String quoted = Subjects.quote(Arrays.copyOfRange(message.buffer(), offset, offset + message.replyLength()));
-        connection.session().deny(ControlLines.replyDenied(quoted), "Publish Violation - Reply " + quoted);
+        session.deny(ControlLines.replyDenied(quoted), "Publish Violation - Reply " + quoted);
         if (trace != null) {
             trace.refused("Permissions Violation for Publish with Reply of " + quoted);
         }
@@ -213,43 +173,9 @@ final class ClientPublisher implements MessageSender {
     /** The status is sent to a plain subscription of the requester itself; to only one if several match. */
     private void answerNoResponders(Message request, MatchCache matchCache) {
         Subscription inbox = Router.plainSubscription(
-                connection, request.buffer(), request.replyOffset(), request.replyLength(), matchCache);
+                sink, request.buffer(), request.replyOffset(), request.replyLength(), matchCache);
         if (inbox != null) {
-            ClientMessages.appendNoResponders(connection.staged(), request, inbox.sid());
+            ClientMessages.appendNoResponders(connection.link().staged(), request, inbox.sid());
         }
-    }
-
-    @Override
-    public boolean canPause() {
-        return loop.isCurrent();
-    }
-
-    @Override
-    public void pause(long nanos) {
-        connection.throttle().pause(nanos);
-    }
-
-    @Override
-    public SenderInfo describe() {
-        return connection.snapshot(false).origin();
-    }
-
-    @Override
-    public String account() {
-        return login.accountName();
-    }
-
-    @Override
-    public long roundTripNanos() {
-        return connection.session().roundTripNanos();
-    }
-
-    private static boolean startsWith(byte[] bytes, int offset, int length, byte[] prefix) {
-        return length >= prefix.length
-                && Arrays.equals(bytes, offset, offset + prefix.length, prefix, 0, prefix.length);
-    }
-
-    private static byte[] ascii(String text) {
-        return text.getBytes(StandardCharsets.US_ASCII);
     }
 }

@@ -9,16 +9,19 @@ import dev.natsbroker.broker.protocol.DecoderState;
 final class ClientReader implements Inbound.Reader {
     private final ClientConnection connection;
     private final ClientDecoder decoder;
-    private final DecoderState state = new DecoderState();
+    private final DecoderState state;
+    private final ClientSession session;
 
-    ClientReader(ClientConnection connection, ClientDecoder decoder) {
+    ClientReader(ClientConnection connection, ClientSession session, ClientDecoder decoder, DecoderState state) {
         this.connection = connection;
+        this.session = session;
         this.decoder = decoder;
+        this.state = state;
     }
 
     @Override
     public int decode(byte[] bytes, int from, int to, boolean hasMore) {
-        ClientSession session = connection.session();
+
         int used = decoder.decode(session, state, bytes, from, to, hasMore);
         session.endOfRead();
         return used;
@@ -26,7 +29,7 @@ final class ClientReader implements Inbound.Reader {
 
     @Override
     public boolean isWaiting() {
-        return !connection.session().isDecoding();
+        return !session.isDecoding();
     }
 
     @Override
@@ -47,10 +50,5 @@ final class ClientReader implements Inbound.Reader {
     @Override
     public void ended() {
         connection.close(CloseReason.CLIENT_CLOSED);
-    }
-
-    /** Discards an incomplete operation. */
-    void discard() {
-        state.clear();
     }
 }

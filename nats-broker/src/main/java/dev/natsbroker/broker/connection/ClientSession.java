@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.connection;
 
-import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.link.Inbound;
 import dev.natsbroker.broker.link.Liveness;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.Message;
@@ -11,11 +11,11 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.protocol.ConnectReader;
 import dev.natsbroker.broker.protocol.ControlLines;
+import dev.natsbroker.broker.protocol.DecoderState;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.protocol.ServerInfo;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Handles a client's protocol operations: stores its CONNECT options and dispatches each operation to its handler.
  *
- * <p>Owned by the connection's event loop, except for the queries that {@link ClientConnection#deliver} makes on publishers' threads, which
+ * <p>Owned by the connection's event loop, except for the queries that {@link ClientDelivery} makes on publishers' threads, which
  * read fields that were set before a subscription became visible.
  */
-final class ClientSession implements ClientOperations {
+final class ClientSession implements ClientProtocol, ClientOperations {
     private static final long FIRST_PING_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final ClientConnection connection;
@@ -36,6 +36,7 @@ final class ClientSession implements ClientOperations {
     private final ClientPublisher publisher;
     private final ClientSubscriptions subscriptions;
     private final ProtocolTrace trace;
+    private final DecoderState decoderState = new DecoderState();
     private ClientSettings settings;
     private volatile ConnectOptions options = ConnectOptions.DEFAULTS;
     private int maxPayload;
@@ -60,14 +61,25 @@ final class ClientSession implements ClientOperations {
         this.settings = connection.settings();
         this.maxPayload = settings.maxPayload();
         this.trace = new ProtocolTrace(connection, clients);
-        this.liveness = new Liveness(connection, clients.clock(), loop.timers());
+        this.liveness = new Liveness(new ClientPings(connection, this, clients), clients.clock(), loop.timers());
         this.login = new Login(this, connection, clients, loop);
-        this.publisher = new ClientPublisher(connection, login, trace, loop);
-        this.subscriptions = new ClientSubscriptions(connection, login, trace, clients);
+        ClientSink sink = new ClientDelivery(connection, this, login);
+        this.publisher = new ClientPublisher(connection, this, sink, trace);
+        this.subscriptions = new ClientSubscriptions(connection, this, sink, trace, clients);
     }
 
-    /** Sends INFO unless it is held back for a TLS handshake, and rejects the client if the server is full. */
-    void greet(boolean admitted, boolean withInfo) {
+    @Override
+    public Inbound.Reader newReader() {
+        return new ClientReader(connection, this, clients.decoderOf(connection.loop()), decoderState);
+    }
+
+    @Override
+    public Login login() {
+        return login;
+    }
+
+    @Override
+    public void greet(boolean admitted, boolean withInfo) {
         login.prepareNonce();
         if (withInfo) {
             sendInfo(settings.info(), null);
@@ -77,14 +89,14 @@ final class ClientSession implements ClientOperations {
         }
     }
 
-    /** @param encrypted whether the client began with the TLS handshake, in which case TLS was not optional for it */
-    void sendHeldInfo(boolean encrypted) {
+    @Override
+    public void sendHeldInfo(boolean encrypted) {
         ServerInfo info = settings.info();
         sendInfo(encrypted ? info.requiringTls() : info, null);
     }
 
-    /** Starts the client's timeouts, once it is known whether the connection is encrypted. */
-    void begin() {
+    @Override
+    public void begin() {
         login.begin();
         liveness.start();
     }
@@ -162,25 +174,25 @@ final class ClientSession implements ClientOperations {
         }
     }
 
-    /** The client's CONNECT options. */
-    ConnectOptions options() {
+    @Override
+    public ConnectOptions options() {
         return options;
     }
 
-    /** Whether a CONNECT is still being processed. */
-    boolean isConnecting() {
+    @Override
+    public boolean isConnecting() {
         return connecting;
     }
 
-    /** Processes the remaining options of the client's CONNECT, if it sent one, after the client is admitted. */
-    void admitted() {
+    @Override
+    public void admitted() {
         maxPayload = login.maxPayload(settings.maxPayload());
         if (!connecting) {
             return;
         }
         connecting = false;
         ConnectOptions merged = options;
-        connection.identify(merged, login.accountName(), login.userName());
+        connection.identify();
         headers = settings.headersSupported() && merged.headers();
         publisher.configure(merged, headers);
         if (merged.protocol() != 0 && merged.protocol() != 1) {
@@ -310,13 +322,13 @@ final class ClientSession implements ClientOperations {
         }
     }
 
-    /** Sends the error, and closes the connection if the error is fatal. */
-    void fail(ProtocolError error) {
-        fail(error, error.closeReason());
+    @Override
+    public void throttled() {
+        reject(ProtocolError.CONNECTION_THROTTLED.line());
     }
 
-    /** Sends the error with the given close reason; null keeps the connection open. */
-    void fail(ProtocolError error, @Nullable CloseReason reason) {
+    @Override
+    public void fail(ProtocolError error, @Nullable CloseReason reason) {
         log(error);
         connection.send(error.line());
         trace.outError(error.line());
@@ -356,8 +368,8 @@ final class ClientSession implements ClientOperations {
         countPublished();
     }
 
-    /** Adds the messages of this read to the counters in one step. */
-    void countPublished() {
+    @Override
+    public void countPublished() {
         connection.countPublished(publishedInRead, bytesInRead);
         publishedInRead = 0;
         bytesInRead = 0;
@@ -365,16 +377,8 @@ final class ClientSession implements ClientOperations {
 
     // ---- queries of deliveries, on publishers' threads ----
 
-    boolean mayReceive(Message message, Subscription subscription) {
-        return login.mayReceive(message, subscription);
-    }
-
     boolean receivesHeaders() {
         return headers;
-    }
-
-    void replyReceived(Message message) {
-        login.replyReceived(message);
     }
 
     void traceDelivery(Message message, Subscription subscription) {
@@ -396,7 +400,8 @@ final class ClientSession implements ClientOperations {
         subscriptions.remove(subscription);
     }
 
-    void settingsChanged() {
+    @Override
+    public void settingsChanged() {
         settings = connection.settings();
         trace.settingsChanged();
         liveness.settingsChanged();
@@ -404,8 +409,8 @@ final class ClientSession implements ClientOperations {
         login.settingsChanged();
     }
 
-    /** The permissions or limits of the user or its account may have changed. */
-    void rightsChanged() {
+    @Override
+    public void rightsChanged() {
         maxPayload = login.maxPayload(settings.maxPayload());
         subscriptions.permissionsChanged();
         int max = login.maxSubscriptions();
@@ -414,8 +419,8 @@ final class ClientSession implements ClientOperations {
         }
     }
 
-    /** Sends the changed INFO to a client that supports asynchronous INFO. */
-    void announceInfo() {
+    @Override
+    public void announceInfo() {
         if (takesInfo() && !connection.isClosing()) {
             settings = connection.settings();
             sendInfo(settings.info(), null);
@@ -424,56 +429,48 @@ final class ClientSession implements ClientOperations {
     }
 
     /** Whether the client currently accepts an asynchronous INFO. Any thread. */
-    boolean takesInfo() {
+    private boolean takesInfo() {
         return pinged && options.protocol() >= 1;
     }
 
-    /** Signals a client that supports it to reconnect elsewhere, as if this server were in lame duck mode. */
-    void announceDeparture() {
+    @Override
+    public boolean canDepart() {
+        return takesInfo();
+    }
+
+    @Override
+    public void announceDeparture() {
         if (takesInfo() && !connection.isClosing()) {
             sendInfo(settings.info().inLameDuckMode(), null);
             connection.flush();
         }
     }
 
-    /** The client's permissions; null if it is unrestricted. */
-    @Nullable
-    Permissions permissions() {
-        return login.permissions();
-    }
-
-    void end() {
+    @Override
+    public void end(CloseReason reason) {
+        decoderState.clear();
         liveness.stop();
         subscriptions.removeAll();
         login.end();
     }
 
-    long roundTripNanos() {
+    @Override
+    public long roundTripNanos() {
         return liveness.rttNanos();
     }
 
-    int subscriptionCount() {
+    @Override
+    public int subscriptionCount() {
         return subscriptions.count();
     }
 
-    ClientSnapshot snapshot(ClientSnapshot.Traffic traffic, boolean withSubscriptions) {
-        ConnectOptions known = options;
-        long idleNanos = clients.clock().nanoTime() - liveness.lastActivityNanos();
-        Instant lastActivity = clients.clock().now().minusNanos(idleNanos);
-        return new ClientSnapshot(
-                traffic,
-                lastActivity,
-                liveness.rttNanos(),
-                subscriptions.count(),
-                known.name(),
-                known.lang(),
-                known.version(),
-                connection.tls(),
-                login.userName(),
-                login.accountName(),
-                login.proxy(),
-                login.signed(),
-                login.userLimits().expiresSeconds(),
-                withSubscriptions ? subscriptions.snapshot() : List.of());
+    @Override
+    public long lastActivityNanos() {
+        return liveness.lastActivityNanos();
+    }
+
+    @Override
+    public List<Subscription> subscriptions() {
+        return subscriptions.all();
     }
 }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.connection;
 
 import dev.natsbroker.broker.link.LinkLimits;
 import dev.natsbroker.broker.protocol.ServerInfo;
+import dev.natsbroker.broker.subject.Subjects;
 
 /**
  * The settings for the clients of a listener; replaced as a whole by a configuration reload.
@@ -25,4 +26,10 @@ public record ClientSettings(
         boolean trace,
         boolean traceHeaders,
         int maxTracedBytes,
-        ServerInfo info) {}
+        ServerInfo info) {
+
+    /** Whether the subject of a subscription exceeds {@link #maxSubjectTokens}. */
+    public boolean hasTooManyTokens(byte[] subject) {
+        return maxSubjectTokens > 0 && Subjects.tokenCount(subject, 0, subject.length) > maxSubjectTokens;
+    }
+}

@@ -1,15 +1,12 @@
 package dev.natsbroker.broker.connection;
 
 import dev.natsbroker.broker.account.Interest;
-import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.protocol.Arguments;
 import dev.natsbroker.broker.protocol.ControlLines;
 import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.subject.Subjects;
-import dev.natsbroker.broker.subject.SystemQueue;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -43,15 +40,20 @@ final class ClientSubscriptions {
     private static final int MAX_DIGITS = 9;
 
     private final ClientConnection connection;
+    private final ClientSession session;
+    private final ClientSink sink;
     private final Login login;
     private final ProtocolTrace trace;
     private final Clients clients;
     private @Nullable Map<Sid, Subscription> bySid;
     private volatile int count;
 
-    ClientSubscriptions(ClientConnection connection, Login login, ProtocolTrace trace, Clients clients) {
+    ClientSubscriptions(
+            ClientConnection connection, ClientSession session, ClientSink sink, ProtocolTrace trace, Clients clients) {
         this.connection = connection;
-        this.login = login;
+        this.session = session;
+        this.sink = sink;
+        this.login = session.login();
         this.trace = trace;
         this.clients = clients;
     }
@@ -61,58 +63,38 @@ final class ClientSubscriptions {
         byte[] subject = arguments.copy(0);
         byte[] queue = arguments.count() == 3 ? arguments.copy(1) : null;
         byte[] sid = arguments.copy(arguments.count() - 1);
-        if (!isAllowed(subject, queue)) {
+        if (!login.maySubscribe(subject, queue)) {
             denySubscription(subject, queue, sid);
-        } else if (hasTooManyTokens(subject)) {
+        } else if (clients.settings().hasTooManyTokens(subject)) {
             String quoted = Subjects.quote(subject);
-            connection
-                    .session()
-                    .deny(
-                            ControlLines.tooManyTokens(quoted),
-                            "Permissions Violation for Subscription to " + quoted + ", too many tokens");
-        } else if (isFull()) {
-            connection.session().fail(ProtocolError.MAX_SUBSCRIPTIONS);
+            session.deny(
+                    ControlLines.tooManyTokens(quoted),
+                    "Permissions Violation for Subscription to " + quoted + ", too many tokens");
+        } else if (!login.mayHaveSubscriptions(count + 1)) {
+            session.fail(ProtocolError.MAX_SUBSCRIPTIONS);
         } else if (find(sid) != null) {
-            connection.session().acknowledge();
+            session.acknowledge();
         } else if (!Subjects.isValid(subject, 0, subject.length)) {
-            connection.session().fail(ProtocolError.INVALID_SUBJECT);
+            session.fail(ProtocolError.INVALID_SUBJECT);
         } else {
-            add(new Subscription(connection, subject, queue, sid));
-            connection.session().acknowledge();
+            add(new Subscription(sink, subject, queue, sid));
+            session.acknowledge();
         }
-    }
-
-    private boolean isAllowed(byte[] subject, byte @Nullable [] queue) {
-        Permissions permissions = login.permissions();
-        return !SystemQueue.isNamedBy(queue) && (permissions == null || permissions.maySubscribe(subject, queue));
     }
 
     private void denySubscription(byte[] subject, byte @Nullable [] queue, byte[] sid) {
         String quoted = Subjects.quote(subject);
         String quotedQueue = queue == null ? "" : Subjects.quote(queue);
-        connection
-                .session()
-                .deny(
-                        ControlLines.subscribeDenied(quoted, quotedQueue),
-                        "Subscription Violation - Subject " + quoted + (queue == null ? "" : ", Queue: " + quotedQueue)
-                                + ", SID " + text(sid));
-    }
-
-    private boolean hasTooManyTokens(byte[] subject) {
-        int max = clients.settings().maxSubjectTokens();
-        return max > 0 && Subjects.tokenCount(subject, 0, subject.length) > max;
-    }
-
-    private boolean isFull() {
-        int max = clients.settings().maxSubscriptions();
-        int accountMax = login.maxSubscriptions();
-        return (max > 0 && count >= max) || (accountMax >= 0 && count >= accountMax);
+        session.deny(
+                ControlLines.subscribeDenied(quoted, quotedQueue),
+                "Subscription Violation - Subject " + quoted + (queue == null ? "" : ", Queue: " + quotedQueue)
+                        + ", SID " + text(sid));
     }
 
     /** {@code UNSUB sid [max]}. */
     void unsubscribe(Arguments arguments) {
         Subscription subscription = find(arguments.copy(0));
-        connection.session().acknowledge();
+        session.acknowledge();
         if (subscription != null) {
             long max = arguments.count() == 2 ? max(arguments.copy(1)) : 0;
             subscription.deliveredMax(max);
@@ -191,12 +173,12 @@ final class ClientSubscriptions {
         }
         for (Subscription subscription : map.values()) {
             byte[] queue = subscription.queue();
-            if (!isAllowed(subscription.subject(), queue)) {
+            if (!login.maySubscribe(subscription.subject(), queue)) {
                 remove(subscription);
                 String quotedQueue = queue == null ? "" : Subjects.quote(queue);
                 String quoted = Subjects.quote(subscription.subject());
                 String quotedSid = Subjects.quote(subscription.sid());
-                connection.session().reject(ControlLines.subscriptionRemoved(quoted, quotedQueue, quotedSid));
+                session.reject(ControlLines.subscriptionRemoved(quoted, quotedQueue, quotedSid));
                 clients.log()
                         .info("Removed sub " + quoted + (queue == null ? "" : " using queue " + quotedQueue) + " (sid "
                                 + quotedSid + ") for " + login.logUser() + " - not authorized");
@@ -213,27 +195,10 @@ final class ClientSubscriptions {
         return count;
     }
 
-    /** A snapshot for monitoring. Any thread. */
-    List<ClientSnapshot.SubscriptionSnapshot> snapshot() {
+    /** A copy for monitoring. Any thread. */
+    List<Subscription> all() {
         Map<Sid, Subscription> map = bySid;
-        if (map == null) {
-            return List.of();
-        }
-        List<ClientSnapshot.SubscriptionSnapshot> list = new ArrayList<>(map.size());
-        map.values().forEach(s -> list.add(snapshot(s)));
-        return list;
-    }
-
-    private ClientSnapshot.SubscriptionSnapshot snapshot(Subscription subscription) {
-        byte[] queue = subscription.queue();
-        return new ClientSnapshot.SubscriptionSnapshot(
-                login.accountName(),
-                text(subscription.subject()),
-                queue == null ? null : text(queue),
-                text(subscription.sid()),
-                subscription.delivered(),
-                subscription.deliveredMax(),
-                connection.id());
+        return map == null ? List.of() : List.copyOf(map.values());
     }
 
     private static String text(byte[] bytes) {

@@ -45,6 +45,7 @@ public final class Clients {
     private final AtomicLong slowConsumers = new AtomicLong();
     private final AtomicLong staleConnections = new AtomicLong();
     private final AtomicLong stalledClients = new AtomicLong();
+    private final MqttCounters mqttCounters = new MqttCounters();
     /** Guards the ring of closed clients, which is accessed only once per connection, and by monitoring. */
     private final ReentrantLock closedLock = new ReentrantLock();
 
@@ -115,7 +116,8 @@ public final class Clients {
         this.watcher = newWatcher;
     }
 
-    ClientWatcher watcher() {
+    /** The current watcher. */
+    public ClientWatcher watcher() {
         return watcher;
     }
 
@@ -197,12 +199,13 @@ public final class Clients {
         return admission;
     }
 
-    Accounts accounts() {
+    /** The broker's accounts. */
+    public Accounts accounts() {
         return accounts;
     }
 
     /** Writes a debug line about a client. */
-    void debug(ClientConnection client, String text) {
+    public void debug(ClientConnection client, String text) {
         if (log.isEnabled(ServerLog.Level.DEBUG)) {
             log.debug(client.label() + text);
         }
@@ -212,7 +215,8 @@ public final class Clients {
         return memory;
     }
 
-    ServerLog log() {
+    /** The server's log. */
+    public ServerLog log() {
         return log;
     }
 
@@ -282,5 +286,10 @@ public final class Clients {
     /** The number of times that a publisher was stalled for a receiver. */
     public long stalledClients() {
         return stalledClients.get();
+    }
+
+    /** The counters of MQTT clients. */
+    public MqttCounters mqttCounters() {
+        return mqttCounters;
     }
 }

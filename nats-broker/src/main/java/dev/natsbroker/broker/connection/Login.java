@@ -23,6 +23,7 @@ import dev.natsbroker.broker.protocol.ProtocolError;
 import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.VerifiedSender;
 import dev.natsbroker.broker.runtime.Timers;
+import dev.natsbroker.broker.subject.SystemQueue;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -32,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  * A client's side of its {@link Authentication}: the account that it is bound to, and its permissions there. The client is not counted until
  * it is admitted. Owned by the connection's event loop.
  */
-final class Login implements Authentication.Peer {
+public final class Login implements Authentication.Peer {
     private static final int NONCE_BYTES = 11;
 
-    private final ClientSession session;
+    private final ClientProtocol session;
     private final ClientConnection connection;
     private final Clients clients;
     private final LoopContext loop;
@@ -57,7 +58,8 @@ final class Login implements Authentication.Peer {
     private @Nullable VerifiedSender sender;
     private boolean bound;
 
-    Login(ClientSession session, ClientConnection connection, Clients clients, LoopContext loop) {
+    /** Creates the login of a client that is not authenticated yet. */
+    public Login(ClientProtocol session, ClientConnection connection, Clients clients, LoopContext loop) {
         this.session = session;
         this.connection = connection;
         this.clients = clients;
@@ -104,12 +106,12 @@ final class Login implements Authentication.Peer {
     }
 
     /** Whether authentication is in progress; nothing is decoded meanwhile. */
-    boolean isDeciding() {
+    public boolean isDeciding() {
         return authentication.isLoggingIn();
     }
 
     /** Authenticates with the session's CONNECT options; the session resumes when the result is available. */
-    void logIn() {
+    public void logIn() {
         if (session.options().accountGiven()) {
             rejected(new AuthResult.Rejected("authentication error - " + logUser()));
         } else {
@@ -133,13 +135,14 @@ final class Login implements Authentication.Peer {
                 connection.type(),
                 tls == null ? List.of() : tls.peerCertificates(),
                 new ClientDetails(
-                        connection.id(),
-                        connection.ip(),
-                        options.name(),
-                        options.lang(),
-                        options.version(),
-                        options.protocol(),
-                        tls == null ? null : tls.details()));
+                                connection.id(),
+                                connection.ip(),
+                                options.name(),
+                                options.lang(),
+                                options.version(),
+                                options.protocol(),
+                                tls == null ? null : tls.details())
+                        .withMqttClient(session.mqttClient()));
     }
 
     @Override
@@ -181,7 +184,7 @@ final class Login implements Authentication.Peer {
     }
 
     /** The client as a verified sender; created on first use, since few accounts need it. */
-    VerifiedSender sender() {
+    public VerifiedSender sender() {
         if (sender == null) {
             UserIdentity user = Objects.requireNonNull(authentication.identity());
             sender = VerifiedSender.ofClient(account, user.verified());
@@ -242,14 +245,15 @@ final class Login implements Authentication.Peer {
         }
     }
 
-    void end() {
+    /** Called when the connection closes. */
+    public void end() {
         loop.timers().cancel(timeout);
         authentication.end();
         release();
     }
 
     /** Applies a change of the configuration or of an account: a removed user is rejected, and changed permissions take effect. */
-    void settingsChanged() {
+    public void settingsChanged() {
         authentication.refresh();
         UserIdentity user = authentication.identity();
         if (bound && user != null) {
@@ -258,23 +262,22 @@ final class Login implements Authentication.Peer {
     }
 
     /** The account that the client is bound to. */
-    Account account() {
+    public Account account() {
         return account;
     }
 
     /** This loop's match cache for the account. */
-    MatchCache matchCache() {
+    public MatchCache matchCache() {
         return matchCache;
     }
 
     /** The client's permissions, or null if it is unrestricted. */
-    @Nullable
-    Permissions permissions() {
+    public @Nullable Permissions permissions() {
         return permissions;
     }
 
     /** The effective payload limit under the server's and the account's limits. */
-    int maxPayload(int serverMax) {
+    public int maxPayload(int serverMax) {
         int accountMax =
                 UserLimits.smaller(account.limits().maxPayload(), userLimits().maxPayload());
         return accountMax < 0 ? serverMax : Math.min(serverMax, accountMax);
@@ -291,7 +294,30 @@ final class Login implements Authentication.Peer {
         return known == null ? UserLimits.NONE : known.limits();
     }
 
-    boolean mayPublish(Permissions granted, byte[] subject, int offset, int length) {
+    /** Whether the limits of the server, the account and the user allow this many subscriptions. */
+    public boolean mayHaveSubscriptions(int count) {
+        int serverMax = clients.settings().maxSubscriptions();
+        int max = maxSubscriptions();
+        return (serverMax <= 0 || count <= serverMax) && (max < 0 || count <= max);
+    }
+
+    /** Whether the permissions allow this subscription. */
+    public boolean maySubscribe(byte[] subject, byte @Nullable [] queue) {
+        Permissions granted = permissions;
+        return !SystemQueue.isNamedBy(queue) && (granted == null || granted.maySubscribe(subject, queue));
+    }
+
+    /** Whether the client may publish to the subject of {@code message}; uses up a response permit if it needs one. */
+    public boolean mayPublish(Message message) {
+        byte[] subject = message.subjectBuffer();
+        int offset = message.subjectOffset();
+        int length = message.subjectLength();
+        Permissions granted = permissions;
+        return !ReservedSubjects.isReserved(subject, offset, length, account)
+                && (granted == null || mayPublish(granted, subject, offset, length));
+    }
+
+    private boolean mayPublish(Permissions granted, byte[] subject, int offset, int length) {
         PublishPermissionCache cache = publishCache;
         boolean allowed =
                 cache != null ? cache.mayPublish(subject, offset, length) : granted.mayPublish(subject, offset, length);
@@ -300,7 +326,7 @@ final class Login implements Authentication.Peer {
     }
 
     /** Whether {@code message} may be delivered. Called on publishers' threads. */
-    boolean mayReceive(Message message, Subscription subscription) {
+    public boolean mayReceive(Message message, Subscription subscription) {
         Permissions granted = permissions;
         return granted == null
                 || !granted.hasSubscribeDeny()
@@ -309,7 +335,7 @@ final class Login implements Authentication.Peer {
     }
 
     /** Remembers a reply subject that the client may now publish to, and whose response may be timed. Called on publishers' threads. */
-    void replyReceived(Message message) {
+    public void replyReceived(Message message) {
         ResponsePermits permits = responsePermits;
         if (permits != null) {
             permits.allow(message.buffer(), message.replyOffset(), message.replyLength());
@@ -317,6 +343,14 @@ final class Login implements Authentication.Peer {
         ResponseWatcher watcher = account.responseWatcher();
         if (watcher != null) {
             watcher.delivered(message);
+        }
+    }
+
+    /** Lets a user with response permissions answer on the response topic of an MQTT request. */
+    public void allowResponse(byte[] subject) {
+        ResponsePermits permits = responsePermits;
+        if (permits != null && !ReservedSubjects.isReservedReply(subject, 0, subject.length)) {
+            permits.allow(subject, 0, subject.length);
         }
     }
 
@@ -336,8 +370,7 @@ final class Login implements Authentication.Peer {
     }
 
     /** The claims of the user's JWT; null outside of operator mode. */
-    @Nullable
-    SignedUser signed() {
+    public @Nullable SignedUser signed() {
         UserIdentity known = shown();
         return known == null ? null : known.signed();
     }

@@ -133,6 +133,12 @@ public final class Chunk {
         length += digits;
     }
 
+    /** Appends the lowest two bytes of {@code value}, the higher one first. */
+    public void putTwo(int value) {
+        view.putShort(length, (short) value);
+        length += Short.BYTES;
+    }
+
     /** Appends four ASCII characters, the first one in the highest byte. */
     public void putFour(int characters) {
         view.putInt(length, characters);

@@ -52,8 +52,14 @@ public final class Staging {
 
     /** Adds a control line. */
     public void append(byte[] line) {
-        chunkFor(line.length).put(line, 0, line.length);
-        bytes += line.length;
+        beginControl(line.length).put(line, 0, line.length);
+    }
+
+    /** Returns the chunk into which the caller puts exactly {@code length} bytes that are no message. */
+    public Chunk beginControl(int length) {
+        Chunk chunk = chunkFor(length);
+        bytes += length;
+        return chunk;
     }
 
     /**

@@ -61,7 +61,11 @@ public enum CloseReason {
     /** The connection was signed by an untrusted proxy. */
     PROXY_NOT_TRUSTED("Proxy Not Trusted"),
     /** The user must connect through a proxy. */
-    PROXY_REQUIRED("Proxy Required");
+    PROXY_REQUIRED("Proxy Required"),
+    /** Another MQTT client has connected with the same client id. */
+    DUPLICATE_CLIENT_ID("Duplicate Client ID"),
+    /** JetStream could not store or load the state of an MQTT client. */
+    STORE_FAILURE("JetStream Failure");
 
     private final String text;
 

@@ -1,0 +1,64 @@
+package dev.natsbroker.broker.connection;
+
+import dev.natsbroker.broker.link.OutboundLink;
+import dev.natsbroker.broker.link.Staging;
+import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.message.TracedConnection;
+
+/** Writes messages to a NATS client. Called on the publishers' threads. */
+final class ClientDelivery implements ClientSink {
+
+    private final ClientConnection connection;
+    private final ClientSession session;
+    private final Login login;
+    private final OutboundLink link;
+
+    ClientDelivery(ClientConnection connection, ClientSession session, Login login) {
+        this.connection = connection;
+        this.session = session;
+        this.login = login;
+        this.link = connection.link();
+    }
+
+    @Override
+    public boolean deliver(Message message, Subscription subscription, DeliveryBatch batch) {
+        if (subscription.isClosed() || connection.isClosing() || denies(message, subscription)) {
+            return false;
+        }
+        Staging target = link.staging(batch);
+        if (!link.hasSpace(target, batch)) {
+            return false;
+        }
+        long number = subscription.countDelivery(batch == link.loop().batch());
+        if (number < 0) {
+            return false;
+        }
+        link.begin(target, batch);
+        try {
+            ClientMessages.append(target, message, subscription.sid(), session.receivesHeaders());
+        } catch (OutOfMemoryError e) {
+            link.outOfMemory();
+            return false;
+        }
+        session.traceDelivery(message, subscription);
+        if (message.hasReply()) {
+            login.replyReceived(message);
+        }
+        if (number == subscription.deliveredMax()) {
+            link.loop().run(() -> session.subscriptionDone(subscription));
+        }
+        return true;
+    }
+
+    @Override
+    public boolean denies(Message message, Subscription subscription) {
+        return !login.mayReceive(message, subscription);
+    }
+
+    @Override
+    public TracedConnection traced() {
+        return connection.traced();
+    }
+}
