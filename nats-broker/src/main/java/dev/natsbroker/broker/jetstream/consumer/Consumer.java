@@ -435,6 +435,7 @@ public final class Consumer implements StreamListener {
         state.start(from, 0);
         context.cursor.moveTo(from);
         redelivery.reset();
+        push.reset();
         extensions.configured();
         pendingCount.recount();
         state.log(consumerStore);

@@ -34,6 +34,14 @@ final class FlowControl {
         this.v2Scope = v2Scope;
     }
 
+    /** Forgets the deliveries so far, whose receiver may be gone and never reply. */
+    void reset() {
+        window = WINDOW_FIRST;
+        outstanding = 0;
+        asked = 0;
+        awaited = NONE;
+    }
+
     /** Whether a message may be delivered. */
     boolean hasSpace() {
         return !isOn() || outstanding <= window;

@@ -59,6 +59,10 @@ final class PushDelivery {
         }
     }
 
+    void reset() {
+        flowControl.reset();
+    }
+
     void stop() {
         watch.run();
         watch = () -> {};
