@@ -66,6 +66,11 @@ final class PackageTable {
                 "runtime");
         row("transport", "connection", "link", "auth", "protocol", "config", "runtime");
         row("websocket", "transport", "connection", "link", "protocol", "config", "runtime");
+        row("mqtt.packet");
+        row("mqtt.message", "mqtt.packet", "message", "subject", "jetstream.model");
+        mqttRow("mqtt.store");
+        mqttRow("mqtt.session", "mqtt.store");
+        mqttRow("mqtt", "mqtt.session", "mqtt.store", "auth", "protocol");
         clusterRow("cluster", "s2");
         clusterRow("cluster.route", "cluster");
         clusterRow("cluster.leaf", "cluster");
@@ -205,7 +210,7 @@ final class PackageTable {
         serviceRow("server.service", "jetstream.engine");
         serviceRow("server.accounts", "cluster", "routing", "jetstream.model");
         serviceRow("server.auth", "system");
-        serviceRow("server.clients", "connection", "protocol", "websocket");
+        serviceRow("server.clients", "mqtt", "connection", "protocol", "websocket");
         serviceRow(
                 "server.cluster",
                 "server.clients",
@@ -242,6 +247,26 @@ final class PackageTable {
 
     private static void row(String name, String... allowed) {
         ALLOWED.put(name, new LinkedHashSet<>(Arrays.asList(allowed)));
+    }
+
+    /** MQTT reaches JetStream only by messages, so it knows none of its engine. */
+    private static void mqttRow(String name, String... allowed) {
+        row(
+                name,
+                with(
+                        allowed,
+                        "mqtt.message",
+                        "mqtt.packet",
+                        "jetstream.model",
+                        "connection",
+                        "link",
+                        "routing",
+                        "account",
+                        "config",
+                        "json",
+                        "message",
+                        "subject",
+                        "runtime"));
     }
 
     /** What every service of a broker may use. */

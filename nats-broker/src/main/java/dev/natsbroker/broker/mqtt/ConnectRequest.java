@@ -1,0 +1,193 @@
+package dev.natsbroker.broker.mqtt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.natsbroker.broker.config.MqttOptions;
+import dev.natsbroker.broker.jetstream.model.ShortHash;
+import dev.natsbroker.broker.mqtt.message.MessageProperties;
+import dev.natsbroker.broker.mqtt.message.Publication;
+import dev.natsbroker.broker.mqtt.packet.PacketException;
+import dev.natsbroker.broker.mqtt.packet.PropertyValues;
+import dev.natsbroker.broker.mqtt.packet.ReasonCode;
+import dev.natsbroker.broker.mqtt.session.SessionRequest;
+import dev.natsbroker.broker.mqtt.session.Will;
+import dev.natsbroker.broker.mqtt.store.MqttLoop;
+import dev.natsbroker.broker.protocol.ConnectOptions;
+import dev.natsbroker.broker.subject.Subjects;
+import io.netty.handler.codec.mqtt.MqttConnectMessage;
+import io.netty.handler.codec.mqtt.MqttConnectPayload;
+import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
+import io.netty.handler.codec.mqtt.MqttConnectVariableHeader;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
+import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
+import io.netty.handler.codec.mqtt.MqttVersion;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A CONNECT, with what the server's options grant of it. */
+final class ConnectRequest {
+
+    private static final byte[] PROTOCOL_NAME = "\0\4MQTT".getBytes(UTF_8);
+    private static final byte[] PROTOCOL_NAME_OF_3_1 = "\0\6MQIsdp".getBytes(UTF_8);
+    private static final int RECEIVE_MAXIMUM_DEFAULT = 0xffff;
+
+    private final MqttConnectVariableHeader header;
+    private final MqttConnectPayload payload;
+    private final MqttLoop loop;
+    private final MqttOptions options;
+    private final boolean isV5;
+    private final String clientId;
+
+    /** @throws PacketException if the server does not accept it from any user */
+    ConnectRequest(MqttConnectMessage packet, MqttLoop loop) {
+        this.header = packet.variableHeader();
+        this.payload = packet.payload();
+        this.loop = loop;
+        this.options = loop.options().mqtt();
+        this.isV5 = header.version() == MqttVersion.MQTT_5.protocolLevel();
+        this.clientId = isAnonymous() ? loop.uniqueId() : payload.clientIdentifier();
+        PacketException.require(
+                !isAnonymous() || isV5 || header.isCleanSession(),
+                ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
+                "a session that is kept needs a client id");
+        PacketException.require(
+                header.properties().getProperty(MqttProperties.AUTHENTICATION_METHOD) == null,
+                ReasonCode.BAD_AUTHENTICATION_METHOD,
+                "enhanced authentication is not supported; use a password or a certificate");
+        PacketException.require(
+                header.properties().getProperty(MqttProperties.AUTHENTICATION_DATA) == null,
+                ReasonCode.PROTOCOL_ERROR,
+                "authentication data needs an authentication method");
+        PacketException.require(
+                header.willQos() < 2 || !options.rejectQos2Publish(),
+                ReasonCode.QOS_NOT_SUPPORTED,
+                "the will has QoS 2, and reject_qos2_publish is set");
+    }
+
+    /** Whether the CONNECT whose variable header begins at {@code body} has version 5 rather than 3.1.1. */
+    static boolean isV5(byte[] bytes, int body, int end) {
+        boolean isCurrent = hasName(PROTOCOL_NAME, bytes, body, end);
+        PacketException.require(
+                isCurrent || hasName(PROTOCOL_NAME_OF_3_1, bytes, body, end),
+                ReasonCode.MALFORMED_PACKET,
+                "the protocol name is not MQTT");
+        int level = isCurrent ? bytes[body + PROTOCOL_NAME.length] : 0;
+        boolean isV5 = level == MqttVersion.MQTT_5.protocolLevel();
+        PacketException.require(
+                isV5 || level == MqttVersion.MQTT_3_1_1.protocolLevel(),
+                ReasonCode.UNSUPPORTED_PROTOCOL_VERSION,
+                "unsupported protocol version; use MQTT 3.1.1 or 5");
+        return isV5;
+    }
+
+    private static boolean hasName(byte[] name, byte[] bytes, int body, int end) {
+        return end - body > name.length && Subjects.equal(name, 0, bytes, body, name.length);
+    }
+
+    private boolean isAnonymous() {
+        return payload.clientIdentifier().isEmpty();
+    }
+
+    String clientId() {
+        return clientId;
+    }
+
+    ConnectOptions credentials() {
+        byte[] password = payload.passwordInBytes();
+        return ConnectOptions.DEFAULTS.withLogin(
+                payload.userName(), password == null ? null : new String(password, UTF_8), null, null);
+    }
+
+    /** 0 for none. Only version 5 can be told of a limit. */
+    int keepAliveSeconds() {
+        int requested = header.keepAliveTimeSeconds();
+        int max = isV5 ? (int) options.maxKeepAlive().toSeconds() : 0;
+        return max > 0 && (requested == 0 || requested > max) ? max : requested;
+    }
+
+    /** The most QoS 1 and 2 messages in flight from the client. */
+    int receiveMaximum() {
+        return options.maxAckPending();
+    }
+
+    SessionRequest session(PublishGuard guard) {
+        long window = Math.min(
+                options.maxAckPending(),
+                PropertyValues.number(header.properties(), MqttProperties.RECEIVE_MAXIMUM, RECEIVE_MAXIMUM_DEFAULT));
+        return new SessionRequest(
+                clientId,
+                header.isCleanSession(),
+                grantedExpiry(requestedExpiry(), options),
+                header.isWillFlag() ? will(guard) : null,
+                (int) window,
+                !isV5);
+    }
+
+    private long requestedExpiry() {
+        return PropertyValues.number(
+                header.properties(),
+                MqttProperties.SESSION_EXPIRY_INTERVAL,
+                isV5 || header.isCleanSession() ? 0 : SessionRequest.NEVER_EXPIRES);
+    }
+
+    static long grantedExpiry(long requestedSeconds, MqttOptions options) {
+        return options.maxSessionExpiry().isZero()
+                ? requestedSeconds
+                : Math.min(requestedSeconds, options.maxSessionExpiry().toSeconds());
+    }
+
+    /** Version 3.1.1 cannot be told that its will is denied, and connects without it, as at nats-server. */
+    private @Nullable Will will(PublishGuard guard) {
+        MqttProperties properties = payload.willProperties();
+        String headers = MessageProperties.toHeaders(header.willQos(), header.isWillRetain(), properties);
+        PublishGuard.Verdict verdict = guard.check(new Publication(
+                guard.subjectOf(Objects.requireNonNullElse(payload.willTopic(), "")),
+                header.willQos(),
+                headers,
+                payload.willMessageInBytes()));
+        PacketException.require(
+                !isV5 || verdict.reason() == ReasonCode.SUCCESS,
+                verdict.reason(),
+                "the user may not publish to the topic of the will");
+        Publication message = verdict.message();
+        return message == null
+                ? null
+                : new Will(
+                        loop.uniqueId(),
+                        message,
+                        PropertyValues.number(properties, MqttProperties.WILL_DELAY_INTERVAL, 0),
+                        PropertyValues.number(
+                                properties, MqttProperties.PUBLICATION_EXPIRY_INTERVAL, Publication.NEVER));
+    }
+
+    MqttMessage connAck(boolean isSessionPresent, int maxPayload) {
+        MqttProperties properties = new MqttProperties();
+        properties.add(new IntegerProperty(MqttProperties.RECEIVE_MAXIMUM, receiveMaximum()));
+        properties.add(new IntegerProperty(MqttProperties.TOPIC_ALIAS_MAXIMUM, PacketWriter.ALIASES_MAX));
+        properties.add(new IntegerProperty(MqttProperties.MAXIMUM_PACKET_SIZE, Math.max(1, maxPayload)));
+        if (isAnonymous()) {
+            properties.add(new StringProperty(MqttProperties.ASSIGNED_CLIENT_IDENTIFIER, clientId));
+        }
+        if (options.rejectQos2Publish()) {
+            properties.add(new IntegerProperty(MqttProperties.MAXIMUM_QOS, 1));
+        }
+        if (keepAliveSeconds() != header.keepAliveTimeSeconds()) {
+            properties.add(new IntegerProperty(MqttProperties.SERVER_KEEP_ALIVE, keepAliveSeconds()));
+        }
+        long expiry = grantedExpiry(requestedExpiry(), options);
+        if (expiry != requestedExpiry()) {
+            properties.add(new IntegerProperty(MqttProperties.SESSION_EXPIRY_INTERVAL, (int) expiry));
+        }
+        if (PropertyValues.number(header.properties(), MqttProperties.REQUEST_RESPONSE_INFORMATION, 0) == 1) {
+            properties.add(new StringProperty(MqttProperties.RESPONSE_INFORMATION, "_INBOX/" + ShortHash.of(clientId)));
+        }
+        return MqttMessageBuilders.connAck()
+                .returnCode(MqttConnectReturnCode.CONNECTION_ACCEPTED)
+                .sessionPresent(isSessionPresent)
+                .properties(properties)
+                .build();
+    }
+}

@@ -1,0 +1,39 @@
+package dev.natsbroker.broker.mqtt;
+
+import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.PerThreadSlots;
+import dev.natsbroker.broker.mqtt.message.Topics;
+import dev.natsbroker.broker.mqtt.packet.PacketCodec;
+import dev.natsbroker.broker.mqtt.store.MqttLoop;
+
+/** What the MQTT connections of one event loop share. Owned by that loop, except where noted. */
+final class LoopResources {
+
+    private final MqttLoop loop;
+    private final PacketCodec v3 = new PacketCodec(false);
+    private final PacketCodec v5 = new PacketCodec(true);
+    private final byte[] subject = new byte[Topics.EXPANSION * Topics.LENGTH_MAX];
+    private final PerThreadSlots<byte[]> topics = new PerThreadSlots<>(() -> new byte[Topics.LENGTH_MAX]);
+
+    LoopResources(MqttLoop loop) {
+        this.loop = loop;
+    }
+
+    MqttLoop loop() {
+        return loop;
+    }
+
+    PacketCodec codec(boolean isV5) {
+        return isV5 ? v5 : v3;
+    }
+
+    /** Space for the subject of any topic. */
+    byte[] subjectBuffer() {
+        return subject;
+    }
+
+    /** Space for any topic, for the thread of {@code batch}. */
+    byte[] topicBuffer(DeliveryBatch batch) {
+        return topics.at(batch.index());
+    }
+}

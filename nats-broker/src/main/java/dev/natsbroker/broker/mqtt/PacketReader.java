@@ -1,0 +1,140 @@
+package dev.natsbroker.broker.mqtt;
+
+import dev.natsbroker.broker.connection.ClientConnection;
+import dev.natsbroker.broker.link.Inbound;
+import dev.natsbroker.broker.mqtt.packet.PacketException;
+import dev.natsbroker.broker.mqtt.packet.PacketFramer;
+import dev.natsbroker.broker.mqtt.packet.ReasonCode;
+import dev.natsbroker.broker.mqtt.store.MqttLoop;
+import dev.natsbroker.broker.protocol.CloseReason;
+import dev.natsbroker.broker.protocol.ProtocolError;
+import dev.natsbroker.broker.runtime.Timers;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the packets of one MQTT connection, and watches its keep alive. Owned by the event loop. */
+final class PacketReader implements Inbound.Reader, PacketFramer.Handler {
+
+    /** A client that is not authenticated yet may occupy no more. */
+    private static final int CONNECT_BYTES_MAX = 256 << 10;
+
+    private final ClientConnection connection;
+    private final MqttProtocol protocol;
+    private final MqttLoop loop;
+    private final PacketFramer framer = new PacketFramer();
+    private @Nullable PacketDispatcher dispatcher;
+    private Timers.@Nullable Timer keepAlive;
+    private volatile long lastPacketNanos;
+    private boolean hasReadPacket;
+
+    PacketReader(ClientConnection connection, MqttProtocol protocol, MqttLoop loop) {
+        this.connection = connection;
+        this.protocol = protocol;
+        this.loop = loop;
+        this.lastPacketNanos = now();
+    }
+
+    /** The CONNECT is accepted. The client has one and a half times its keep alive for each whole packet. */
+    void connected(PacketDispatcher next, int keepAliveSeconds) {
+        dispatcher = next;
+        lastPacketNanos = now();
+        if (keepAliveSeconds > 0) {
+            checkKeepAlive(TimeUnit.SECONDS.toNanos(keepAliveSeconds) * 3 / 2);
+        }
+    }
+
+    private void checkKeepAlive(long limitNanos) {
+        long silence = isWaiting() ? 0 : now() - lastPacketNanos;
+        if (silence >= limitNanos) {
+            protocol.fail(ProtocolError.STALE_CONNECTION);
+        } else {
+            keepAlive = loop.after(Duration.ofNanos(limitNanos - silence), () -> checkKeepAlive(limitNanos));
+        }
+    }
+
+    @Override
+    public int decode(byte[] bytes, int from, int to, boolean hasMore) {
+        try {
+            return framer.read(bytes, from, to, hasMore, this);
+        } catch (PacketException e) {
+            protocol.failed(e);
+            return 0;
+        } finally {
+            if (hasReadPacket) {
+                hasReadPacket = false;
+                lastPacketNanos = now();
+                protocol.countPublished();
+            }
+        }
+    }
+
+    @Override
+    public void announced(int firstByte, int size) {
+        boolean isConnect = firstByte >> 4 == MqttMessageType.CONNECT.value();
+        PacketException.require(
+                isConnect == (dispatcher == null),
+                ReasonCode.PROTOCOL_ERROR,
+                "the first packet must be a CONNECT, and no other");
+        long max = isConnect ? CONNECT_BYTES_MAX : protocol.packetMax();
+        if (size > max) {
+            throw new PacketException(
+                    ReasonCode.PACKET_TOO_LARGE, "the packet has " + size + " bytes, but the maximum is " + max);
+        }
+    }
+
+    @Override
+    public void onPacket(byte[] bytes, int start, int body, int end) {
+        hasReadPacket = true;
+        if (dispatcher == null) {
+            protocol.onConnect(bytes, start, body, end);
+        } else {
+            dispatcher.onPacket(bytes, start, body, end);
+        }
+    }
+
+    @Override
+    public boolean isDecoding() {
+        return protocol.isDecoding();
+    }
+
+    @Override
+    public boolean isWaiting() {
+        return !protocol.isDecoding();
+    }
+
+    @Override
+    public boolean isClosing() {
+        return connection.isClosing();
+    }
+
+    @Override
+    public boolean allowsCoalescing() {
+        return true;
+    }
+
+    @Override
+    public void stalled(long nanos) {
+        connection.countStall(nanos);
+    }
+
+    @Override
+    public void ended() {
+        connection.close(CloseReason.CLIENT_CLOSED);
+    }
+
+    /** Any thread. */
+    long lastPacketNanos() {
+        return lastPacketNanos;
+    }
+
+    void close() {
+        loop.cancel(keepAlive);
+        framer.clear();
+    }
+
+    private long now() {
+        return loop.clients().clock().nanoTime();
+    }
+}

@@ -1,0 +1,242 @@
+package dev.natsbroker.broker.mqtt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.natsbroker.broker.connection.ClientConnection;
+import dev.natsbroker.broker.connection.MqttCounters;
+import dev.natsbroker.broker.link.Chunk;
+import dev.natsbroker.broker.link.Staging;
+import dev.natsbroker.broker.mqtt.message.MessageProperties;
+import dev.natsbroker.broker.mqtt.message.Publication;
+import dev.natsbroker.broker.mqtt.message.Topics;
+import dev.natsbroker.broker.mqtt.packet.PacketCodec;
+import dev.natsbroker.broker.mqtt.packet.PropertyValues;
+import dev.natsbroker.broker.mqtt.packet.PublishFlags;
+import dev.natsbroker.broker.mqtt.packet.ReasonCode;
+import dev.natsbroker.broker.mqtt.session.OutboundPublish;
+import dev.natsbroker.broker.mqtt.store.MqttLoop;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
+import io.netty.handler.codec.mqtt.MqttFixedHeader;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
+import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
+import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Sends packets to one client. The frequent ones are written in place, all others by the codec. Owned by the event loop. */
+final class PacketWriter {
+
+    /** The most topic aliases in each direction. */
+    static final int ALIASES_MAX = 64;
+
+    private static final int ACK_BYTES = 4;
+    private static final int REASON_LENGTH_MAX = 200;
+    private static final byte[] PING_RESPONSE = {(byte) (MqttMessageType.PINGRESP.value() << 4), 0};
+
+    private final ClientConnection connection;
+    private final PacketCodec codec;
+    private final MqttLoop loop;
+    private final boolean isV5;
+    private final long packetMax;
+    private final int aliasesMax;
+    private final Map<String, Integer> aliases;
+
+    /** @param requested the properties of the client's CONNECT */
+    PacketWriter(ClientConnection connection, LoopResources resources, boolean isV5, MqttProperties requested) {
+        this.connection = connection;
+        this.codec = resources.codec(isV5);
+        this.loop = resources.loop();
+        this.isV5 = isV5;
+        this.packetMax = PropertyValues.number(requested, MqttProperties.MAXIMUM_PACKET_SIZE, Long.MAX_VALUE);
+        this.aliasesMax =
+                (int) Math.min(ALIASES_MAX, PropertyValues.number(requested, MqttProperties.TOPIC_ALIAS_MAXIMUM, 0));
+        this.aliases = aliasesMax == 0 ? Map.of() : new HashMap<>();
+    }
+
+    boolean isV5() {
+        return isV5;
+    }
+
+    boolean usesAliases() {
+        return aliasesMax > 0;
+    }
+
+    /** Sends a packet, unless the connection is closing. */
+    void send(MqttMessage packet) {
+        if (!connection.isClosing()) {
+            trySend(packet);
+        }
+    }
+
+    private boolean trySend(MqttMessage packet) {
+        byte[] bytes = codec.encode(packet);
+        if (bytes.length <= packetMax) {
+            connection.send(bytes);
+        }
+        return bytes.length <= packetMax;
+    }
+
+    void pingResponse() {
+        if (!connection.isClosing()) {
+            connection.send(PING_RESPONSE);
+        }
+    }
+
+    /** Sends a PUBACK, PUBREC, PUBREL or PUBCOMP; version 3.1.1 has no reason. */
+    void acknowledge(MqttMessageType type, int packetId, ReasonCode reason) {
+        MqttQoS flags = type == MqttMessageType.PUBREL ? MqttQoS.AT_LEAST_ONCE : MqttQoS.AT_MOST_ONCE;
+        if (isV5 && reason != ReasonCode.SUCCESS) {
+            send(new MqttMessage(
+                    new MqttFixedHeader(type, false, flags, false, 0),
+                    new MqttPubReplyMessageVariableHeader(
+                            packetId, (byte) reason.code(), MqttProperties.NO_PROPERTIES)));
+        } else if (!connection.isClosing()) {
+            connection
+                    .link()
+                    .staged()
+                    .beginControl(ACK_BYTES)
+                    .putFour(type.value() << 28 | flags.value() << 25 | Short.BYTES << 16 | packetId);
+        }
+    }
+
+    /** Sends a CONNACK with an error, if the version has one for it. */
+    void refuse(ReasonCode reason, String problem) {
+        int code = isV5 ? reason.inConnAck().code() : reason.inConnAck().returnCode();
+        if (isV5) {
+            sendWithReason(
+                    problem,
+                    properties -> MqttMessageBuilders.connAck()
+                            .returnCode(MqttConnectReturnCode.valueOf((byte) code))
+                            .properties(properties)
+                            .build());
+        } else if (code > 0) {
+            connection.send(new byte[] {(byte) (MqttMessageType.CONNACK.value() << 4), 2, 0, (byte) code});
+        }
+    }
+
+    /** Sends a DISCONNECT, which only version 5 allows a server. */
+    void disconnect(ReasonCode reason, String problem) {
+        if (isV5) {
+            sendWithReason(
+                    problem,
+                    properties -> MqttMessageBuilders.disconnect()
+                            .reasonCode((byte) reason.inDisconnect().code())
+                            .properties(properties)
+                            .build());
+        }
+    }
+
+    private void sendWithReason(String problem, Function<MqttProperties, MqttMessage> packet) {
+        MqttProperties properties = new MqttProperties();
+        properties.add(new StringProperty(MqttProperties.REASON_STRING, printable(problem)));
+        if (!trySend(packet.apply(properties))) {
+            trySend(packet.apply(MqttProperties.NO_PROPERTIES));
+        }
+    }
+
+    /** A problem may quote what the client has sent. */
+    static String printable(String problem) {
+        return problem.substring(0, Math.min(problem.length(), REASON_LENGTH_MAX))
+                .replaceAll("\\P{Print}", "?");
+    }
+
+    /** Sends a PUBLISH; returns false if it has expired, is too large for the client, or has no topic. */
+    boolean publish(OutboundPublish publish) {
+        Publication message = publish.message();
+        String topic = Topics.toTopic(message.subject());
+        long now = message.expires() ? loop.nowMillis() : 0;
+        boolean isSent = topic != null
+                && (publish.dup() || now == 0 || message.secondsLeft(now) > 0)
+                && write(publish, topic, now);
+        if (!isSent || publish.dup()) {
+            loop.count(isSent ? MqttCounters.Event.RESENT : MqttCounters.Event.DROPPED);
+        }
+        return isSent;
+    }
+
+    private boolean write(OutboundPublish publish, String topic, long nowMillis) {
+        if (isV5) {
+            MqttProperties properties = MessageProperties.of(publish.message(), nowMillis);
+            publish.subscriptionIds()
+                    .forEach(id -> properties.add(new IntegerProperty(MqttProperties.SUBSCRIPTION_IDENTIFIER, id)));
+            if (usesAliases() || !properties.listAll().isEmpty()) {
+                return writeWithProperties(publish, topic, properties);
+            }
+        }
+        byte[] name = topic.getBytes(UTF_8);
+        byte[] payload = publish.message().payload();
+        if (!fits(name.length, publish.packetId(), payload.length)) {
+            return false;
+        }
+        int flags = PublishFlags.of(publish.qos(), publish.retain(), publish.dup());
+        begin(connection.link().staged(), flags, name, name.length, publish.packetId(), payload.length)
+                .put(payload, 0, payload.length);
+        return true;
+    }
+
+    /** The first topics get an alias for the whole connection. */
+    private boolean writeWithProperties(OutboundPublish publish, String topic, MqttProperties properties) {
+        int alias = aliases.getOrDefault(topic, aliases.size() + 1);
+        boolean isKnown = alias <= aliases.size();
+        if (alias <= aliasesMax) {
+            properties.add(new IntegerProperty(MqttProperties.TOPIC_ALIAS, alias));
+        }
+        byte[] payload = publish.message().payload();
+        byte[] bytes = codec.encode(new MqttPublishMessage(
+                new MqttFixedHeader(
+                        MqttMessageType.PUBLISH, publish.dup(), MqttQoS.valueOf(publish.qos()), publish.retain(), 0),
+                new MqttPublishVariableHeader(isKnown ? "" : topic, publish.packetId(), properties),
+                Unpooled.wrappedBuffer(payload)));
+        if (bytes.length > packetMax) {
+            return false;
+        }
+        if (alias <= aliasesMax) {
+            aliases.put(topic, alias);
+        }
+        connection.link().staged().beginMessage(bytes.length, payload.length).put(bytes, 0, bytes.length);
+        return true;
+    }
+
+    /** Whether the client accepts a PUBLISH without properties. Any thread. */
+    boolean fits(int topicLength, int packetId, int payloadLength) {
+        return sizeOf(remainingLength(topicLength, packetId, payloadLength)) <= packetMax;
+    }
+
+    /** Writes a PUBLISH without properties up to its payload, which the caller puts into the returned chunk. Any thread. */
+    Chunk begin(Staging target, int flags, byte[] topic, int topicLength, int packetId, int payloadLength) {
+        int remaining = remainingLength(topicLength, packetId, payloadLength);
+        Chunk chunk = target.beginMessage(sizeOf(remaining), payloadLength);
+        chunk.put((char) flags);
+        for (; remaining > 0x7f; remaining >>>= 7) {
+            chunk.put((char) (remaining | 0x80));
+        }
+        chunk.put((char) remaining);
+        chunk.putTwo(topicLength);
+        chunk.put(topic, 0, topicLength);
+        if (packetId != 0) {
+            chunk.putTwo(packetId);
+        }
+        if (isV5) {
+            chunk.put((char) 0);
+        }
+        return chunk;
+    }
+
+    private int remainingLength(int topicLength, int packetId, int payloadLength) {
+        return Short.BYTES + topicLength + (packetId == 0 ? 0 : Short.BYTES) + (isV5 ? 1 : 0) + payloadLength;
+    }
+
+    private static int sizeOf(int remainingLength) {
+        int bits = Integer.SIZE - Integer.numberOfLeadingZeros(remainingLength);
+        return 1 + (bits + 6) / 7 + remainingLength;
+    }
+}

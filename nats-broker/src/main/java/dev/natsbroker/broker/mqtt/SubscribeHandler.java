@@ -1,0 +1,209 @@
+package dev.natsbroker.broker.mqtt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.mqtt.message.TopicFilter;
+import dev.natsbroker.broker.mqtt.message.Topics;
+import dev.natsbroker.broker.mqtt.packet.PacketException;
+import dev.natsbroker.broker.mqtt.packet.PropertyValues;
+import dev.natsbroker.broker.mqtt.packet.ReasonCode;
+import dev.natsbroker.broker.mqtt.session.MqttSession;
+import dev.natsbroker.broker.mqtt.session.MqttSubscription;
+import dev.natsbroker.broker.mqtt.store.Stages;
+import dev.natsbroker.broker.subject.Subjects;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.handler.codec.mqtt.MqttFixedHeader;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.netty.handler.codec.mqtt.MqttSubAckMessage;
+import io.netty.handler.codec.mqtt.MqttSubAckPayload;
+import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
+import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
+import io.netty.handler.codec.mqtt.MqttTopicSubscription;
+import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/** Handles SUBSCRIBE and UNSUBSCRIBE: decides what is granted, and applies it to the session and to the NATS subscriptions. Owned by the event loop. */
+final class SubscribeHandler {
+
+    /** What a subscription takes in its session's record, beside its filter, which is there twice. */
+    private static final int RECORD_BYTES = 64;
+
+    private final Device device;
+    private final MqttSession session;
+    private final LiveSubscriptions live;
+
+    SubscribeHandler(Device device, MqttSession session, LiveSubscriptions live) {
+        this.device = device;
+        this.session = session;
+        this.live = live;
+    }
+
+    /** The session may be that of another user, or older than a change of permissions. */
+    CompletableFuture<Void> resume() {
+        Set<String> denied = denied();
+        CompletableFuture<Void> resumed = session.resume(denied);
+        session.subscriptions().stream()
+                .filter(each -> !denied.contains(each.filter()))
+                .forEach(live::put);
+        return resumed;
+    }
+
+    CompletableFuture<Void> removeDenied() {
+        Set<String> denied = denied();
+        denied.forEach(live::remove);
+        return denied.isEmpty() ? Stages.done() : session.unsubscribe(denied);
+    }
+
+    private Set<String> denied() {
+        return session.subscriptions().stream()
+                .filter(each -> !isAllowed(each.topics()))
+                .map(MqttSubscription::filter)
+                .collect(Collectors.toSet());
+    }
+
+    CompletableFuture<Void> subscribe(MqttSubscribeMessage packet) {
+        Grants grants = new Grants((int) PropertyValues.number(
+                packet.idAndPropertiesVariableHeader().properties(), MqttProperties.SUBSCRIPTION_IDENTIFIER, 0));
+        int[] codes = packet.payload().topicSubscriptions().stream()
+                .mapToInt(grants::decide)
+                .toArray();
+        MqttMessage subAck = new MqttSubAckMessage(
+                new MqttFixedHeader(MqttMessageType.SUBACK, false, MqttQoS.AT_MOST_ONCE, false, 0),
+                MqttMessageIdVariableHeader.from(packet.variableHeader().messageId()),
+                new MqttSubAckPayload(codes));
+        Permissions checked = device.login().permissions();
+        return session.subscribe(
+                        grants.granted.values(),
+                        grants.withRetained.values(),
+                        () -> grants.granted.values().forEach(live::put),
+                        () -> device.writer().send(subAck))
+                .thenCompose(done -> device.login().permissions() == checked ? Stages.done() : removeDenied());
+    }
+
+    CompletableFuture<Void> unsubscribe(MqttUnsubscribeMessage packet) {
+        MqttMessageBuilders.UnsubAckBuilder unsubAck =
+                MqttMessageBuilders.unsubAck().packetId(packet.variableHeader().messageId());
+        Set<String> removed = new HashSet<>();
+        for (String filter : packet.payload().topics()) {
+            ReasonCode reason = TopicFilter.parse(filter) == null
+                    ? ReasonCode.TOPIC_FILTER_INVALID
+                    : ReasonCode.NO_SUBSCRIPTION_EXISTED;
+            if (live.remove(filter)) {
+                removed.add(filter);
+                reason = ReasonCode.SUCCESS;
+            }
+            if (device.writer().isV5()) {
+                unsubAck.addReasonCode((short) reason.code());
+            }
+        }
+        return session.unsubscribe(removed).thenRun(() -> device.writer().send(unsubAck.build()));
+    }
+
+    private boolean isAllowed(TopicFilter filter) {
+        byte[] queue = filter.group() == null ? null : filter.group().getBytes(UTF_8);
+        for (String text : filter.subjects()) {
+            byte[] subject = text.getBytes(UTF_8);
+            if (Topics.isInternal(subject, 0, subject.length)
+                    || device.connection().settings().hasTooManyTokens(subject)
+                    || !device.login().maySubscribe(subject, queue)) {
+                device.loop()
+                        .log()
+                        .error(device.connection().label() + "Subscription Violation - Subject "
+                                + Subjects.quote(subject));
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The decisions about one SUBSCRIBE. */
+    private final class Grants {
+
+        private final int subscriptionId;
+        private final Map<String, MqttSubscription> granted = new LinkedHashMap<>();
+        private final Map<String, MqttSubscription> withRetained = new LinkedHashMap<>();
+        private int count = live.size();
+        private int filterBytes = live.filterBytes();
+
+        Grants(int subscriptionId) {
+            this.subscriptionId = subscriptionId;
+        }
+
+        /** Returns the code for the SUBACK. */
+        int decide(MqttTopicSubscription request) {
+            String text = request.topicFilter();
+            TopicFilter filter = TopicFilter.parse(text);
+            if (filter == null
+                    || ByteBufUtil.utf8Bytes(filter.subjects().get(0) + Objects.toString(filter.group(), ""))
+                            > device.connection().settings().maxControlLine()) {
+                return codeOf(ReasonCode.TOPIC_FILTER_INVALID);
+            }
+            MqttSubscriptionOption option = request.option();
+            boolean isShared = filter.group() != null;
+            PacketException.require(
+                    !isShared || !option.isNoLocal(),
+                    ReasonCode.PROTOCOL_ERROR,
+                    "a shared subscription must not have the option No Local");
+            if (!isAllowed(filter)) {
+                return codeOf(ReasonCode.NOT_AUTHORIZED);
+            }
+            int qos = Math.min(
+                    option.qos().value(),
+                    isShared || device.loop().options().mqtt().downgradeQos2Subscribe() ? 1 : 2);
+            boolean isNew = !live.has(text) && !granted.containsKey(text);
+            if (!reserve(isNew ? text : "", qos > 0 || session.outlivesConnection())) {
+                return codeOf(ReasonCode.QUOTA_EXCEEDED);
+            }
+            MqttSubscription subscription =
+                    new MqttSubscription(text, qos, option.isNoLocal(), option.isRetainAsPublished(), subscriptionId);
+            granted.put(text, subscription);
+            if (!isShared && wantsRetained(option, isNew)) {
+                withRetained.put(text, subscription);
+            }
+            return qos;
+        }
+
+        /** The record and the consumer's configuration are single messages; half of the record is left for what is in flight. */
+        private boolean reserve(String newFilter, boolean isStored) {
+            int nextCount = count + (newFilter.isEmpty() ? 0 : 1);
+            int nextBytes = filterBytes + ByteBufUtil.utf8Bytes(newFilter);
+            if (!device.login().mayHaveSubscriptions(nextCount)
+                    || (isStored
+                            && 2 * nextBytes + RECORD_BYTES * nextCount
+                                    > device.stores().records.bytesMax() / 2)) {
+                device.loop()
+                        .log()
+                        .error(device.connection().label() + "maximum subscriptions exceeded at " + count
+                                + "; raise max_subscriptions or max_payload");
+                return false;
+            }
+            count = nextCount;
+            filterBytes = nextBytes;
+            return true;
+        }
+
+        private static boolean wantsRetained(MqttSubscriptionOption option, boolean isNew) {
+            return switch (option.retainHandling()) {
+                case SEND_AT_SUBSCRIBE -> true;
+                case SEND_AT_SUBSCRIBE_IF_NOT_YET_EXISTS -> isNew;
+                case DONT_SEND_AT_SUBSCRIBE -> false;
+            };
+        }
+
+        private int codeOf(ReasonCode reason) {
+            return (device.writer().isV5() ? reason : ReasonCode.UNSPECIFIED_ERROR).code();
+        }
+    }
+}

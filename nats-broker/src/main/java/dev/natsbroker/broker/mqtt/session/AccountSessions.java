@@ -1,0 +1,153 @@
+package dev.natsbroker.broker.mqtt.session;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.connection.MqttCounters;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.mqtt.store.AccountStores;
+import dev.natsbroker.broker.mqtt.store.MqttLoop;
+import dev.natsbroker.broker.mqtt.store.Stages;
+import dev.natsbroker.broker.mqtt.store.StoreDomain;
+import dev.natsbroker.broker.mqtt.store.StoreException;
+import dev.natsbroker.broker.subject.Matches;
+import dev.natsbroker.broker.subject.Subjects;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The sessions of one account that this server has, by the hash of their client id. Thread-safe. */
+public final class AccountSessions {
+
+    /** How often the records are checked for wills and expiries. */
+    public static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
+
+    /** Two devices with one client id replace each other no more often than this. */
+    private static final long TAKEOVER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Account account;
+    private final StoreDomain domain;
+    private final SessionPeers peers;
+    private final MqttLoop sweeperLoop;
+    private final Map<MqttLoop, AccountStores> stores = new ConcurrentHashMap<>();
+    private final Map<String, SessionLease> leases = new ConcurrentHashMap<>();
+    private final SessionSweeper sweeper;
+
+    /** Called on {@code loop}, which then does the account's periodic work. */
+    @SuppressWarnings("this-escape") // the sweeper only keeps the reference
+    public AccountSessions(Account account, SessionOwner self, MqttLoop loop) {
+        this.account = account;
+        this.domain = StoreDomain.of(loop.options(), account.name());
+        this.peers = new SessionPeers(self, domain, loop.options().hasOtherServers());
+        this.sweeperLoop = loop;
+        this.sweeper = new SessionSweeper(this, storesOn(loop));
+        peers.serve(storesOn(loop), this);
+    }
+
+    /** Whether the account has a stream of sessions that this server can reach. */
+    public static boolean areStored(Account account, BrokerOptions options) {
+        String prefix = StoreDomain.of(options, account.name()).sessionPrefix();
+        byte[] subject = (prefix + '_').getBytes(UTF_8);
+        byte[] ofStream = (prefix + '>').getBytes(UTF_8);
+        Matches<Subscription> matches = account.interest().match(subject, 0, subject.length);
+        return IntStream.range(0, matches.plainCount())
+                .anyMatch(i -> Arrays.equals(matches.plain(i).subject(), ofStream));
+    }
+
+    /** The account's streams. Called on {@code loop}. */
+    public AccountStores storesOn(MqttLoop loop) {
+        return stores.computeIfAbsent(loop, each -> new AccountStores(each, account, domain));
+    }
+
+    /** Checks the records; to be called every {@link #SWEEP_INTERVAL}. */
+    public void sweep() {
+        sweeperLoop.execute(areStored(account, sweeperLoop.options()) ? sweeper::tick : sweeper::forget);
+    }
+
+    /** Completes when the present sessions are released. */
+    public CompletableFuture<Void> allReleased() {
+        return CompletableFuture.allOf(
+                leases.values().stream().map(lease -> lease.released).toArray(CompletableFuture<?>[]::new));
+    }
+
+    SessionPeers peers() {
+        return peers;
+    }
+
+    @Nullable
+    SessionLease leaseOf(String key) {
+        return leases.get(key);
+    }
+
+    /** Closes the connection that has the session, and completes on the lease's loop when that has released it. */
+    CompletableFuture<Void> acquire(SessionLease lease) {
+        if (lease.client == null) {
+            return Stages.done();
+        }
+        MqttLoop loop = lease.stores.loop;
+        long now = loop.clients().clock().nanoTime();
+        SessionLease current = leases.get(lease.key);
+        if (current != null && current.client != null) {
+            long wait = current.takeoverNanos.orElse(now - TAKEOVER_NANOS) + TAKEOVER_NANOS - now;
+            if (wait > 0) {
+                CompletableFuture<Void> turn = new CompletableFuture<>();
+                loop.after(Duration.ofNanos(wait), () -> turn.complete(null));
+                current.released.thenRunAsync(() -> turn.complete(null), loop::execute);
+                return turn.thenCompose(waited -> acquire(lease));
+            }
+            lease.takeoverNanos = OptionalLong.of(now);
+        }
+        SessionLease previous = leases.put(lease.key, lease);
+        if (previous == null) {
+            return Stages.done();
+        }
+        previous.evict();
+        return previous.released.thenRunAsync(() -> {}, loop::execute);
+    }
+
+    boolean tryAcquire(SessionLease lease) {
+        return leases.putIfAbsent(lease.key, lease) == null;
+    }
+
+    /** Ends a lease after its last step. If that fails, the record still names this server, and the next sweep repeats it. */
+    CompletableFuture<Void> releaseAfter(SessionLease lease, CompletableFuture<Void> lastStep) {
+        return lastStep.handle((done, failure) -> {
+            leases.remove(lease.key, lease);
+            lease.released.complete(null);
+            if (failure == null && lease.state.needsRecord() && lease.state.owner == null) {
+                long due = lease.state.dueMillis();
+                sweeperLoop.execute(() -> sweeper.sweepAt(due));
+            } else if (failure != null && !StoreException.is(failure, StoreException.Kind.CONFLICT)) {
+                report(
+                        lease.stores.loop,
+                        "store the session of " + Subjects.quote(lease.state.id),
+                        Stages.cause(failure));
+            }
+            return null;
+        });
+    }
+
+    /** Closes the connection with this key, and completes when its session is released. */
+    CompletableFuture<Void> evict(String key) {
+        SessionLease lease = leases.get(key);
+        if (lease == null) {
+            return Stages.done();
+        }
+        lease.evict();
+        return lease.released;
+    }
+
+    void report(MqttLoop loop, String action, Throwable failure) {
+        loop.count(MqttCounters.Event.STORE_FAILURE);
+        loop.log()
+                .warn("MQTT: unable to " + action + " in account " + Subjects.quote(account.name()) + ": "
+                        + failure.getMessage());
+    }
+}

@@ -1,0 +1,26 @@
+package dev.natsbroker.broker.mqtt.session;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.natsbroker.broker.mqtt.message.TopicFilter;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * A subscription as it was granted.
+ *
+ * @param filter a valid topic filter
+ * @param id the subscription identifier, 0 for none
+ */
+@JsonInclude(JsonInclude.Include.NON_DEFAULT)
+public record MqttSubscription(String filter, int qos, boolean noLocal, boolean retainAsPublished, int id) {
+
+    /** Parses the filter. */
+    public TopicFilter topics() {
+        return Objects.requireNonNull(TopicFilter.parse(filter));
+    }
+
+    /** The identifiers that its messages carry. */
+    public List<Integer> ids() {
+        return id == 0 ? List.of() : List.of(id);
+    }
+}

@@ -1,0 +1,162 @@
+package dev.natsbroker.broker.mqtt.session;
+
+import dev.natsbroker.broker.mqtt.message.Publication;
+import dev.natsbroker.broker.mqtt.message.TopicFilter;
+import dev.natsbroker.broker.mqtt.store.MessageSnapshot;
+import dev.natsbroker.broker.mqtt.store.RetainedStore;
+import dev.natsbroker.broker.mqtt.store.Stages;
+import dev.natsbroker.broker.mqtt.store.StoreClient;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Sends the retained messages of new subscriptions, one page at a time. What the client has not acknowledged is part of its session. */
+final class RetainedReplay {
+
+    /**
+     * The retained messages of one subject filter.
+     *
+     * @param end the last sequence when the subscription began; later messages reach it anyway
+     */
+    record Remaining(MqttSubscription subscription, String subject, long end, DeliveryProgress progress) {}
+
+    private final SessionLease lease;
+    private final SessionClient client;
+    private final SessionOutbox outbox;
+    private final Queue<ReplayCursor> unread = new ArrayDeque<>(1);
+    private boolean isReading;
+    private boolean isPaused;
+
+    RetainedReplay(SessionLease lease, SessionClient client, SessionOutbox outbox) {
+        this.lease = lease;
+        this.client = client;
+        this.outbox = outbox;
+        lease.state.replays.forEach(remaining -> unread.add(new ReplayCursor(remaining, true)));
+    }
+
+    /** Sends nothing, and holds back all other messages, until {@link #proceed}. */
+    void pause() {
+        isPaused = true;
+        outbox.holdForRetained(true);
+    }
+
+    void add(MqttSubscription subscription, long end) {
+        for (String subject : subscription.topics().subjects()) {
+            Remaining remaining = new Remaining(subscription, subject, end, new DeliveryProgress());
+            lease.state.replays.add(remaining);
+            unread.add(new ReplayCursor(remaining, false));
+        }
+    }
+
+    /** Reads no more for these filters. */
+    void cancel(Set<String> filters) {
+        List<ReplayCursor> cancelled = unread.stream()
+                .filter(each -> filters.contains(each.remaining.subscription.filter()))
+                .toList();
+        cancelled.forEach(ReplayCursor::endOfReading);
+    }
+
+    void proceed() {
+        isPaused = false;
+        outboxDrained();
+    }
+
+    void outboxDrained() {
+        if (isPaused || isReading || outbox.hasWaitingRetained()) {
+            return;
+        }
+        ReplayCursor next = unread.peek();
+        if (next == null) {
+            outbox.holdForRetained(false);
+        } else if (!outbox.isFull() || next.source.isSettled()) {
+            isReading = true;
+            Stages.onFailure(
+                    next.readPage().thenRun(() -> {
+                        isReading = false;
+                        outbox.sendWaiting();
+                    }),
+                    client::failed);
+        }
+    }
+
+    private final class ReplayCursor {
+
+        private final Remaining remaining;
+        private final OrderedSource source;
+        private long position;
+        private boolean isSaved;
+        private boolean isRead;
+
+        ReplayCursor(Remaining remaining, boolean isSaved) {
+            this.remaining = remaining;
+            this.source = new OrderedSource(remaining.progress, entry -> endIfSettled());
+            this.position = remaining.progress.floor;
+            this.isSaved = isSaved;
+        }
+
+        CompletableFuture<Void> readPage() {
+            return lease.stores
+                    .retained
+                    .page(remaining.subject, position)
+                    .thenCompose(page -> saveBefore(page).thenRun(() -> send(page)));
+        }
+
+        /** Most subscriptions have no retained message, and cause no write. */
+        private CompletableFuture<Void> saveBefore(StoreClient.StoredPage page) {
+            if (isSaved || remaining.subscription.qos() == 0 || page.messages().isEmpty()) {
+                return Stages.done();
+            }
+            unread.forEach(each -> each.isSaved = true);
+            return lease.saveIfKept();
+        }
+
+        private void send(StoreClient.StoredPage page) {
+            if (isRead) {
+                return;
+            }
+            TopicFilter filter = remaining.subscription.topics();
+            for (MessageSnapshot entry : page.messages()) {
+                position = entry.storedSequence();
+                Publication message = RetainedStore.read(entry);
+                if (message != null && filter.matches(message.subject()) && isWanted(message)) {
+                    outbox.addRetained(source.add(position, "", packetOf(message)));
+                }
+            }
+            if (page.isLast() || position >= remaining.end) {
+                endOfReading();
+            }
+        }
+
+        private boolean isWanted(Publication message) {
+            return position <= remaining.end
+                    && !remaining.progress.isAcknowledged(position)
+                    && client.mayReceive(message.subject(), null)
+                    && !(remaining.subscription.noLocal() && message.isFrom(lease.key));
+        }
+
+        private OutboundPublish packetOf(Publication message) {
+            int qos = Math.min(message.qos(), remaining.subscription.qos());
+            return new OutboundPublish(
+                    message,
+                    qos,
+                    qos == 0 ? 0 : PacketIds.RETAINED.of(position),
+                    true,
+                    qos > 0 && position <= remaining.progress.sent,
+                    remaining.subscription.ids());
+        }
+
+        void endOfReading() {
+            isRead = true;
+            unread.remove(this);
+            endIfSettled();
+        }
+
+        private void endIfSettled() {
+            if (isRead && source.isSettled() && lease.state.replays.remove(remaining) && isSaved && unread.isEmpty()) {
+                Stages.onFailure(lease.saveIfKept(), client::failed);
+            }
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package dev.natsbroker.broker.mqtt.session;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a CONNECT says about its session.
+ *
+ * @param window the most QoS 1 and 2 messages in flight to the client
+ * @param resends whether these are sent again after {@code ack_wait}, which version 5 forbids
+ */
+public record SessionRequest(
+        String clientId,
+        boolean cleanStart,
+        long expirySeconds,
+        @Nullable Will will,
+        int window,
+        boolean resends) {
+
+    /** The expiry of a session that is kept for ever. */
+    public static final long NEVER_EXPIRES = 0xffff_ffffL;
+}

@@ -1,0 +1,121 @@
+package dev.natsbroker.broker.mqtt.session;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+
+/** What is stored of a session: its fields are the JSON of its record. Owned by the event loop that holds its {@link SessionLease}. */
+@JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+final class SessionState {
+
+    /** The records of nats-server have no format. */
+    static final int FORMAT = 1;
+
+    static final JsonMapper JSON = JsonMapper.builder()
+            .disable(
+                    DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                    DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+            .build();
+
+    /** The consumer of a session, which begins at the sequence {@code start} of the stream that was created at {@code streamCreated}. */
+    record ConsumerName(String name, long start, String streamCreated) {}
+
+    int format;
+    String id = "";
+
+    /** The server that has the session; null while the client is absent. */
+    @Nullable
+    SessionOwner owner;
+
+    long expirySeconds;
+    long disconnectedMillis;
+
+    @Nullable
+    Will will;
+
+    /** By their filters. */
+    Map<String, SessionSubscription> subscriptions = new LinkedHashMap<>();
+
+    /** Removed and replaced subscriptions whose messages are still in flight. */
+    List<SessionSubscription> ended = new ArrayList<>();
+
+    /** The filters of the groups that may list this session as a member. */
+    List<String> groups = new ArrayList<>();
+
+    @Nullable
+    ConsumerName consumer;
+
+    DeliveryProgress progress = new DeliveryProgress();
+    List<RetainedReplay.Remaining> replays = new ArrayList<>();
+
+    /** The packet ids that await a PUBCOMP, in the order of their PUBRECs. */
+    Set<Integer> released = new LinkedHashSet<>();
+
+    /** The packet ids that await a PUBREL, each with its JetStream message id until the message is known to be stored. */
+    Map<Integer, String> received = new HashMap<>();
+
+    static SessionState of(String clientId) {
+        SessionState state = new SessionState();
+        state.format = FORMAT;
+        state.id = clientId;
+        return state;
+    }
+
+    static SessionState parse(String json) {
+        SessionState state = JSON.readValue(json, SessionState.class);
+        if (state.format > FORMAT) {
+            throw new IllegalStateException("the session has format " + state.format + ", but this server reads up to "
+                    + FORMAT + ": upgrade it");
+        }
+        return state;
+    }
+
+    /** Of a session that ends with its connection, only what another server would have to clean up. */
+    String toJson() {
+        SessionState stored = this;
+        if (!outlivesConnection()) {
+            stored = of(id);
+            stored.owner = owner;
+            stored.will = will;
+            stored.groups = groups;
+            stored.consumer = consumer;
+        }
+        return JSON.writeValueAsString(stored);
+    }
+
+    boolean outlivesConnection() {
+        return expirySeconds > 0;
+    }
+
+    boolean needsRecord() {
+        return outlivesConnection() || needsCleanup();
+    }
+
+    boolean needsCleanup() {
+        return will != null || consumer != null || !groups.isEmpty();
+    }
+
+    long expiresMillis() {
+        return expirySeconds == SessionRequest.NEVER_EXPIRES
+                ? Long.MAX_VALUE
+                : disconnectedMillis + TimeUnit.SECONDS.toMillis(expirySeconds);
+    }
+
+    /** When the will or the expiry of an absent client is due, whichever is earlier. */
+    long dueMillis() {
+        return will == null
+                ? expiresMillis()
+                : Math.min(expiresMillis(), disconnectedMillis + TimeUnit.SECONDS.toMillis(will.delaySeconds()));
+    }
+}

@@ -1,0 +1,22 @@
+package dev.natsbroker.broker.mqtt.session;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+
+/**
+ * A subscription with the stored messages that it gets. Each message therefore has the same QoS whenever it is sent.
+ *
+ * @param since the last sequence before them
+ * @param until the last of them; 0 while the subscription exists
+ */
+@JsonInclude(JsonInclude.Include.NON_DEFAULT)
+record SessionSubscription(MqttSubscription granted, long since, long until) {
+
+    boolean covers(long sequence) {
+        return sequence > since && (until == 0 || sequence <= until);
+    }
+
+    /** Whether its messages come from the session's own consumer. */
+    boolean needsConsumer() {
+        return granted.qos() > 0 && granted.topics().group() == null;
+    }
+}

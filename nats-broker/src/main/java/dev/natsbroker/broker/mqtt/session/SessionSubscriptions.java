@@ -1,0 +1,135 @@
+package dev.natsbroker.broker.mqtt.session;
+
+import dev.natsbroker.broker.mqtt.store.Stages;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Changes the subscriptions of a session: first its record, then the consumers, which a reconnect can derive from it. One change at a time. */
+final class SessionSubscriptions {
+
+    private final SessionLease lease;
+    private final SessionState state;
+    private final SessionClient client;
+    private final SessionOutbox outbox;
+    private final SessionConsumer consumer;
+    private final Map<String, GroupMember> members = new HashMap<>();
+    private boolean isClosed;
+
+    SessionSubscriptions(SessionLease lease, SessionClient client, SessionOutbox outbox, SessionConsumer consumer) {
+        this.lease = lease;
+        this.state = lease.state;
+        this.client = client;
+        this.outbox = outbox;
+        this.consumer = consumer;
+    }
+
+    CompletableFuture<Void> resume() {
+        return consumer.resume().thenCompose(resumed -> reconcileGroups());
+    }
+
+    /** Devices repeat their subscriptions at every connect, which writes nothing. */
+    CompletableFuture<Void> add(Collection<MqttSubscription> granted) {
+        List<MqttSubscription> changed = granted.stream()
+                .filter(each -> !each.equals(find(each.filter())))
+                .toList();
+        if (changed.isEmpty()) {
+            return Stages.done();
+        }
+        if (changed.stream().allMatch(each -> each.qos() == 0)) {
+            return change(() -> changed.forEach(each -> put(each, 0)));
+        }
+        return lease.stores
+                .messages
+                .end()
+                .thenCompose(end -> change(() -> changed.forEach(each -> {
+                    if (put(each, end.sequence()).needsConsumer()) {
+                        consumer.reserve(end);
+                    } else if (each.qos() > 0 && !state.groups.contains(each.filter())) {
+                        state.groups.add(each.filter());
+                    }
+                })));
+    }
+
+    CompletableFuture<Void> remove(Collection<String> filters) {
+        return filters.isEmpty() ? Stages.done() : change(() -> filters.forEach(this::end));
+    }
+
+    @Nullable
+    MqttSubscription find(String filter) {
+        SessionSubscription found = state.subscriptions.get(filter);
+        return found == null ? null : found.granted();
+    }
+
+    /** A subscription that replaces another continues where that one ends. */
+    private SessionSubscription put(MqttSubscription granted, long streamEnd) {
+        SessionSubscription old = end(granted.filter());
+        long since = old != null && old.needsConsumer() ? Math.max(old.since(), consumer.committedTo()) : streamEnd;
+        SessionSubscription added = new SessionSubscription(granted, since, 0);
+        state.subscriptions.put(granted.filter(), added);
+        return added;
+    }
+
+    private @Nullable SessionSubscription end(String filter) {
+        SessionSubscription old = state.subscriptions.remove(filter);
+        if (old != null && old.needsConsumer() && consumer.committedTo() > old.since()) {
+            state.ended.add(new SessionSubscription(old.granted(), old.since(), consumer.committedTo()));
+        }
+        return old;
+    }
+
+    private CompletableFuture<Void> change(Runnable edit) {
+        SessionState.ConsumerName consumerBefore = state.consumer;
+        int groupsBefore = state.groups.size();
+        edit.run();
+        boolean hasOtherSubjects = consumer.subscriptionsChanged();
+        boolean needsCleanup = !Objects.equals(state.consumer, consumerBefore) || state.groups.size() != groupsBefore;
+        return (needsCleanup ? lease.save() : lease.saveIfKept())
+                .thenCompose(saved -> hasOtherSubjects ? consumer.configure() : Stages.done())
+                .thenCompose(configured -> reconcileGroups());
+    }
+
+    private CompletableFuture<Void> reconcileGroups() {
+        return Stages.forEach(state.groups, filter -> {
+            MqttSubscription granted = find(filter);
+            return granted == null || granted.qos() == 0 ? leave(filter) : join(granted);
+        });
+    }
+
+    private CompletableFuture<Void> join(MqttSubscription granted) {
+        GroupMember member = members.get(granted.filter());
+        if (member != null) {
+            member.replace(granted);
+            return Stages.done();
+        }
+        member = new GroupMember(lease, client, outbox, granted);
+        members.put(granted.filter(), member);
+        if (isClosed) {
+            member.stop();
+        }
+        return member.join();
+    }
+
+    private CompletableFuture<Void> leave(String filter) {
+        GroupMember member = members.remove(filter);
+        if (member != null) {
+            member.stop();
+        }
+        return SharedGroups.leave(lease.stores, filter, lease.key).thenRun(() -> state.groups.remove(filter));
+    }
+
+    void close() {
+        isClosed = true;
+        consumer.close();
+        members.values().forEach(GroupMember::close);
+    }
+
+    /** Drops the filters of ended subscriptions, which would collect messages while the client is absent. */
+    CompletableFuture<Void> trim() {
+        return !state.ended.isEmpty() && state.outlivesConnection() ? change(() -> {}) : Stages.done();
+    }
+}

@@ -1,0 +1,168 @@
+package dev.natsbroker.broker.mqtt.session;
+
+import dev.natsbroker.broker.mqtt.store.AccountStores;
+import dev.natsbroker.broker.mqtt.store.MqttLoop;
+import dev.natsbroker.broker.mqtt.store.RecordStore;
+import dev.natsbroker.broker.mqtt.store.Stages;
+import dev.natsbroker.broker.runtime.Timers;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+
+/**
+ * Publishes the wills and ends the sessions that no connection takes care of: those with a delay, and those of a server that is gone. Every server
+ * follows the account's records, and the first to write one acts on it. Owned by one event loop.
+ */
+final class SessionSweeper {
+
+    private static final int MISSED_PINGS_MAX = 3;
+    private static final int CONCURRENT_SESSIONS = 64;
+
+    /** A record that has a will or an expiry. */
+    private record Watched(
+            String clientId, long revision, @Nullable SessionOwner owner, long dueMillis) {}
+
+    private final AccountSessions sessions;
+    private final AccountStores stores;
+    private final MqttLoop loop;
+    private final Map<String, Watched> watched = new HashMap<>();
+    private final Map<SessionOwner, Integer> missedPings = new HashMap<>();
+    private Timers.@Nullable Timer timer;
+    private long timerMillis = Long.MAX_VALUE;
+    private long revision;
+    private boolean isSweeping;
+    private boolean isRequested;
+
+    SessionSweeper(AccountSessions sessions, AccountStores stores) {
+        this.sessions = sessions;
+        this.stores = stores;
+        this.loop = stores.loop;
+    }
+
+    /** Called every {@link AccountSessions#SWEEP_INTERVAL}. */
+    void tick() {
+        SessionPeers peers = sessions.peers();
+        Set<SessionOwner> owners = watched.values().stream()
+                .map(Watched::owner)
+                .filter(Objects::nonNull)
+                .filter(peers::mayBeRunning)
+                .collect(Collectors.toSet());
+        missedPings.keySet().retainAll(owners);
+        owners.forEach(owner -> peers.ping(stores, owner)
+                .thenAccept(answered -> missedPings.put(owner, answered ? 0 : missedPings.getOrDefault(owner, 0) + 1)));
+        sweep();
+    }
+
+    /** Sweeps at this time, if that is before the next tick. */
+    void sweepAt(long dueMillis) {
+        long delay = dueMillis - loop.nowMillis();
+        if (dueMillis < timerMillis && delay <= AccountSessions.SWEEP_INTERVAL.toMillis()) {
+            loop.cancel(timer);
+            timerMillis = dueMillis;
+            timer = loop.after(Duration.ofMillis(delay), () -> {
+                timerMillis = Long.MAX_VALUE;
+                sweep();
+            });
+        }
+    }
+
+    private void sweep() {
+        isRequested = isSweeping;
+        if (isSweeping) {
+            return;
+        }
+        isSweeping = true;
+        CompletableFuture<Void> swept = stores.streams
+                .ready()
+                .thenCompose(ready -> stores.records.scan(revision, this::note))
+                .thenCompose(scanned -> settleDue());
+        Stages.onFailure(swept, failure -> {
+                    forget();
+                    loop.log().debug("Unable to read the MQTT sessions: " + failure.getMessage());
+                })
+                .thenRun(() -> {
+                    isSweeping = false;
+                    if (isRequested) {
+                        loop.execute(this::sweep);
+                    }
+                });
+    }
+
+    /** The stream is out of reach. It may be a new one next time, and it may be this server that is cut off from the others. */
+    void forget() {
+        watched.clear();
+        missedPings.clear();
+        revision = 0;
+    }
+
+    private void note(RecordStore.Versioned stored) {
+        revision = stored.revision();
+        watched.remove(stored.key());
+        SessionState state;
+        try {
+            state = stored.json().isEmpty() ? null : SessionState.parse(stored.json());
+        } catch (JacksonException | IllegalStateException unreadable) {
+            sessions.report(loop, "read the session " + stored.key(), unreadable);
+            return;
+        }
+        SessionOwner self = sessions.peers().self();
+        boolean isOurs = state != null && self.equals(state.owner);
+        SessionLease lease = sessions.leaseOf(stored.key());
+        if (lease != null && !isOurs) {
+            lease.writtenElsewhere(revision);
+        }
+        if (state != null && state.format == SessionState.FORMAT && state.dueMillis() != Long.MAX_VALUE) {
+            watched.put(stored.key(), new Watched(state.id, revision, isOurs ? self : state.owner, state.dueMillis()));
+        }
+    }
+
+    private CompletableFuture<Void> settleDue() {
+        long now = loop.nowMillis();
+        Queue<Watched> due = new ArrayDeque<>();
+        watched.forEach((key, each) -> {
+            SessionOwner owner = each.owner;
+            if (owner == null && each.dueMillis > now) {
+                sweepAt(each.dueMillis);
+            } else if (sessions.leaseOf(key) == null && (owner == null || isGone(owner))) {
+                due.add(each);
+            }
+        });
+        return CompletableFuture.allOf(Stream.generate(() -> settleNext(due))
+                .limit(CONCURRENT_SESSIONS)
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private boolean isGone(SessionOwner owner) {
+        return !sessions.peers().mayBeRunning(owner) || missedPings.getOrDefault(owner, 0) >= MISSED_PINGS_MAX;
+    }
+
+    private CompletableFuture<Void> settleNext(Queue<Watched> due) {
+        return due.isEmpty()
+                ? Stages.done()
+                : settle(due.remove()).thenComposeAsync(settled -> settleNext(due), loop::execute);
+    }
+
+    private CompletableFuture<Void> settle(Watched session) {
+        SessionLease lease = new SessionLease(sessions, stores, session.clientId);
+        if (!sessions.tryAcquire(lease)) {
+            return Stages.done();
+        }
+        return sessions.releaseAfter(lease, lease.load().thenCompose(exists -> {
+            if (lease.revision() != session.revision) {
+                watched.remove(lease.key);
+                return Stages.done();
+            }
+            lease.claim();
+            return new SessionLifecycle(lease).leave();
+        }));
+    }
+}

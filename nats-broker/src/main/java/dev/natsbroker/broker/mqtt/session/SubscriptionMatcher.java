@@ -1,0 +1,68 @@
+package dev.natsbroker.broker.mqtt.session;
+
+import dev.natsbroker.broker.mqtt.message.Publication;
+import dev.natsbroker.broker.mqtt.message.TopicFilter;
+import dev.natsbroker.broker.subject.Subjects;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the subscriptions that get a message from the session's consumer. Immutable. */
+final class SubscriptionMatcher {
+
+    private record Candidate(SessionSubscription subscription, TopicFilter filter) {}
+
+    private final Map<String, List<Candidate>> literals;
+    private final List<Candidate> wildcards;
+
+    SubscriptionMatcher(SessionState state) {
+        Map<Boolean, List<Candidate>> byLiteral = Stream.concat(
+                        state.subscriptions.values().stream(), state.ended.stream())
+                .filter(SessionSubscription::needsConsumer)
+                .map(each -> new Candidate(each, each.granted().topics()))
+                .collect(Collectors.partitioningBy(
+                        each -> Subjects.isLiteral(each.filter.subjects().get(0))));
+        wildcards = List.copyOf(byLiteral.getOrDefault(false, List.of()));
+        literals = Map.copyOf(byLiteral.getOrDefault(true, List.of()).stream()
+                .collect(
+                        Collectors.groupingBy(each -> each.filter.subjects().get(0), Collectors.toUnmodifiableList())));
+    }
+
+    /** The subjects that the consumer needs. */
+    Set<String> subjects() {
+        Set<String> subjects = new HashSet<>(literals.keySet());
+        wildcards.forEach(each -> subjects.addAll(each.filter.subjects()));
+        return subjects;
+    }
+
+    /** One PUBLISH for all subscriptions that match, with their highest QoS; null if there is none. */
+    @Nullable
+    OutboundPublish match(Publication message, long sequence, String clientHash, boolean dup) {
+        List<Candidate> matching = new ArrayList<>(literals.getOrDefault(message.subject(), List.of()));
+        for (Candidate candidate : wildcards) {
+            if (candidate.filter.matches(message.subject())) {
+                matching.add(candidate);
+            }
+        }
+        int qos = 0;
+        boolean retain = false;
+        List<Integer> ids = new ArrayList<>();
+        for (Candidate candidate : matching) {
+            MqttSubscription granted = candidate.subscription.granted();
+            if (candidate.subscription.covers(sequence) && !(granted.noLocal() && message.isFrom(clientHash))) {
+                qos = Math.max(qos, granted.qos());
+                retain |= granted.retainAsPublished() && message.hasRetainFlag();
+                ids.addAll(granted.ids());
+            }
+        }
+        return qos == 0
+                ? null
+                : new OutboundPublish(
+                        message, Math.min(qos, message.qos()), PacketIds.STORED.of(sequence), retain, dup, ids);
+    }
+}

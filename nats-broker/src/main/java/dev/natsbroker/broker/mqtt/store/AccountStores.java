@@ -1,0 +1,31 @@
+package dev.natsbroker.broker.mqtt.store;
+
+import dev.natsbroker.broker.account.Account;
+
+/** The MQTT state of one account, as one event loop reaches it. Owned by that loop. */
+public final class AccountStores {
+
+    public final MqttLoop loop;
+    public final InternalClient client;
+    public final StoreClient jetStream;
+    public final MqttStreams streams;
+    public final RecordStore records;
+    public final MessageStore messages;
+    public final RetainedStore retained;
+
+    /** Subscribes to the responses of JetStream. Called on the loop. */
+    public AccountStores(MqttLoop loop, Account account, StoreDomain domain) {
+        this.loop = loop;
+        this.client = new InternalClient(loop, account);
+        this.jetStream = new StoreClient(loop, client, domain, this::checkStreams);
+        this.streams = new MqttStreams(loop, jetStream, domain);
+        this.records = new RecordStore(loop, jetStream, domain);
+        this.messages = new MessageStore(loop, client, jetStream);
+        this.retained = new RetainedStore(loop, jetStream);
+    }
+
+    /** Creates the streams again if they were deleted. */
+    public void checkStreams() {
+        streams.checkAgain();
+    }
+}

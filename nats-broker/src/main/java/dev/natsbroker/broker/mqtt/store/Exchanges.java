@@ -1,0 +1,109 @@
+package dev.natsbroker.broker.mqtt.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.natsbroker.broker.message.Digits;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The requests of one event loop in one account that await their responses. Timeouts count timer ticks, so that a pause of this process does not
+ * fail requests whose responses are waiting to be read.
+ */
+final class Exchanges {
+
+    private static final Duration TICK = Duration.ofMillis(250);
+
+    /** A request to a leader that has failed gets no response. */
+    private static final int RESEND_TICKS = 6;
+
+    private final MqttLoop loop;
+    private final InternalClient client;
+    private final Runnable onNoResponders;
+    private final String inbox;
+    private final Map<Integer, Exchange<?>> open = new LinkedHashMap<>();
+    private int tokens;
+    private boolean isTicking;
+
+    Exchanges(MqttLoop loop, InternalClient client, Runnable onNoResponders) {
+        this.loop = loop;
+        this.client = client;
+        this.onNoResponders = onNoResponders;
+        this.inbox = "$MQTT.JSA." + loop.uniqueId() + '.';
+        client.subscribe(inbox + '*', null, this::receive);
+    }
+
+    <T> CompletableFuture<T> begin(Exchange<T> exchange, Duration timeout) {
+        exchange.token = tokens++ & Integer.MAX_VALUE;
+        exchange.ticksLeft = (int) (timeout.toMillis() / TICK.toMillis()) + 1;
+        open.put(exchange.token, exchange);
+        if (!isTicking) {
+            isTicking = true;
+            loop.after(TICK, this::tick);
+        }
+        send(exchange);
+        return exchange.result;
+    }
+
+    private void send(Exchange<?> exchange) {
+        exchange.ticksToResend = RESEND_TICKS;
+        if (!client.publish(exchange.subject, inbox + exchange.token, exchange.headers, exchange.payload)) {
+            loop.execute(onNoResponders);
+            failed(exchange, new StoreException(StoreException.Kind.UNAVAILABLE, exchange.subject + ": no responders"));
+        }
+    }
+
+    private void receive(MessageSnapshot response) {
+        byte[] subject = response.subject().getBytes(UTF_8);
+        Exchange<?> exchange = subject.length > inbox.length()
+                ? open.get((int) Digits.parse(subject, inbox.length(), subject.length - inbox.length()))
+                : null;
+        if (exchange != null) {
+            answer(exchange, response);
+        }
+    }
+
+    private <T> void answer(Exchange<T> exchange, MessageSnapshot response) {
+        try {
+            T result = exchange.read(response);
+            if (result != null) {
+                open.remove(exchange.token);
+                exchange.result.complete(result);
+            }
+        } catch (RuntimeException e) {
+            failed(exchange, e);
+        }
+    }
+
+    private void failed(Exchange<?> exchange, RuntimeException failure) {
+        if (exchange.isIdempotent
+                && exchange.ticksLeft > 1
+                && StoreException.is(failure, StoreException.Kind.UNAVAILABLE)) {
+            exchange.ticksToResend = 1;
+        } else {
+            open.remove(exchange.token);
+            exchange.result.completeExceptionally(failure);
+        }
+    }
+
+    private void tick() {
+        for (Exchange<?> exchange : List.copyOf(open.values())) {
+            if (--exchange.ticksLeft <= 0) {
+                failed(
+                        exchange,
+                        new StoreException(
+                                StoreException.Kind.UNAVAILABLE,
+                                exchange.subject + ": no response within js_api_timeout"));
+            } else if (exchange.isIdempotent && --exchange.ticksToResend <= 0) {
+                send(exchange);
+            }
+        }
+        isTicking = !open.isEmpty();
+        if (isTicking) {
+            loop.after(TICK, this::tick);
+        }
+    }
+}

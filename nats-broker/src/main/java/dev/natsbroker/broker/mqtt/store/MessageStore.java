@@ -1,0 +1,171 @@
+package dev.natsbroker.broker.mqtt.store;
+
+import dev.natsbroker.broker.config.MqttOptions;
+import dev.natsbroker.broker.message.MessageSender;
+import dev.natsbroker.broker.mqtt.message.MqttHeaders;
+import dev.natsbroker.broker.mqtt.message.Publication;
+import dev.natsbroker.broker.subject.Subjects;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The stream of QoS 1 and 2 messages, which keeps each until the consumers of all sessions have acknowledged it. Owned by an event loop. */
+public final class MessageStore {
+
+    /** The interval of a consumer's idle heartbeats, which expose lost deliveries and a deleted consumer. */
+    public static final Duration HEARTBEAT = Duration.ofSeconds(15);
+
+    /**
+     * The end of the stream.
+     *
+     * @param created distinguishes the stream from a deleted one, whose sequences were others
+     */
+    public record StreamEnd(String created, long sequence) {}
+
+    private final MqttLoop loop;
+    private final InternalClient client;
+    private final StoreClient store;
+
+    MessageStore(MqttLoop loop, InternalClient client, StoreClient store) {
+        this.loop = loop;
+        this.client = client;
+        this.store = store;
+    }
+
+    /**
+     * Routes a message to the current subscribers, and stores it unless it has QoS 0.
+     *
+     * @param id if not empty, a message with the same id is neither stored nor routed again
+     * @param reply the reply subject for NATS subscribers, or empty
+     */
+    public CompletableFuture<?> publish(Publication message, String id, String reply, @Nullable MessageSender sender) {
+        if (message.qos() == 0) {
+            route(message, reply, sender);
+            return Stages.done();
+        }
+        // A QoS 2 message that a client has received must stay until its exchange is complete.
+        String headers = message.headers()
+                + (message.qos() == 1 && message.expires() ? ttl(message.secondsLeft(loop.nowMillis())) : "")
+                + (id.isEmpty() ? "" : MqttHeaders.line("Nats-Msg-Id", id));
+        CompletableFuture<StoreClient.Stored> stored =
+                store.store(MqttStreams.MESSAGE_PREFIX + message.subject(), headers, message.payload(), !id.isEmpty());
+        if (id.isEmpty()) {
+            route(message, reply, sender);
+            return stored;
+        }
+        return stored.thenAccept(ack -> {
+            if (!ack.isDuplicate()) {
+                route(message, reply, sender);
+            }
+        });
+    }
+
+    private void route(Publication message, String reply, @Nullable MessageSender sender) {
+        String headers =
+                message.qos() == 0 ? message.headers() : message.headers() + MqttHeaders.storedAs(message.subject());
+        client.route(client.compose(message.subject(), reply, headers, message.payload()), sender);
+    }
+
+    static String ttl(long seconds) {
+        return seconds == Publication.NEVER ? "" : MqttHeaders.line("Nats-TTL", Math.max(1, seconds));
+    }
+
+    /** The current end of the stream. */
+    public CompletableFuture<StreamEnd> end() {
+        return store.call("STREAM.INFO." + MqttStreams.MESSAGES, null)
+                .thenApply(info -> new StreamEnd(
+                        info.path("created").asString(),
+                        info.at("/state/last_seq").asLong()));
+    }
+
+    /** The subject to which a consumer delivers, whichever server has its session. */
+    public static String deliverSubject(String consumer) {
+        return "$MQTT.sub." + consumer;
+    }
+
+    /** Creates or updates the consumer of a session, and returns its info. */
+    public CompletableFuture<JsonNode> putSessionConsumer(String name, Collection<String> subjects, long start) {
+        return put(
+                name,
+                consumer(name, subjects)
+                        .put("deliver_policy", "by_start_sequence")
+                        .put("opt_start_seq", start)
+                        .put("flow_control", true)
+                        .put("idle_heartbeat", HEARTBEAT.toNanos()));
+    }
+
+    /** Creates or updates the consumer of a shared subscription, whose queue group has its name. */
+    public CompletableFuture<JsonNode> putGroupConsumer(String name, Collection<String> subjects) {
+        return put(name, consumer(name, subjects).put("deliver_policy", "new").put("deliver_group", name));
+    }
+
+    private ObjectNode consumer(String name, Collection<String> subjects) {
+        MqttOptions options = loop.options().mqtt();
+        ObjectNode config = JsonNodeFactory.instance
+                .objectNode()
+                .put("durable_name", name)
+                .put("deliver_subject", deliverSubject(name))
+                .put("ack_policy", "explicit")
+                .put("ack_wait", options.ackWait().toNanos())
+                .put("max_ack_pending", options.maxAckPending())
+                .put("mem_storage", options.consumerMemoryStorage())
+                .put("inactive_threshold", options.consumerInactiveThreshold().toNanos());
+        ArrayNode filters = config.putArray("filter_subjects");
+        withoutCovered(subjects).forEach(subject -> filters.add(MqttStreams.MESSAGE_PREFIX + subject));
+        return config;
+    }
+
+    /** JetStream rejects a filter that another one covers. */
+    private static Stream<String> withoutCovered(Collection<String> subjects) {
+        List<String> wildcards = subjects.stream()
+                .filter(subject -> !Subjects.isLiteral(subject))
+                .toList();
+        return subjects.stream()
+                .distinct()
+                .sorted()
+                .filter(subject ->
+                        wildcards.stream().noneMatch(wide -> !wide.equals(subject) && Subjects.covers(wide, subject)));
+    }
+
+    /** The storage of a consumer cannot change, so one from before a reload keeps its own. */
+    private CompletableFuture<JsonNode> put(String name, ObjectNode config) {
+        Supplier<CompletableFuture<JsonNode>> create =
+                () -> call("CREATE", name, Map.of("stream_name", MqttStreams.MESSAGES, "config", config));
+        return create.get()
+                .exceptionallyCompose(StoreException.on(
+                        StoreException.Kind.REJECTED,
+                        () -> Stages.onFailure(
+                                        call("INFO", name, null)
+                                                .thenAccept(info -> config.put(
+                                                        "mem_storage",
+                                                        info.at("/config/mem_storage")
+                                                                .asBoolean(false))),
+                                        missing -> {})
+                                .thenCompose(adjusted -> create.get())));
+    }
+
+    /** Makes a consumer deliver again, in order, from its first unacknowledged message. */
+    public CompletableFuture<JsonNode> resetConsumer(String name) {
+        return call("RESET", name, null);
+    }
+
+    /** Deletes a consumer, if it exists. */
+    public CompletableFuture<Void> deleteConsumer(String name) {
+        return call("DELETE", name, null)
+                .thenAccept(deleted -> {})
+                .exceptionallyCompose(StoreException.on(StoreException.Kind.NOT_FOUND, Stages::done));
+    }
+
+    private CompletableFuture<JsonNode> call(String action, String consumer, @Nullable Object body) {
+        return store.call("CONSUMER." + action + '.' + MqttStreams.MESSAGES + '.' + consumer, body);
+    }
+}

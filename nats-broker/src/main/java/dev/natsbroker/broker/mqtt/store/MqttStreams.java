@@ -1,0 +1,126 @@
+package dev.natsbroker.broker.mqtt.store;
+
+import dev.natsbroker.broker.config.BrokerOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Creates the streams of an account, and enables what those of nats-server lack. Their limits and replicas are then the operator's. */
+public final class MqttStreams {
+
+    static final String SESSIONS = "$MQTT_sess";
+    static final String MESSAGES = "$MQTT_msgs";
+    static final String RETAINED = "$MQTT_rmsgs";
+    static final String MESSAGE_PREFIX = "$MQTT.msgs.";
+    static final String RETAINED_PREFIX = "$MQTT.rmsgs.";
+
+    /** How long a device has to repeat a QoS 2 message that was stored just before its server failed. */
+    private static final Duration DUPLICATE_WINDOW = Duration.ofDays(1);
+
+    private static final int REPLICAS_MAX = 3;
+
+    private final MqttLoop loop;
+    private final StoreClient store;
+    private final StoreDomain domain;
+    private @Nullable CompletableFuture<Void> check;
+
+    MqttStreams(MqttLoop loop, StoreClient store, StoreDomain domain) {
+        this.loop = loop;
+        this.store = store;
+        this.domain = domain;
+    }
+
+    /** Completes when the streams exist. */
+    public CompletableFuture<Void> ready() {
+        if (check == null || check.isCompletedExceptionally()) {
+            check = Stages.forEach(configurations(), this::ensure);
+        }
+        return check;
+    }
+
+    /** A stream may have been deleted. */
+    void checkAgain() {
+        if (check != null && check.isDone() && !check.isCompletedExceptionally()) {
+            check = null;
+            ready();
+        }
+    }
+
+    /** The stream of sessions is last, because other servers take it as the sign that the account uses MQTT. */
+    private List<ObjectNode> configurations() {
+        return List.of(
+                configuration(MESSAGES, MESSAGE_PREFIX)
+                        .put("retention", "interest")
+                        .put("discard", "new")
+                        .put("duplicate_window", DUPLICATE_WINDOW.toNanos()),
+                configuration(RETAINED, RETAINED_PREFIX)
+                        .put("max_msgs_per_subject", 1)
+                        .put("discard", "new")
+                        .put("max_msgs", loop.options().mqtt().maxRetainedMessages()),
+                configuration(SESSIONS, domain.sessionPrefix()).put("max_msgs_per_subject", 1));
+    }
+
+    private ObjectNode configuration(String name, String prefix) {
+        ObjectNode config = withFeatures(JsonNodeFactory.instance.objectNode())
+                .put("name", name)
+                .put("storage", "file");
+        config.putArray("subjects").add(prefix + '>');
+        return config;
+    }
+
+    private static ObjectNode withFeatures(ObjectNode config) {
+        return config.put("allow_direct", true).put("allow_msg_ttl", true);
+    }
+
+    /** A route may be a seed, and the size of a hub is unknown, so this begins with the most replicas and accepts no fewer than there are routes. */
+    private CompletableFuture<Void> create(ObjectNode config) {
+        BrokerOptions options = loop.options();
+        int configured = options.mqtt().streamReplicas();
+        if (configured > 0) {
+            return create(config, configured, configured);
+        }
+        return create(
+                config,
+                options.hasOtherServers() ? REPLICAS_MAX : 1,
+                Math.max(1, options.cluster().routes().size()));
+    }
+
+    private CompletableFuture<Void> create(ObjectNode config, int replicas, int replicasMin) {
+        CompletableFuture<Void> created = write("CREATE", config.put("num_replicas", replicas));
+        return replicas <= replicasMin
+                ? created
+                : created.exceptionallyCompose(StoreException.on(
+                        StoreException.Kind.REJECTED, () -> create(config, replicas - 1, replicasMin)));
+    }
+
+    private CompletableFuture<Void> ensure(ObjectNode wanted) {
+        return store.call("STREAM.INFO." + wanted.path("name").asString(), null)
+                .thenCompose(info -> upgrade((ObjectNode) info.path("config"), wanted))
+                .exceptionallyCompose(StoreException.on(StoreException.Kind.NOT_FOUND, () -> create(wanted)))
+                .exceptionallyCompose(StoreException.on(StoreException.Kind.CONFLICT, Stages::done));
+    }
+
+    private CompletableFuture<Void> upgrade(ObjectNode existing, ObjectNode wanted) {
+        ObjectNode upgraded = withFeatures(existing.deepCopy());
+        if (upgraded.equals(existing)) {
+            return Stages.done();
+        }
+        if (wanted.has("duplicate_window")) {
+            upgraded.set("duplicate_window", wanted.path("duplicate_window"));
+        }
+        return write("UPDATE", upgraded);
+    }
+
+    /** The server's limits or the stream's maximum age may not allow our duplicate window. */
+    private CompletableFuture<Void> write(String action, ObjectNode config) {
+        String endpoint = "STREAM." + action + '.' + config.path("name").asString();
+        return store.call(endpoint, config)
+                .exceptionallyCompose(StoreException.on(
+                        StoreException.Kind.REJECTED,
+                        () -> store.call(endpoint, config.deepCopy().without("duplicate_window"))))
+                .thenAccept(info -> {});
+    }
+}

@@ -1,0 +1,98 @@
+package dev.natsbroker.broker.mqtt.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.natsbroker.broker.mqtt.message.MqttHeaders;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** The records in the stream of sessions: one for each key, written by compare-and-set. Owned by an event loop. */
+public final class RecordStore {
+
+    /** Long enough for every server to see that a record was deleted. */
+    private static final String TOMBSTONE_TTL = MqttHeaders.line("Nats-TTL", "1m");
+
+    /** For the headers of a write and of a Direct Get. */
+    private static final int HEADER_BYTES = 320;
+
+    /**
+     * One version of a record.
+     *
+     * @param revision 0 if the key has no message
+     * @param json empty if there is no record
+     */
+    public record Versioned(String key, long revision, String json) {}
+
+    private final MqttLoop loop;
+    private final StoreClient store;
+    private final String prefix;
+
+    RecordStore(MqttLoop loop, StoreClient store, StoreDomain domain) {
+        this.loop = loop;
+        this.store = store;
+        this.prefix = domain.sessionPrefix();
+    }
+
+    /** Reads the current version. */
+    public CompletableFuture<Versioned> read(String key) {
+        return store.last(MqttStreams.SESSIONS, prefix + key)
+                .thenApply(found -> found.map(this::versionOf).orElseGet(() -> new Versioned(key, 0, "")));
+    }
+
+    /** Visits the records with a key of one token that were written after {@code revision}, oldest first. */
+    public CompletableFuture<Void> scan(long revision, Consumer<Versioned> visitor) {
+        return store.page(MqttStreams.SESSIONS, prefix + '*', revision).thenCompose(page -> {
+            long last = revision;
+            for (MessageSnapshot message : page.messages()) {
+                visitor.accept(versionOf(message));
+                last = message.storedSequence();
+            }
+            return page.isLast() ? Stages.done() : scan(last, visitor);
+        });
+    }
+
+    private Versioned versionOf(MessageSnapshot message) {
+        return new Versioned(
+                message.storedSubject().substring(prefix.length()), message.storedSequence(), message.text());
+    }
+
+    /** Replaces the given revision, and returns the new one; empty JSON deletes the record. Fails with a conflict if it is not the current one. */
+    public CompletableFuture<Long> write(String key, long revision, String json) {
+        byte[] payload = json.getBytes(UTF_8);
+        if (payload.length > bytesMax()) {
+            return CompletableFuture.failedFuture(new StoreException(
+                    StoreException.Kind.QUOTA,
+                    "the session needs " + payload.length + " bytes, but max_payload leaves " + bytesMax()));
+        }
+        String headers = MqttHeaders.line("Nats-Expected-Last-Subject-Sequence", revision)
+                + (json.isEmpty() ? TOMBSTONE_TTL : "");
+        return store.store(prefix + key, headers, payload, true)
+                .thenApply(StoreClient.Stored::sequence)
+                .exceptionallyCompose(StoreException.on(StoreException.Kind.CONFLICT, () -> confirm(key, json)));
+    }
+
+    /** Like {@link #write} for a key without a record, whose tombstone may have expired since it was read. */
+    public CompletableFuture<Long> create(String key, long revision, String json) {
+        CompletableFuture<Long> written = write(key, revision, json);
+        return revision == 0
+                ? written
+                : written.exceptionallyCompose(
+                        StoreException.on(StoreException.Kind.CONFLICT, () -> write(key, 0, json)));
+    }
+
+    /** A write that was sent twice conflicts with itself. */
+    private CompletableFuture<Long> confirm(String key, String json) {
+        return read(key).thenApply(current -> {
+            if (!current.json().equals(json)) {
+                throw new StoreException(StoreException.Kind.CONFLICT, "another server has changed " + prefix + key);
+            }
+            return current.revision();
+        });
+    }
+
+    /** The largest record. Another server would close its connection to this one for an oversized message. */
+    public int bytesMax() {
+        int maxPayload = loop.clients().settings().maxPayload();
+        return loop.options().hasOtherServers() ? maxPayload - HEADER_BYTES : Math.max(maxPayload, 1 << 20);
+    }
+}

@@ -1,0 +1,170 @@
+package dev.natsbroker.broker.mqtt.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.mqtt.message.MqttHeaders;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** A JetStream client within the server, so that the streams may be on any server of the cluster or behind a leaf node. Owned by an event loop. */
+public final class StoreClient {
+
+    /** Far below the limits of the API's queue and of a stream's Direct Gets, which thousands of reconnecting devices would exceed. */
+    private static final int REQUESTS_MAX = 128;
+
+    private static final int PAGE_MESSAGES = 256;
+    private static final int PAGE_BYTES = 256 << 10;
+    private static final int END_OF_BATCH = 204;
+    private static final int NOT_FOUND = 404;
+
+    /** The acknowledgement of a stored message. */
+    public record Stored(long sequence, boolean isDuplicate) {}
+
+    /** Consecutive messages of a stream that match a filter. */
+    public record StoredPage(List<MessageSnapshot> messages, boolean isLast) {}
+
+    private final MqttLoop loop;
+    private final StoreDomain domain;
+    private final Exchanges exchanges;
+    private final Queue<Exchange<?>> waiting = new ArrayDeque<>();
+    private int requests;
+
+    StoreClient(MqttLoop loop, InternalClient client, StoreDomain domain, Runnable onNoResponders) {
+        this.loop = loop;
+        this.domain = domain;
+        this.exchanges = new Exchanges(loop, client, onNoResponders);
+    }
+
+    /** Sends an idempotent API request; {@code body} becomes JSON. */
+    public CompletableFuture<JsonNode> call(String endpoint, @Nullable Object body) {
+        return request(
+                new Exchange<>(
+                        domain.apiPrefix() + endpoint,
+                        "",
+                        body == null ? InternalClient.EMPTY : GoJson.compact(body),
+                        true) {
+                    @Override
+                    JsonNode read(MessageSnapshot response) {
+                        return json(response);
+                    }
+                });
+    }
+
+    /** Reads the last message of a subject. */
+    public CompletableFuture<Optional<MessageSnapshot>> last(String stream, String subject) {
+        return request(
+                new Exchange<>(
+                        domain.apiPrefix() + "DIRECT.GET." + stream + '.' + subject, "", InternalClient.EMPTY, true) {
+                    @Override
+                    Optional<MessageSnapshot> read(MessageSnapshot response) {
+                        if (response.status() == NOT_FOUND) {
+                            return Optional.empty();
+                        }
+                        requireNoStatus(response);
+                        return Optional.of(response);
+                    }
+                });
+    }
+
+    /** Reads some of the messages after a sequence. */
+    public CompletableFuture<StoredPage> page(String stream, String filter, long after) {
+        byte[] body = GoJson.compact(
+                Map.of("seq", after + 1, "next_by_subj", filter, "batch", PAGE_MESSAGES, "max_bytes", PAGE_BYTES));
+        return request(new Exchange<>(domain.apiPrefix() + "DIRECT.GET." + stream, "", body, true) {
+            private final List<MessageSnapshot> messages = new ArrayList<>();
+            private long last;
+
+            @Override
+            @Nullable
+            StoredPage read(MessageSnapshot response) {
+                // Each response names its predecessor, which exposes both a lost one and those to a repeated request.
+                boolean isNext = Math.max(0, MqttHeaders.number(response.headers(), "Nats-Last-Sequence")) == last;
+                if (response.status() == NOT_FOUND || response.status() == END_OF_BATCH) {
+                    return new StoredPage(
+                            messages, isNext && MqttHeaders.number(response.headers(), "Nats-Num-Pending") <= 0);
+                }
+                requireNoStatus(response);
+                if (isNext) {
+                    messages.add(response);
+                    last = response.storedSequence();
+                }
+                return null;
+            }
+        });
+    }
+
+    /** Publishes to a stream, at once and in the order of the calls. */
+    CompletableFuture<Stored> store(String subject, String headers, byte[] payload, boolean isIdempotent) {
+        return exchanges.begin(
+                new Exchange<>(subject, headers, payload, isIdempotent) {
+                    @Override
+                    @Nullable
+                    Stored read(MessageSnapshot response) {
+                        JsonNode ack = json(response);
+                        // The subject crosses leaf node connections, so the stream of another domain may respond too.
+                        boolean isOurs = ack.has("seq")
+                                && (domain.name() == null
+                                        || domain.name()
+                                                .equals(ack.path("domain").asString("")));
+                        return isOurs
+                                ? new Stored(
+                                        ack.path("seq").asLong(),
+                                        ack.path("duplicate").asBoolean(false))
+                                : null;
+                    }
+                },
+                loop.options().mqtt().jsApiTimeout());
+    }
+
+    /** Sends a request to another server; the result says whether it has responded. */
+    public CompletableFuture<Boolean> ask(String subject, String text, Duration timeout) {
+        return exchanges
+                .begin(
+                        new Exchange<Boolean>(subject, "", text.getBytes(UTF_8), false) {
+                            @Override
+                            Boolean read(MessageSnapshot response) {
+                                return response.status() == 0;
+                            }
+                        },
+                        timeout)
+                .exceptionally(failure -> false);
+    }
+
+    private <T> CompletableFuture<T> request(Exchange<T> exchange) {
+        waiting.add(exchange);
+        sendWaiting();
+        return exchange.result;
+    }
+
+    private void sendWaiting() {
+        while (requests < REQUESTS_MAX && !waiting.isEmpty()) {
+            requests++;
+            Stages.onFailure(
+                            exchanges.begin(
+                                    waiting.remove(), loop.options().mqtt().jsApiTimeout()),
+                            this::failWaiting)
+                    .thenRun(() -> {
+                        requests--;
+                        sendWaiting();
+                    });
+        }
+    }
+
+    /** Without JetStream the queue would grow faster than its requests time out. */
+    private void failWaiting(Throwable failure) {
+        if (StoreException.is(failure, StoreException.Kind.UNAVAILABLE)) {
+            List<Exchange<?>> failed = List.copyOf(waiting);
+            waiting.clear();
+            failed.forEach(exchange -> exchange.result.completeExceptionally(failure));
+        }
+    }
+}
