@@ -18,6 +18,7 @@ import dev.natsbroker.broker.server.auth.AuthService;
 import dev.natsbroker.broker.server.auth.LoginServices;
 import dev.natsbroker.broker.server.clients.ClientPort;
 import dev.natsbroker.broker.server.clients.ClientService;
+import dev.natsbroker.broker.server.clients.MqttPort;
 import dev.natsbroker.broker.server.clients.WebSocketPort;
 import dev.natsbroker.broker.server.cluster.ClusterService;
 import dev.natsbroker.broker.server.jetstream.JetStreamService;
@@ -137,11 +138,8 @@ public final class BrokerRuntime {
         SystemService system = services.add(new SystemService(server, pages, auth.administration(reloadOnRequest)));
         services.add(auth);
         ClientService clients = services.add(new ClientService(state, auth::admission));
-        WebSocketPort webSocket = null;
-        if (options.webSocket().enabled()) {
-            webSocket = services.add(WebSocketPort.open(server, initial.webSocketTls()));
-            state.show(webSocket);
-        }
+        MqttPort mqtt = options.mqtt().enabled() ? openMqtt() : null;
+        WebSocketPort webSocket = options.webSocket().enabled() ? openWebSocket(mqtt) : null;
         state.show(services.add(ClientPort.open(server, initial.tls())));
         if (options.hasOtherServers()) {
             ClusterService others = services.add(new ClusterService(server, auth::admission, logins.worker(), clients));
@@ -155,6 +153,21 @@ public final class BrokerRuntime {
         if (jetStream != null) {
             services.add(jetStream.membership());
         }
+    }
+
+    private MqttPort openMqtt() {
+        MqttPort port = services.add(MqttPort.open(server, initial.mqttTls()));
+        state.show(port);
+        return port;
+    }
+
+    private WebSocketPort openWebSocket(@Nullable MqttPort mqtt) {
+        WebSocketPort port = services.add(WebSocketPort.open(server, initial.webSocketTls()));
+        state.show(port);
+        if (mqtt != null) {
+            mqtt.acceptAt(port.listener());
+        }
+        return port;
     }
 
     /** The read-only view of the broker. */

@@ -14,6 +14,7 @@ import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.server.admin.MonitoringPort;
 import dev.natsbroker.broker.server.clients.ClientPort;
+import dev.natsbroker.broker.server.clients.MqttPort;
 import dev.natsbroker.broker.server.clients.WebSocketPort;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.Service;
@@ -38,6 +39,7 @@ final class BrokerState implements BrokerView, Service {
     private volatile Moment optionsLoadedAt;
     private volatile @Nullable InetSocketAddress clientAddress;
     private volatile @Nullable InetSocketAddress webSocketAddress;
+    private volatile @Nullable InetSocketAddress mqttAddress;
     private volatile @Nullable MonitoringServer monitoring;
     private volatile @Nullable JetStreamView jetStream;
     private volatile @Nullable ServersView servers;
@@ -67,6 +69,10 @@ final class BrokerState implements BrokerView, Service {
 
     void show(ClientPort port) {
         clientAddress = port.listener().address();
+    }
+
+    void show(MqttPort port) {
+        mqttAddress = port.listener().address();
     }
 
     void show(WebSocketPort port) {
@@ -158,6 +164,11 @@ final class BrokerState implements BrokerView, Service {
     @Override
     public @Nullable InetSocketAddress webSocketAddress() {
         return webSocketAddress;
+    }
+
+    @Override
+    public @Nullable InetSocketAddress mqttAddress() {
+        return mqttAddress;
     }
 
     @Override

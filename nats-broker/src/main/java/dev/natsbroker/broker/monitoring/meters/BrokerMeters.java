@@ -35,6 +35,9 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
         bindConnections(registry);
         bindTraffic(registry);
         new ThrottleMeters(registry).bind(view);
+        if (view.options().mqtt().enabled()) {
+            new MqttMeters(view, registry).bind();
+        }
         view.loops().forEach(loop -> bindLoop(registry, loop));
         ServersView servers = view.servers();
         if (servers != null) {

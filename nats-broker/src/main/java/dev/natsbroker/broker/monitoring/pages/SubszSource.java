@@ -3,6 +3,7 @@ package dev.natsbroker.broker.monitoring.pages;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.ShadowSink;
 import dev.natsbroker.broker.connection.ClientConnection;
+import dev.natsbroker.broker.connection.ClientSink;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.monitoring.BadQueryException;
@@ -103,6 +104,6 @@ public final class SubszSource {
 
     /** Streams, consumers, services and imports; not proxies for subscribers on another server or in another account. */
     private static boolean isOfServer(MessageSink sink) {
-        return !(sink instanceof ClientConnection || sink instanceof LinkSink || sink instanceof ShadowSink);
+        return !(sink instanceof ClientSink || sink instanceof LinkSink || sink instanceof ShadowSink);
     }
 }
