@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application that has excluded {@code nats-broker-raft}, and with it Apache Ratis. */
+/** An application that has excluded {@code nats-broker-raft}, and with it Apache Ratis. MQTT is hidden too: it is loaded only for its port. */
 class WithoutRaftModuleTest {
 
     private static final String STANDALONE =
@@ -28,11 +28,11 @@ class WithoutRaftModuleTest {
     @TempDir
     Path folder;
 
-    /** Loads the broker anew, without the module. */
+    /** Loads the broker anew, without those classes. */
     private static final class Excluding extends ClassLoader {
 
-        private static final Pattern EXCLUDED =
-                Pattern.compile("(org\\.apache\\.ratis|.*\\.replication\\.(ratis|log))\\..*");
+        private static final Pattern EXCLUDED = Pattern.compile(
+                "(org\\.apache\\.ratis|.*\\.replication\\.(ratis|log)|.*\\.(broker|codec)\\.mqtt)\\..*");
 
         Excluding() {
             super(WithoutRaftModuleTest.class.getClassLoader());
@@ -103,6 +103,14 @@ class WithoutRaftModuleTest {
     @Test
     void shouldRunJetStreamOnASingleServer() throws ReflectiveOperationException {
         assertThat(application().applyAsLong(STANDALONE.formatted(folder))).isEqualTo(1);
+    }
+
+    @Test
+    void shouldLoadMqttOnlyForItsPort() throws ReflectiveOperationException {
+        ToLongFunction<String> application = application();
+        String withoutMqtt = STANDALONE.formatted(folder) + "websocket { listen: '127.0.0.1:-1', no_tls: true }";
+
+        assertThat(application.applyAsLong(withoutMqtt)).isEqualTo(1);
     }
 
     @Test

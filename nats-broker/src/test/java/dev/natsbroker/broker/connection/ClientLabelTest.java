@@ -2,6 +2,7 @@ package dev.natsbroker.broker.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.protocol.ConnectReader;
 import java.net.InetSocketAddress;
@@ -57,7 +58,7 @@ class ClientLabelTest {
     }
 
     private static ClientLabel label(String address) {
-        return new ClientLabel(new InetSocketAddress(address, 4711), 5, null);
+        return new ClientLabel(new InetSocketAddress(address, 4711), 5, ConnectionType.STANDARD, null);
     }
 
     private static ConnectOptions options(String json) {

@@ -19,7 +19,7 @@ record MqttMeters(BrokerView view, MeterRegistry registry) {
         counter("messages.received", Event.RECEIVED_QOS1, RECEIVED, "qos", "1");
         counter("messages.received", Event.RECEIVED_QOS2, RECEIVED, "qos", "2");
         counter("messages.resent", Event.RESENT, "Unacknowledged messages that were sent again");
-        counter("messages.dropped", Event.DROPPED, "Messages that were discarded instead of being sent to a client");
+        counter("messages.dropped", Event.DROPPED, "Messages that had expired or were too large for their receiver");
         counter("wills", Event.WILL, "Will messages that were published");
         counter(
                 "sessions.takeovers",
@@ -38,7 +38,7 @@ record MqttMeters(BrokerView view, MeterRegistry registry) {
 
     private static double connections(BrokerView view) {
         return (double) view.clients().open().stream()
-                .filter(client -> client.snapshot(false).traffic().type().isMqtt())
+                .filter(client -> client.type().isMqtt())
                 .count();
     }
 }

@@ -1,0 +1,147 @@
+package dev.natsbroker.broker.conformance;
+
+import static dev.natsbroker.broker.mqtt.MqttTestClient.V3;
+import static dev.natsbroker.broker.mqtt.MqttTestClient.V5;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.auth.NKey;
+import dev.natsbroker.broker.mqtt.MqttTestClient;
+import dev.natsbroker.broker.mqtt.TestConnect;
+import dev.natsbroker.broker.runtime.Await;
+import java.io.IOException;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.JsonNode;
+
+/** Each kind of login at the MQTT port. */
+class MqttLoginTest extends MqttPortFixture {
+    private static final int MAXIMUM_CONNECT_TIME = 0xa0;
+    private static final String USERS = """
+            authorization { users: [
+              {user: device, password: p, allowed_connection_types: [MQTT], permissions: {publish: %s}}
+              {user: other, password: p, allowed_connection_types: [STANDARD, MQTT_WS]}
+            ] }
+            """;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                                 | authorization {user: u, pass: p}
+            ''                                 | authorization {token: p}
+            ''                                 | authorization {users: [{user: u, pass: p}]}
+            authorization {user: u, pass: p}   | ''
+            authorization {token: p}           | authorization {token: wrong}
+            authorization {}                   | no_auth_user: u, authorization {users: [{user: u, pass: p}]}
+            """)
+    void shouldAdmitOnlyTheRightSecret(String mqtt, String ofServer) {
+        start(mqtt, ofServer);
+
+        assertThat(logIn("u", "wrong")).isEqualTo(NOT_AUTHORIZED);
+        assertThat(logIn("u", null)).isEqualTo(NOT_AUTHORIZED);
+        assertThat(open(V3).connect(TestConnect.clean("anonymous")).code()).isEqualTo(5);
+        MqttTestClient client = connect("a", "u");
+        server.reload(conf(mqtt, ofServer));
+        assertThat(client.ping()).isEmpty();
+    }
+
+    @Test
+    void shouldApplyItsNoAuthUserAndTheConnectionTypes() {
+        start("no_auth_user: device", USERS.formatted("a"));
+
+        assertThat(logIn(null, null)).isZero();
+        assertThat(logIn("other", "p")).isEqualTo(NOT_AUTHORIZED);
+        keep(server.connect()).expect("-ERR 'Authorization Violation'\r\n");
+    }
+
+    @Test
+    void shouldFollowAReloadOfUsers() {
+        start("", USERS.formatted("a"));
+        MqttTestClient client = connect("a", "device");
+        assertThat(client.publish("b", "x", 1)).isEqualTo(NOT_AUTHORIZED);
+
+        server.reload(conf("", USERS.formatted("b")));
+        assertThat(client.publish("b", "x", 1)).isZero();
+        assertThat(client.publish("a", "x", 1)).isEqualTo(NOT_AUTHORIZED);
+
+        server.reload(conf("", USERS.formatted("b").replace("device", "renamed")));
+        expectDisconnect(client, NOT_AUTHORIZED);
+    }
+
+    @Test
+    void shouldCloseASilentClientAfterItsOwnTimeout() {
+        start("authorization { token: p, timeout: 1 }", "authorization { timeout: 100 }");
+        MqttTestClient silent = open(V3);
+        Await.until(
+                "the connection", () -> !server.broker().view().clients().open().isEmpty());
+
+        server.advance(Duration.ofSeconds(2));
+
+        assertThat(silent.awaitClose()).isEmpty();
+    }
+
+    @Test
+    void shouldTakeABearerJwtAsPasswordUntilItExpires() {
+        NKey account = Tokens.key(NKey.Type.ACCOUNT);
+        start("", operator(account));
+        String expiry = "'exp':" + EmbeddedServer.START.plusSeconds(10).getEpochSecond();
+        String bearer = Tokens.user(account, OperatedServer.USER, expiry, "'bearer_token':true");
+        MqttTestClient client = open(V5);
+
+        assertThat(logIn("any", Tokens.user(account, OperatedServer.USER, "", "")))
+                .isEqualTo(NOT_AUTHORIZED);
+        assertThat(logIn("any", "no.jwt.here")).isEqualTo(NOT_AUTHORIZED);
+        assertThat(client.connect(TestConnect.clean("a").login("any", bearer)).code())
+                .isZero();
+        server.advance(Duration.ofSeconds(12));
+        expectDisconnect(client, MAXIMUM_CONNECT_TIME);
+    }
+
+    @Test
+    void shouldUseTheSentinelForAPasswordThatIsNoJwt() {
+        NKey account = Tokens.key(NKey.Type.ACCOUNT);
+        start(
+                "",
+                operator(account),
+                "default_sentinel: " + Tokens.user(account, OperatedServer.USER, "", "'bearer_token':true"));
+
+        assertThat(logIn("any", "no.jwt.here")).isZero();
+    }
+
+    private static String operator(NKey account) {
+        NKey operator = OperatedServer.OPERATOR;
+        NKey system = OperatedServer.SYSTEM;
+        return String.join(
+                "\n",
+                "operator: " + Tokens.operator(operator, ""),
+                "system_account: " + system.publicKey(),
+                "resolver: MEMORY",
+                "resolver_preload {",
+                system.publicKey() + ": " + Tokens.account(operator, system, "", ""),
+                account.publicKey() + ": "
+                        + Tokens.account(
+                                operator, account, "", OperatedServer.limits("'mem_storage':-1,'disk_storage':-1")),
+                "}");
+    }
+
+    @Test
+    void shouldAskTheAuthCallout() throws IOException {
+        start("", """
+                accounts { AUTH { users: [{user: auth, password: auth}] }, APP { jetstream: enabled } }
+                authorization { timeout: 20, auth_callout { issuer: %s, account: AUTH, auth_users: [auth] } }
+                """.formatted(CalloutService.ISSUER.publicKey()));
+        CalloutService service =
+                keep(new CalloutService(server, false, request -> new CalloutService.Grant("'aud':'APP'", "")));
+        String jwt = Tokens.user(CalloutService.ISSUER, OperatedServer.USER, "", "");
+
+        connect("sensor", "alice");
+        service.decide(request -> null);
+        assertThat(logIn("bob", jwt)).isEqualTo(NOT_AUTHORIZED);
+
+        JsonNode first = service.requests().get(0);
+        assertThat(first.path("client_info").toString()).contains("\"type\":\"mqtt\",\"mqtt_id\":\"sensor\"");
+        assertThat(first.path("connect_opts").toString())
+                .startsWith("{\"auth_token\":\"p\",\"user\":\"alice\",\"pass\":\"p\"");
+        assertThat(service.requests().get(1).at("/connect_opts/jwt").asString()).isEqualTo(jwt);
+    }
+}
