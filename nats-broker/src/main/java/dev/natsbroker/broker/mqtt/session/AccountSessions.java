@@ -1,26 +1,21 @@
 package dev.natsbroker.broker.mqtt.session;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.connection.MqttCounters;
-import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
+import dev.natsbroker.broker.mqtt.store.InternalClient;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreDomain;
 import dev.natsbroker.broker.mqtt.store.StoreException;
-import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.subject.Subjects;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions of one account that this server has, by the hash of their client id. Thread-safe. */
@@ -45,20 +40,17 @@ public final class AccountSessions {
     public AccountSessions(Account account, SessionOwner self, MqttLoop loop) {
         this.account = account;
         this.domain = StoreDomain.of(loop.options(), account.name());
-        this.peers = new SessionPeers(self, domain, loop.options().hasOtherServers());
+        this.peers = new SessionPeers(account, self, domain, loop.options().hasOtherServers());
         this.sweeperLoop = loop;
         this.sweeper = new SessionSweeper(this, storesOn(loop));
         peers.serve(storesOn(loop), this);
+        storesOn(loop).onStreamDeleted(sweeper::forget);
     }
 
     /** Whether the account has a stream of sessions that this server can reach. */
     public static boolean areStored(Account account, BrokerOptions options) {
-        String prefix = StoreDomain.of(options, account.name()).sessionPrefix();
-        byte[] subject = (prefix + '_').getBytes(UTF_8);
-        byte[] ofStream = (prefix + '>').getBytes(UTF_8);
-        Matches<Subscription> matches = account.interest().match(subject, 0, subject.length);
-        return IntStream.range(0, matches.plainCount())
-                .anyMatch(i -> Arrays.equals(matches.plain(i).subject(), ofStream));
+        return InternalClient.hasSubscriberBelow(
+                account, StoreDomain.of(options, account.name()).sessionPrefix());
     }
 
     /** The account's streams. Called on {@code loop}. */

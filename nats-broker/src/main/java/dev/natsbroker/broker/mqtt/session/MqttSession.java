@@ -2,6 +2,7 @@ package dev.natsbroker.broker.mqtt.session;
 
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.store.Stages;
+import dev.natsbroker.broker.mqtt.store.StoreException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -68,7 +69,7 @@ public final class MqttSession {
     }
 
     /**
-     * Adds or replaces subscriptions.
+     * Adds or replaces subscriptions. If the account allows no further consumer, it changes none, and fails with {@link StoreException.Kind#QUOTA}.
      *
      * @param withRetained those of them that get the retained messages
      * @param listen subscribes to the messages that are not stored
@@ -79,24 +80,41 @@ public final class MqttSession {
             Collection<MqttSubscription> withRetained,
             Runnable listen,
             Runnable acknowledge) {
+        CompletableFuture<Void> undone = new CompletableFuture<>();
         return change(() -> {
-            retained.pause();
-            retained.cancel(withRetained.stream().map(MqttSubscription::filter).collect(Collectors.toSet()));
-            // A message is retained before it is routed, so it is either found here or reaches the subscription.
-            return subscriptions
-                    .add(granted)
-                    .thenRun(listen)
-                    .thenCompose(added -> withRetained.isEmpty()
-                            ? CompletableFuture.completedFuture(0L)
-                            : lease.stores.retained.lastSequence())
-                    .thenAccept(end -> {
-                        if (end > 0) {
-                            withRetained.forEach(each -> retained.add(each, end));
+                    Supplier<CompletableFuture<Void>> undo = subscriptions.undoOf(granted);
+                    return add(granted, withRetained, listen, acknowledge).exceptionallyCompose(failure -> {
+                        if (!StoreException.is(failure, StoreException.Kind.QUOTA)) {
+                            return CompletableFuture.failedFuture(failure);
                         }
-                        acknowledge.run();
-                        retained.proceed();
+                        undone.completeExceptionally(failure);
+                        return Stages.onFailure(undo.get().thenRun(retained::proceed), client::failed);
                     });
-        });
+                })
+                .thenCompose(changed -> undone.isDone() ? undone : Stages.done());
+    }
+
+    private CompletableFuture<Void> add(
+            Collection<MqttSubscription> granted,
+            Collection<MqttSubscription> withRetained,
+            Runnable listen,
+            Runnable acknowledge) {
+        retained.pause();
+        retained.cancel(withRetained.stream().map(MqttSubscription::filter).collect(Collectors.toSet()));
+        // A message is retained before it is routed, so it is either found here or reaches the subscription.
+        return subscriptions
+                .add(granted)
+                .thenRun(listen)
+                .thenCompose(added -> withRetained.isEmpty()
+                        ? CompletableFuture.completedFuture(0L)
+                        : lease.stores.retained.lastSequence())
+                .thenAccept(end -> {
+                    if (end > 0) {
+                        withRetained.forEach(each -> retained.add(each, end));
+                    }
+                    acknowledge.run();
+                    retained.proceed();
+                });
     }
 
     /** Removes subscriptions; their messages in flight are still completed. */

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.ConsumedMessage;
 import dev.natsbroker.broker.mqtt.store.MessageStore;
 import dev.natsbroker.broker.mqtt.store.Stages;
+import dev.natsbroker.broker.mqtt.store.StoreException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -44,24 +45,37 @@ final class SessionConsumer {
         if (consumer == null) {
             return Stages.done();
         }
+        return recoverSent()
+                .thenCompose(recovered -> configure(true))
+                .exceptionallyCompose(StoreException.on(StoreException.Kind.NOT_FOUND, () -> recreate(consumer)));
+    }
+
+    /** Neither the record nor the consumer stores a delivery before it is made, so after a crash any stored message may have been sent. */
+    private CompletableFuture<Void> recoverSent() {
+        if (!state.wasAbandoned) {
+            return Stages.done();
+        }
+        return stores.messages.end().thenAccept(end -> {
+            state.progress.sent = Math.max(state.progress.sent, end.sequence());
+            state.wasAbandoned = false;
+        });
+    }
+
+    private CompletableFuture<Void> recreate(SessionState.ConsumerName lost) {
         return stores.messages
                 .end()
-                .thenCompose(
-                        end -> end.created().equals(consumer.streamCreated()) ? Stages.done() : restart(consumer, end))
-                .thenCompose(checked -> configure());
+                .thenCompose(end -> end.created().equals(lost.streamCreated()) ? Stages.done() : restart(end))
+                .thenCompose(checked -> configure(false));
     }
 
     /** The stream was deleted, and the sequences of the record mean nothing in the new one. */
-    private CompletableFuture<Void> restart(SessionState.ConsumerName old, MessageStore.StreamEnd end) {
-        return stores.messages.deleteConsumer(old.name()).thenCompose(deleted -> {
-            state.consumer = null;
-            state.ended.clear();
-            state.subscriptions.replaceAll(
-                    (filter, each) -> new SessionSubscription(each.granted(), end.sequence(), 0));
-            reserve(end);
-            matcher = new SubscriptionMatcher(state);
-            return lease.save();
-        });
+    private CompletableFuture<Void> restart(MessageStore.StreamEnd end) {
+        state.consumer = null;
+        state.ended.clear();
+        state.subscriptions.replaceAll((filter, each) -> new SessionSubscription(each.granted(), end.sequence(), 0));
+        reserve(end);
+        matcher = new SubscriptionMatcher(state);
+        return lease.save();
     }
 
     /** Names a consumer if there is none. It is created after the record is stored, so that it is never without one. */
@@ -71,6 +85,7 @@ final class SessionConsumer {
                     lease.key + '_' + stores.loop.uniqueId(), end.sequence() + 1, end.created());
             state.progress.floor = 0;
             state.progress.sent = 0;
+            state.wasAbandoned = false;
             state.progress.acknowledged.clear();
             accepted = 0;
         }
@@ -89,7 +104,12 @@ final class SessionConsumer {
         return !before.equals(matcher.subjects());
     }
 
+    /** Fails if the consumer was deleted while it was read: only {@link #resume} checks that the stream is still the same. */
     CompletableFuture<Void> configure() {
+        return configure(reader != null);
+    }
+
+    private CompletableFuture<Void> configure(boolean mustExist) {
         SessionState.ConsumerName consumer = state.consumer;
         if (consumer == null) {
             return Stages.done();
@@ -99,9 +119,10 @@ final class SessionConsumer {
             stopReading();
             return stores.messages.deleteConsumer(consumer.name()).thenRun(() -> state.consumer = null);
         }
-        return stores.messages
-                .putSessionConsumer(consumer.name(), subjects, consumer.start())
-                .thenAccept(info -> read(consumer.name(), info));
+        CompletableFuture<JsonNode> configured = mustExist
+                ? stores.messages.updateSessionConsumer(consumer.name(), subjects, consumer.start())
+                : stores.messages.putSessionConsumer(consumer.name(), subjects, consumer.start());
+        return configured.thenAccept(info -> read(consumer.name(), info));
     }
 
     private void read(String name, JsonNode info) {
@@ -109,10 +130,7 @@ final class SessionConsumer {
             return;
         }
         boolean hasPending = info.path("num_ack_pending").asLong() > 0;
-        if (lease.wasAbandoned && hasPending) {
-            state.progress.sent = Math.max(
-                    state.progress.sent, info.at("/delivered/stream_seq").asLong());
-        }
+
         reader = new ConsumerReader(stores, name, this::accept, client);
         reader.start(
                 hasPending || info.path("push_bound").asBoolean(false)

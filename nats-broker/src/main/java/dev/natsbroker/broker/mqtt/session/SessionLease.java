@@ -25,9 +25,6 @@ final class SessionLease {
 
     SessionState state;
 
-    /** Whether its last server has not released it, so that the record may lack what was sent. */
-    boolean wasAbandoned;
-
     /** The connection, until it closes. Any thread. */
     volatile @Nullable SessionClient client;
 
@@ -71,8 +68,9 @@ final class SessionLease {
 
     /** Names this server as the owner in the next write. The delays of an abandoned session begin now. */
     void claim() {
-        wasAbandoned = state.owner != null;
-        if (wasAbandoned) {
+        if (state.owner != null) {
+            state.wasAbandoned = true;
+            state.replays.forEach(replay -> replay.progress().sent = replay.end());
             state.disconnectedMillis = stores.loop.nowMillis();
         }
         state.owner = sessions.peers().self();

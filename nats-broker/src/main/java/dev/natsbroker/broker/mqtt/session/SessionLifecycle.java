@@ -52,7 +52,8 @@ final class SessionLifecycle {
     private CompletableFuture<Boolean> claim(SessionRequest request, boolean exists) {
         lease.claim();
         boolean continues = exists && !request.cleanStart() && !hasExpired();
-        return settle(!continues)
+        return LegacySessions.convert(lease)
+                .thenCompose(converted -> settle(!continues))
                 .thenCompose(settled -> {
                     lease.state.owner = lease.sessions.peers().self();
                     lease.state.expirySeconds = request.expirySeconds();
@@ -64,10 +65,26 @@ final class SessionLifecycle {
 
     /** Does what is due for an absent client, and releases the record. */
     CompletableFuture<Void> leave() {
-        return settle(hasExpired()).thenCompose(settled -> {
-            lease.state.owner = null;
-            return lease.save();
-        });
+        return LegacySessions.convert(lease)
+                .thenCompose(converted -> settle(hasExpired()))
+                .thenCompose(settled -> {
+                    lease.state.owner = null;
+                    return lease.save();
+                })
+                .exceptionallyCompose(failure -> deleteOrphanedConsumer(failure)
+                        .thenCompose(deleted -> CompletableFuture.failedFuture(failure)));
+    }
+
+    /** If an operator has removed the record, nothing else names the consumer, which would collect messages for ever. */
+    private CompletableFuture<Void> deleteOrphanedConsumer(Throwable failure) {
+        SessionState.ConsumerName consumer = lease.state.consumer;
+        if (consumer == null || !StoreException.is(failure, StoreException.Kind.CONFLICT)) {
+            return Stages.done();
+        }
+        return stores.records
+                .read(lease.key)
+                .thenCompose(current ->
+                        current.revision() == 0 ? stores.messages.deleteConsumer(consumer.name()) : Stages.done());
     }
 
     private boolean hasExpired() {

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,9 @@ final class SessionOutbox {
 
     /** QoS 2 packet ids whose last step is not stored yet. After a crash they would be in their earlier state. */
     private final Set<Integer> unsaved = new HashSet<>(2);
+
+    /** Keeps PUBRELs in the order of their PUBRECs: the dependents of one shared write run in no defined order. */
+    private CompletableFuture<Void> lastSaved = Stages.done();
 
     private Timers.@Nullable Timer resendTimer;
     private long releasedNanos;
@@ -189,15 +193,15 @@ final class SessionOutbox {
 
     private void afterSave(int packetId, Runnable step) {
         unsaved.add(packetId);
-        Stages.onFailure(
-                lease.saveIfKept().thenRun(() -> {
-                    unsaved.remove(packetId);
-                    if (!isClosed) {
-                        step.run();
-                        sendWaiting();
-                    }
-                }),
-                client::failed);
+        CompletableFuture<Void> saved = lease.saveIfKept();
+        lastSaved = lastSaved.thenCompose(previous -> saved).thenRun(() -> {
+            unsaved.remove(packetId);
+            if (!isClosed) {
+                step.run();
+                sendWaiting();
+            }
+        });
+        Stages.onFailure(lastSaved, client::failed);
     }
 
     private void settle(OutboxEntry entry) {

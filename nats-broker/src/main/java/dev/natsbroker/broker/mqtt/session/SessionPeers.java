@@ -1,10 +1,15 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
+import dev.natsbroker.broker.mqtt.store.InternalClient;
 import dev.natsbroker.broker.mqtt.store.StoreDomain;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** The messages about sessions between the servers that share an account's streams. Thread-safe. */
 final class SessionPeers {
@@ -14,11 +19,17 @@ final class SessionPeers {
 
     private static final Duration PING_TIMEOUT = Duration.ofSeconds(2);
 
+    /** The name of every owner that is a nats-server; none of ours has a blank in its name. */
+    private static final String NATS_SERVER = "a nats-server";
+
+    private final Account account;
     private final SessionOwner self;
     private final boolean hasOthers;
     private final String prefix;
+    private final Set<SessionOwner> seenNatsServers = ConcurrentHashMap.newKeySet();
 
-    SessionPeers(SessionOwner self, StoreDomain domain, boolean hasOthers) {
+    SessionPeers(Account account, SessionOwner self, StoreDomain domain, boolean hasOthers) {
+        this.account = account;
         this.self = self;
         this.hasOthers = hasOthers;
         this.prefix = "$MQTT.server." + ShortHash.of(domain.sessionPrefix()) + '.';
@@ -63,6 +74,23 @@ final class SessionPeers {
     }
 
     CompletableFuture<Boolean> ping(AccountStores stores, SessionOwner owner) {
-        return stores.jetStream.ask(prefix + owner.id(), "", PING_TIMEOUT);
+        return owner.name().equals(NATS_SERVER)
+                ? CompletableFuture.completedFuture(wasSeen(owner))
+                : stores.jetStream.ask(prefix + owner.id(), "", PING_TIMEOUT);
+    }
+
+    /** A record of nats-server does not say whether its client is connected, so it counts as owned by its writer. */
+    static @Nullable SessionOwner ownerOf(SessionState state) {
+        return state.owner == null && state.legacy != null
+                ? new SessionOwner(NATS_SERVER, state.legacy.origin())
+                : state.owner;
+    }
+
+    /** A nats-server that shares the streams would not notice that its sessions were removed, so it keeps them even while it is out of reach. */
+    private boolean wasSeen(SessionOwner natsServer) {
+        if (InternalClient.hasSubscriberBelow(account, "$MQTT.JSA." + natsServer.id() + '.')) {
+            seenNatsServers.add(natsServer);
+        }
+        return seenNatsServers.contains(natsServer);
     }
 }

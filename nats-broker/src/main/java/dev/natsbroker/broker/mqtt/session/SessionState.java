@@ -38,6 +38,14 @@ final class SessionState {
     @Nullable
     SessionOwner owner;
 
+    /** Whether a server has failed to release it since its consumer was last read, so that {@link #progress} may lack what was sent. */
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    boolean wasAbandoned;
+
+    /** The record of nats-server, until its conversion is complete. */
+    @Nullable
+    LegacyRecord legacy;
+
     long expirySeconds;
     long disconnectedMillis;
 
@@ -74,7 +82,10 @@ final class SessionState {
 
     static SessionState parse(String json) {
         SessionState state = JSON.readValue(json, SessionState.class);
-        if (state.format > FORMAT) {
+        if (state.format == 0) {
+            state.legacy = LegacyRecord.of(JSON.readTree(json));
+            state.expirySeconds = state.legacy.clean() ? 0 : SessionRequest.NEVER_EXPIRES;
+        } else if (state.format > FORMAT) {
             throw new IllegalStateException("the session has format " + state.format + ", but this server reads up to "
                     + FORMAT + ": upgrade it");
         }
@@ -88,6 +99,7 @@ final class SessionState {
             stored = of(id);
             stored.owner = owner;
             stored.will = will;
+            stored.legacy = legacy;
             stored.groups = groups;
             stored.consumer = consumer;
         }
@@ -103,7 +115,7 @@ final class SessionState {
     }
 
     boolean needsCleanup() {
-        return will != null || consumer != null || !groups.isEmpty();
+        return will != null || consumer != null || !groups.isEmpty() || legacy != null;
     }
 
     long expiresMillis() {

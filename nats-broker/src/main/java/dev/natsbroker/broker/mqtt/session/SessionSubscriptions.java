@@ -1,12 +1,15 @@
 package dev.natsbroker.broker.mqtt.session;
 
 import dev.natsbroker.broker.mqtt.store.Stages;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Changes the subscriptions of a session: first its record, then the consumers, which a reconnect can derive from it. One change at a time. */
@@ -53,6 +56,19 @@ final class SessionSubscriptions {
                         state.groups.add(each.filter());
                     }
                 })));
+    }
+
+    /** Returns the step that undoes a later {@link #add} of these subscriptions. */
+    Supplier<CompletableFuture<Void>> undoOf(Collection<MqttSubscription> granted) {
+        List<String> filters =
+                granted.stream().map(MqttSubscription::filter).collect(Collectors.toCollection(ArrayList::new));
+        List<MqttSubscription> before =
+                filters.stream().map(this::find).filter(Objects::nonNull).toList();
+        return () -> {
+            // Those that had a consumer are only replaced, and so keep their messages.
+            before.stream().filter(each -> each.qos() > 0).forEach(each -> filters.remove(each.filter()));
+            return remove(filters).thenCompose(removed -> add(before));
+        };
     }
 
     CompletableFuture<Void> remove(Collection<String> filters) {

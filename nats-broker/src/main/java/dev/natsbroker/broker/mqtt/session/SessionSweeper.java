@@ -120,8 +120,10 @@ final class SessionSweeper {
         if (lease != null && !isOurs) {
             lease.writtenElsewhere(revision);
         }
-        if (state != null && state.format == SessionState.FORMAT && state.dueMillis() != Long.MAX_VALUE) {
-            watched.put(stored.key(), new Watched(state.id, revision, isOurs ? self : state.owner, state.dueMillis()));
+        if (state != null && state.dueMillis() != Long.MAX_VALUE) {
+            watched.put(
+                    stored.key(),
+                    new Watched(state.id, revision, isOurs ? self : SessionPeers.ownerOf(state), state.dueMillis()));
         }
     }
 

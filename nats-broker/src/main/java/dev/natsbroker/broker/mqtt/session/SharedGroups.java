@@ -18,6 +18,10 @@ final class SharedGroups {
 
     /** Adds the session, and returns the name of the group's consumer. */
     static CompletableFuture<String> join(AccountStores stores, String filter, String session) {
+        return stores.records.inTurn(keyOf(filter), () -> add(stores, filter, session));
+    }
+
+    private static CompletableFuture<String> add(AccountStores stores, String filter, String session) {
         return stores.records
                 .read(keyOf(filter))
                 .thenCompose(stored -> {
@@ -35,11 +39,15 @@ final class SharedGroups {
                             : CompletableFuture.completedFuture(group.consumer);
                 })
                 .exceptionallyCompose(
-                        StoreException.on(StoreException.Kind.CONFLICT, () -> join(stores, filter, session)));
+                        StoreException.on(StoreException.Kind.CONFLICT, () -> add(stores, filter, session)));
     }
 
     /** Removes the session, and with the last one the group. */
     static CompletableFuture<Void> leave(AccountStores stores, String filter, String session) {
+        return stores.records.inTurn(keyOf(filter), () -> remove(stores, filter, session));
+    }
+
+    private static CompletableFuture<Void> remove(AccountStores stores, String filter, String session) {
         return stores.records
                 .read(keyOf(filter))
                 .thenCompose(stored -> {
@@ -54,7 +62,7 @@ final class SharedGroups {
                                     : Stages.done());
                 })
                 .exceptionallyCompose(
-                        StoreException.on(StoreException.Kind.CONFLICT, () -> leave(stores, filter, session)));
+                        StoreException.on(StoreException.Kind.CONFLICT, () -> remove(stores, filter, session)));
     }
 
     private static CompletableFuture<Void> delete(AccountStores stores, String key, long revision, Members group) {

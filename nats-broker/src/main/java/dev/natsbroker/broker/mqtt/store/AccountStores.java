@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.mqtt.store;
 
 import dev.natsbroker.broker.account.Account;
+import java.util.List;
 
 /** The MQTT state of one account, as one event loop reaches it. Owned by that loop. */
 public final class AccountStores {
@@ -22,6 +23,14 @@ public final class AccountStores {
         this.records = new RecordStore(loop, jetStream, domain);
         this.messages = new MessageStore(loop, client, jetStream);
         this.retained = new RetainedStore(loop, jetStream);
+        onStreamDeleted(streams::invalidate);
+    }
+
+    /** Runs {@code task} on the loop whenever JetStream announces that one of the streams was deleted. */
+    public void onStreamDeleted(Runnable task) {
+        for (String stream : List.of(MqttStreams.SESSIONS, MqttStreams.MESSAGES, MqttStreams.RETAINED)) {
+            client.subscribe("$JS.EVENT.ADVISORY.STREAM.DELETED." + stream, null, advisory -> task.run());
+        }
     }
 
     /** Creates the streams again if they were deleted. */

@@ -14,7 +14,10 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.mqtt.message.MqttHeaders;
 import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.Router;
+import dev.natsbroker.broker.subject.Matches;
+import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes and subscribes in one account, without permissions. Owned by an event loop. */
@@ -78,6 +81,15 @@ public final class InternalClient {
                 SID);
         account.interest().add(subscription);
         return subscription;
+    }
+
+    /** Whether anyone, on any server, has subscribed to exactly {@code prefix} and the full wildcard. */
+    public static boolean hasSubscriberBelow(Account account, String prefix) {
+        byte[] subject = (prefix + '_').getBytes(UTF_8);
+        byte[] wanted = (prefix + '>').getBytes(UTF_8);
+        Matches<Subscription> matches = account.interest().match(subject, 0, subject.length);
+        return IntStream.range(0, matches.plainCount())
+                .anyMatch(i -> Arrays.equals(matches.plain(i).subject(), wanted));
     }
 
     /** Ends a subscription, if there is one. */

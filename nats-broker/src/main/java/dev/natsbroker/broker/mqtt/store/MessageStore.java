@@ -24,6 +24,8 @@ public final class MessageStore {
     /** The interval of a consumer's idle heartbeats, which expose lost deliveries and a deleted consumer. */
     public static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
+    private static final String CREATE_OR_UPDATE = "";
+
     /**
      * The end of the stream.
      *
@@ -94,18 +96,28 @@ public final class MessageStore {
 
     /** Creates or updates the consumer of a session, and returns its info. */
     public CompletableFuture<JsonNode> putSessionConsumer(String name, Collection<String> subjects, long start) {
-        return put(
-                name,
-                consumer(name, subjects)
-                        .put("deliver_policy", "by_start_sequence")
-                        .put("opt_start_seq", start)
-                        .put("flow_control", true)
-                        .put("idle_heartbeat", HEARTBEAT.toNanos()));
+        return put(name, sessionConsumer(name, subjects, start), CREATE_OR_UPDATE);
+    }
+
+    /** Like {@link #putSessionConsumer}, but fails if the consumer does not exist. */
+    public CompletableFuture<JsonNode> updateSessionConsumer(String name, Collection<String> subjects, long start) {
+        return put(name, sessionConsumer(name, subjects, start), "update");
+    }
+
+    private ObjectNode sessionConsumer(String name, Collection<String> subjects, long start) {
+        return consumer(name, subjects)
+                .put("deliver_policy", "by_start_sequence")
+                .put("opt_start_seq", start)
+                .put("flow_control", true)
+                .put("idle_heartbeat", HEARTBEAT.toNanos());
     }
 
     /** Creates or updates the consumer of a shared subscription, whose queue group has its name. */
     public CompletableFuture<JsonNode> putGroupConsumer(String name, Collection<String> subjects) {
-        return put(name, consumer(name, subjects).put("deliver_policy", "new").put("deliver_group", name));
+        return put(
+                name,
+                consumer(name, subjects).put("deliver_policy", "new").put("deliver_group", name),
+                CREATE_OR_UPDATE);
     }
 
     private ObjectNode consumer(String name, Collection<String> subjects) {
@@ -137,9 +149,9 @@ public final class MessageStore {
     }
 
     /** The storage of a consumer cannot change, so one from before a reload keeps its own. */
-    private CompletableFuture<JsonNode> put(String name, ObjectNode config) {
-        Supplier<CompletableFuture<JsonNode>> create =
-                () -> call("CREATE", name, Map.of("stream_name", MqttStreams.MESSAGES, "config", config));
+    private CompletableFuture<JsonNode> put(String name, ObjectNode config, String action) {
+        Supplier<CompletableFuture<JsonNode>> create = () ->
+                call("CREATE", name, Map.of("stream_name", MqttStreams.MESSAGES, "config", config, "action", action));
         return create.get()
                 .exceptionallyCompose(StoreException.on(
                         StoreException.Kind.REJECTED,

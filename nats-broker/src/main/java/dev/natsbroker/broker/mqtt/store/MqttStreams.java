@@ -49,6 +49,11 @@ public final class MqttStreams {
         }
     }
 
+    /** A stream was deleted. It is created when it is needed, so that an operator can restore a backup first. */
+    void invalidate() {
+        check = null;
+    }
+
     /** The stream of sessions is last, because other servers take it as the sign that the account uses MQTT. */
     private List<ObjectNode> configurations() {
         return List.of(
@@ -105,6 +110,14 @@ public final class MqttStreams {
 
     private CompletableFuture<Void> upgrade(ObjectNode existing, ObjectNode wanted) {
         ObjectNode upgraded = withFeatures(existing.deepCopy());
+        if (existing.path("name").asString().equals(RETAINED)
+                && existing.path("max_msgs_per_subject").asLong() <= 0) {
+            // The limit comes last: it would remove the messages that still share a subject, and it marks the move as
+            // complete.
+            return write("UPDATE", upgraded.set("subjects", wanted.path("subjects")))
+                    .thenCompose(updated -> new LegacyRetained(store).move())
+                    .thenCompose(moved -> write("UPDATE", upgraded.put("max_msgs_per_subject", 1)));
+        }
         if (upgraded.equals(existing)) {
             return Stages.done();
         }

@@ -3,8 +3,11 @@ package dev.natsbroker.broker.mqtt.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.mqtt.message.MqttHeaders;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The records in the stream of sessions: one for each key, written by compare-and-set. Owned by an event loop. */
 public final class RecordStore {
@@ -26,6 +29,7 @@ public final class RecordStore {
     private final MqttLoop loop;
     private final StoreClient store;
     private final String prefix;
+    private final Map<String, CompletableFuture<Void>> lastChanges = new HashMap<>();
 
     RecordStore(MqttLoop loop, StoreClient store, StoreDomain domain) {
         this.loop = loop;
@@ -78,6 +82,17 @@ public final class RecordStore {
                 ? written
                 : written.exceptionallyCompose(
                         StoreException.on(StoreException.Kind.CONFLICT, () -> write(key, 0, json)));
+    }
+
+    /** Runs this loop's changes of a shared record one after the other; at the same time, all but one would conflict and begin again. */
+    public <T> CompletableFuture<T> inTurn(String key, Supplier<CompletableFuture<T>> change) {
+        CompletableFuture<T> result =
+                lastChanges.getOrDefault(key, Stages.done()).thenCompose(previous -> change.get());
+        // A failure is passed on to those that wait, which would otherwise time out one by one.
+        CompletableFuture<Void> turn = result.thenAccept(changed -> {});
+        lastChanges.put(key, turn);
+        return turn.whenComplete((changed, failure) -> lastChanges.remove(key, turn))
+                .thenCompose(changed -> result);
     }
 
     /** A write that was sent twice conflicts with itself. */

@@ -54,7 +54,15 @@ public final class StoreClient {
                         true) {
                     @Override
                     JsonNode read(MessageSnapshot response) {
-                        return json(response);
+                        JsonNode json = json(response);
+                        // Without a leader, a replica responds with the state that it has, which may be old.
+                        if (endpoint.startsWith("STREAM.INFO.")
+                                && json.at("/cluster/replicas").size() > 0
+                                && json.at("/cluster/leader").asString("").isEmpty()) {
+                            throw new StoreException(
+                                    StoreException.Kind.UNAVAILABLE, subject + ": the stream has no leader");
+                        }
+                        return json;
                     }
                 });
     }

@@ -16,7 +16,7 @@ public final class StoreException extends RuntimeException {
     public enum Kind {
         /** The request may or may not have had its effect; a later one can succeed. */
         UNAVAILABLE,
-        /** The stream or consumer does not exist. */
+        /** The stream, consumer or message does not exist. */
         NOT_FOUND,
         /** Someone else has written first. */
         CONFLICT,
@@ -48,7 +48,7 @@ public final class StoreException extends RuntimeException {
     private static Kind kindOf(JetStreamError error) {
         return switch (error) {
             case CLUSTER_NOT_AVAILABLE, STREAM_DUPLICATE_MESSAGE_CONFLICT -> Kind.UNAVAILABLE;
-            case STREAM_NOT_FOUND, CONSUMER_NOT_FOUND -> Kind.NOT_FOUND;
+            case STREAM_NOT_FOUND, CONSUMER_NOT_FOUND, CONSUMER_DOES_NOT_EXIST, NO_MESSAGE_FOUND -> Kind.NOT_FOUND;
             case STREAM_WRONG_LAST_SEQUENCE, STREAM_WRONG_LAST_SEQUENCE_CONSTANT, STREAM_NAME_EXIST -> Kind.CONFLICT;
             case ACCOUNT_RESOURCES_EXCEEDED,
                     INSUFFICIENT_RESOURCES,
