@@ -175,6 +175,10 @@ public final class ReferenceServer implements TestServer {
         return ask("/varz").path("slow_consumers").asLong();
     }
 
+    public int mqttPort() {
+        return ask("/varz").path("mqtt").path("port").asInt();
+    }
+
     /** Whether {@code account} has a route of its own now. */
     boolean hasRouteOf(String account) {
         return ask("/routez").path("routes").findValuesAsString("account").contains(account);

@@ -1,0 +1,114 @@
+package dev.natsbroker.broker.mqtt.durability;
+
+import static dev.natsbroker.broker.mqtt.TestPublish.message;
+import static dev.natsbroker.broker.mqtt.durability.PacketFlows.take;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.conformance.ReferenceServer;
+import dev.natsbroker.broker.mqtt.MqttTestClient;
+import dev.natsbroker.broker.mqtt.TestPacket;
+import dev.natsbroker.broker.runtime.Await;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Devices on leaf nodes, whose state is in the hub's JetStream or in their own. */
+class MqttLeafNodeTest {
+
+    private static final String LEAF_PORT = "leafnodes { listen: '127.0.0.1:-1' }";
+
+    private final Deque<RestartableServer> servers = new ArrayDeque<>();
+
+    @TempDir
+    Path folder;
+
+    @AfterEach
+    void stop() {
+        servers.forEach(RestartableServer::close);
+    }
+
+    @Test
+    void shouldKeepSessionsInTheDomainOfTheHub() {
+        RestartableServer hub = hub();
+
+        assertSessionMovesBetweenLeafNodes(hub.broker().leafNodeUri().getPort());
+
+        hub.resumeSession("device");
+    }
+
+    @Test
+    @Tag("full")
+    @EnabledIfSystemProperty(named = "test.nats-server", matches = ".+")
+    void shouldKeepSessionsInANatsServer() {
+        try (ReferenceServer hub =
+                ReferenceServer.start("jetstream { domain: hub, store_dir: '" + folder + "' }\n" + LEAF_PORT)) {
+            assertSessionMovesBetweenLeafNodes(hub.leafNodePort());
+            stop();
+        }
+    }
+
+    private void assertSessionMovesBetweenLeafNodes(int hubPort) {
+        RestartableServer one = leaf("one", hubPort, "enabled: false", "js_domain: hub");
+        RestartableServer other = leaf("other", hubPort, "domain: other", "js_domain: hub");
+        one.publish(message("state", "retained").qos(1).retain());
+        MqttTestClient first = one.subscriber("device", "a/#", 2);
+        other.publish("a/b", 2, "1");
+        TestPacket unacknowledged = first.receive();
+
+        MqttTestClient second = other.resumeSession("device");
+        one.publish("a", 1, "2");
+
+        assertThat(first.awaitClose()).extracting(TestPacket::code).containsExactly(0x8e);
+        PacketFlows.expectAgain(second, unacknowledged);
+        assertThat(take(second, 1)).containsExactly("2");
+        second.subscribe("state", 1);
+        assertThat(take(second, 1)).containsExactly("retained");
+        assertThat(other.api("INFO", "").path("streams").asInt()).isZero();
+    }
+
+    @Test
+    void shouldKeepTheSessionsOfTwoDomainsApartAndPassMessagesOnce() {
+        RestartableServer hub = hub();
+        RestartableServer leaf = leaf("leaf", hub.broker().leafNodeUri().getPort(), "domain: edge", "");
+        hub.subscriber("early", "x", 1);
+        hub.publish("x", 1, "the sequences", "of the two domains", "differ");
+        MqttTestClient atHub = hub.subscriber("device", "a", 2);
+        MqttTestClient atLeaf = leaf.subscriber("device", "a", 2);
+        awaitRoundTrip(leaf);
+
+        for (int i = 0; i < 8; i++) {
+            (i % 2 == 0 ? hub : leaf).publish("a", 1 + i / 4, "m" + i);
+            assertThat(take(atHub, 1)).containsExactly("m" + i);
+            assertThat(take(atLeaf, 1)).containsExactly("m" + i);
+        }
+
+        assertThat(leaf.messages("$MQTT_sess")).isOne();
+        hub.close();
+        leaf.publish("a", 1, "alone");
+        assertThat(take(atLeaf, 1)).containsExactly("alone");
+    }
+
+    private RestartableServer hub() {
+        servers.push(RestartableServer.inRealTime("hub", folder));
+        return servers.element().jetStream("domain: hub").with(LEAF_PORT).start();
+    }
+
+    private RestartableServer leaf(String name, int hubPort, String jetStream, String mqtt) {
+        RestartableServer leaf =
+                RestartableServer.inRealTime(name, folder).jetStream(jetStream).mqtt(mqtt);
+        servers.push(leaf);
+        awaitRoundTrip(leaf.with("leafnodes { remotes: [{url: 'nats://127.0.0.1:" + hubPort + "'}] }")
+                .start());
+        return leaf;
+    }
+
+    /** After it, each side knows the subscriptions that the other had. */
+    private static void awaitRoundTrip(RestartableServer leaf) {
+        Await.success(() -> "a response of the hub", () -> leaf.request("$JS.hub.API.INFO", ""));
+    }
+}

@@ -1,0 +1,248 @@
+package dev.natsbroker.broker.mqtt.durability;
+
+import static dev.natsbroker.broker.mqtt.MqttTestClient.V5;
+import static dev.natsbroker.broker.mqtt.TestConnect.clean;
+import static dev.natsbroker.broker.mqtt.TestConnect.kept;
+import static dev.natsbroker.broker.mqtt.TestPacket.Type.PUBCOMP;
+import static dev.natsbroker.broker.mqtt.TestPacket.Type.PUBREC;
+import static dev.natsbroker.broker.mqtt.TestPacket.Type.PUBREL;
+import static dev.natsbroker.broker.mqtt.TestPublish.message;
+import static dev.natsbroker.broker.mqtt.durability.PacketFlows.take;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.mqtt.MqttTestClient;
+import dev.natsbroker.broker.mqtt.TestBytes;
+import dev.natsbroker.broker.mqtt.TestPacket;
+import dev.natsbroker.broker.mqtt.TestProperty;
+import dev.natsbroker.broker.mqtt.TestPublish;
+import dev.natsbroker.broker.mqtt.durability.RestartableServer.Ending;
+import dev.natsbroker.broker.runtime.Await;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What devices find after their server has stopped, was killed or has lost its power. */
+class MqttRestartTest {
+
+    private final RestartableServer server = RestartableServer.onManualClock(1).start();
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldResendUnacknowledgedMessagesFirstAndWithTheirIds(Ending ending) {
+        MqttTestClient device = server.subscriber("device", "a/#", 1);
+        device.subscribe("live", 0);
+        device.subscribe("gone", 1);
+        device.unsubscribe("gone");
+        server.publish("a/b", 1, "1", "2");
+        List<TestPacket> unacknowledged = List.of(device.receive(), device.receive());
+
+        server.restart(ending);
+        server.publish("gone", 1, "unwanted");
+        server.publish("a", 1, "3");
+
+        MqttTestClient back = server.resumeSession("device");
+        unacknowledged.forEach(original -> PacketFlows.expectAgain(back, original));
+        assertThat(take(back, 1)).containsExactly("3");
+        server.publish("live", 0, "4");
+        assertThat(take(back, 1)).containsExactly("4");
+        server.awaitEmpty("$MQTT_msgs");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldResendTheReleaseInsteadOfTheMessage(Ending ending) {
+        MqttTestClient device = server.subscriber("device", "a", 2);
+        server.publish("a", 2, "1");
+        int packetId = PacketFlows.receiveWithoutCompletion(device);
+
+        server.restart(ending);
+        server.publish("a", 2, "2");
+
+        device = server.resumeSession("device");
+        assertThat(device.next()).extracting(TestPacket::type, TestPacket::id).containsExactly(PUBREL, packetId);
+        device.send(PUBCOMP, packetId);
+        assertThat(take(device, 1)).containsExactly("2");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldTellARepeatedPublishFromANewOneWithItsId(Ending ending) {
+        server.subscriber("reader", "a", 2).disconnect();
+        PacketFlows.publishWithoutRelease(server.newSession(kept("writer")), message("a", "same"), 7);
+
+        server.restart(ending);
+        server.advance(Duration.ofHours(1));
+        MqttTestClient writer = server.resumeSession("writer");
+        PacketFlows.publishWithoutRelease(writer, message("a", "same").dup(), 7);
+        PacketFlows.release(writer, 7);
+        server.restart(ending);
+        PacketFlows.publishWithoutRelease(
+                server.resumeSession("writer"), message("a", "same").dup(), 7);
+        server.publish("a", 2, "end");
+
+        assertThat(take(server.resumeSession("reader"), 3)).containsExactly("same", "same", "end");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldKeepRetainedMessagesAndTheirRemoval(Ending ending) {
+        server.publish(
+                retained("r/removed", "old"),
+                retained("r/kept", "old"),
+                retained("r/kept", "new"),
+                retained("r/removed", ""));
+
+        server.restart(ending);
+
+        MqttTestClient device = server.subscriber("device", "r/+", 1);
+        server.publish("r/end", 1, "end");
+        assertThat(take(device, 2)).containsExactly("new", "end");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldResendAnUnacknowledgedRetainedMessage(Ending ending) {
+        server.publish(retained("r", "state"));
+        TestPacket original = server.subscriber("device", "r", 1).receive();
+
+        server.restart(ending);
+
+        PacketFlows.expectAgain(server.resumeSession("device"), original);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldPublishTheWillAndRemoveACleanSession(Ending ending) {
+        server.subscriber("watcher", "will", 1).disconnect();
+        server.newSession(clean("polite").will(message("will", "polite").qos(1)))
+                .disconnect();
+        Await.until("the removal of its record", () -> server.sessions() == 1);
+        server.newSession(clean("device").will(message("will", "gone").qos(1))).subscribe("a", 1);
+
+        server.restart(ending);
+
+        server.advanceUntil("the removal of the session", () -> server.sessions() == 1);
+        server.publish("will", 1, "end");
+        assertThat(take(server.resumeSession("watcher"), 2)).containsExactly("gone", "end");
+        Await.until(
+                "only the watcher's consumer",
+                () -> server.consumers("$MQTT_msgs").size() == 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldPublishADelayedWillUnlessTheDeviceReturns(Ending ending) {
+        server.subscriber("watcher", "will", 1).disconnect();
+        for (String id : List.of("returns", "stays away")) {
+            server.newSession(kept(id).will(message("will", id).qos(1).with(TestProperty.WILL_DELAY, 60)));
+        }
+
+        server.restart(ending);
+        server.advance(Duration.ofSeconds(30));
+        server.resumeSession("returns");
+        server.publish("will", 1, "before");
+
+        server.advanceUntil("the will", () -> server.messages("$MQTT_msgs") > 1);
+        server.publish("will", 1, "end");
+        assertThat(take(server.resumeSession("watcher"), 3)).containsExactly("before", "stays away", "end");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldExpireASessionWithItsMessages(Ending ending) {
+        server.newSession(kept("short", 10)).subscribe("a", 1);
+        server.newSession(kept("long", 1_000_000)).disconnect();
+        server.publish("a", 1, "1");
+
+        server.restart(ending);
+
+        server.advanceUntil("the expiry", () -> server.sessions() == 1);
+        server.awaitEmpty("$MQTT_msgs");
+        server.newSession(kept("short"));
+        server.resumeSession("long");
+    }
+
+    @Test
+    void shouldCountDowntimeTowardsTheExpiry() {
+        server.newSession(kept("device", 600));
+
+        server.end(Ending.STOP);
+        server.advance(Duration.ofSeconds(601));
+
+        assertThat(server.start().open(V5).connect(kept("device")).sessionPresent())
+                .isFalse();
+    }
+
+    @Test
+    void shouldNotBringBackASessionThatACleanStartHasEnded() {
+        server.subscriber("device", "a", 1).disconnect();
+        server.publish("a", 1, "old");
+        server.newSession(clean("device"));
+
+        server.restart(Ending.POWER_CUT);
+
+        MqttTestClient device = server.subscriber("device", "a", 1);
+        server.publish("a", 1, "new");
+        assertThat(take(device, 1)).containsExactly("new");
+        server.awaitEmpty("$MQTT_msgs");
+    }
+
+    @Test
+    void shouldKeepTheMessagesOfASharedSubscription() {
+        server.subscriber("worker", "$share/g/jobs", 1).disconnect();
+        server.publish("jobs", 1, "1", "2");
+
+        server.restart(Ending.POWER_CUT);
+
+        assertThat(take(server.resumeSession("worker"), 2)).containsExactly("1", "2");
+    }
+
+    @Test
+    void shouldReleaseInOrderWhatSharesOneWriteOfTheRecord() {
+        MqttTestClient device = server.subscriber("device", "a", 2);
+        server.publish("a", 2, "1", "2", "3", "4", "5");
+        List<Integer> packetIds =
+                Stream.generate(() -> device.receive().id()).limit(5).toList();
+
+        server.pause();
+        packetIds.forEach(packetId -> device.send(PUBREC, packetId));
+        server.resume();
+
+        packetIds.forEach(packetId -> assertThat(device.expect(PUBREL).id()).isEqualTo(packetId));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"b", "$share/g/b"})
+    void shouldNotKeepASubscriptionForWhichTheAccountHadNoConsumer(String filter) {
+        server.with(
+                        "accounts { A { jetstream { max_consumers: 1 }, users: [{user: a, password: a}] } }, no_auth_user: a")
+                .restart(Ending.STOP);
+        server.subscriber("first", "a", 1);
+        MqttTestClient second = server.subscriber("second", "live", 0);
+
+        second.send(
+                TestPacket.Type.SUBSCRIBE,
+                new TestBytes().u16(9).u8(0).string(filter).u8(1));
+        assertThat(second.next().code()).isEqualTo(0x97);
+        server.restart(Ending.KILL);
+
+        second = server.resumeSession("second");
+        second.ping();
+        server.publish("live", 0, "served");
+        assertThat(take(second, 1)).containsExactly("served");
+    }
+
+    private static TestPublish retained(String topic, String text) {
+        return message(topic, text).qos(1).retain();
+    }
+}
