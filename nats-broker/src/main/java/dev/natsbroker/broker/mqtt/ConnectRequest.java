@@ -14,6 +14,7 @@ import dev.natsbroker.broker.mqtt.session.Will;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.protocol.ConnectOptions;
 import dev.natsbroker.broker.subject.Subjects;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.mqtt.MqttConnectMessage;
 import io.netty.handler.codec.mqtt.MqttConnectPayload;
 import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
@@ -49,6 +50,22 @@ final class ConnectRequest {
         this.options = loop.options().mqtt();
         this.isV5 = header.version() == MqttVersion.MQTT_5.protocolLevel();
         this.clientId = isAnonymous() ? loop.uniqueId() : payload.clientIdentifier();
+        requireShort("client id", clientId, ReasonCode.CLIENT_IDENTIFIER_NOT_VALID);
+        requireShort("user name", Objects.requireNonNullElse(payload.userName(), ""), ReasonCode.NOT_AUTHORIZED);
+        requireSupported();
+    }
+
+    /** Monitoring and the log keep these names even of clients that are refused. */
+    private void requireShort(String field, String name, ReasonCode reason) {
+        int length = ByteBufUtil.utf8Bytes(name);
+        int max = loop.clients().settings().maxControlLine();
+        if (length > max) {
+            throw new PacketException(
+                    reason, "the " + field + " has " + length + " bytes, but max_control_line is " + max);
+        }
+    }
+
+    private void requireSupported() {
         PacketException.require(
                 !isAnonymous() || isV5 || header.isCleanSession(),
                 ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,

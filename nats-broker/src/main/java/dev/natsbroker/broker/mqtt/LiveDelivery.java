@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LiveDelivery {
 
+    private static final String IMPORTED_REPLY = "_R_.";
+
     private final Device device;
     private final OutboundLink link;
     private final PacketWriter writer;
@@ -97,10 +99,12 @@ final class LiveDelivery {
         return isQueued;
     }
 
-    /** The reply subject of a NATS request becomes its response topic. */
+    /** The reply subject of a NATS request becomes its response topic. So does that of a device in another account, whose own is out of reach. */
     private static Publication publicationOf(MessageSnapshot copy) {
         Publication message = new Publication(copy.subject(), 0, copy.headers(), copy.payload());
-        return copy.reply().isEmpty() || MessageProperties.responseSubject(message) != null
+        return copy.reply().isEmpty()
+                        || (MessageProperties.responseSubject(message) != null
+                                && !copy.reply().startsWith(IMPORTED_REPLY))
                 ? message
                 : message.with(MessageProperties.respondingTo(copy.reply()));
     }

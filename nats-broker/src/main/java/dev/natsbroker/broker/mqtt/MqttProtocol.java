@@ -118,11 +118,11 @@ final class MqttProtocol implements ClientProtocol {
             if (connection.isClosing()) {
                 return Stages.done();
             }
+            device.writer().accept(request.connAck(session.isPresent(), maxPayload));
             PacketDispatcher accepted = new PacketDispatcher(device, session, delivery, request.receiveMaximum());
             connect = null;
             dispatcher = accepted;
             reader.connected(accepted, request.keepAliveSeconds());
-            device.writer().send(request.connAck(session.isPresent(), maxPayload));
             CompletableFuture<Void> resumed = accepted.resume();
             if (login.permissions() != checked) {
                 accepted.rightsChanged();

@@ -64,11 +64,11 @@ final class PacketDispatcher {
         } else if (first == PINGREQ && end == body) {
             pipeline.onPing();
         } else {
-            dispatch(device.resources().codec(device.writer().isV5()).decode(bytes, start, end));
+            dispatch(device.resources().codec(device.writer().isV5()).decode(bytes, start, end), end - start);
         }
     }
 
-    private void dispatch(MqttMessage packet) {
+    private void dispatch(MqttMessage packet, int size) {
         switch (packet.fixedHeader().messageType()) {
             case PUBLISH -> publishes.read((MqttPublishMessage) packet);
             case PUBACK -> session.onPubAck(idOf(packet));
@@ -80,7 +80,7 @@ final class PacketDispatcher {
             case PUBREL -> pipeline.onPubRel(idOf(packet));
             case PUBCOMP -> session.onPubComp(idOf(packet));
             case SUBSCRIBE -> afterPublishes(() -> subscribes.subscribe((MqttSubscribeMessage) packet));
-            case UNSUBSCRIBE -> afterPublishes(() -> subscribes.unsubscribe((MqttUnsubscribeMessage) packet));
+            case UNSUBSCRIBE -> pipeline.include(subscribes.unsubscribe((MqttUnsubscribeMessage) packet), size);
             case DISCONNECT -> disconnect(packet);
             default ->
                 throw new PacketException(
@@ -115,7 +115,9 @@ final class PacketDispatcher {
         if (isNormal) {
             session.discardWill();
         }
-        device.connection().close(CloseReason.CLIENT_CLOSED);
+        device.protocol()
+                .suspendUntil(
+                        pipeline.completed().thenRun(() -> device.connection().close(CloseReason.CLIENT_CLOSED)));
     }
 
     void rightsChanged() {

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.mqtt.message.MessageProperties;
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.message.Topics;
 import dev.natsbroker.broker.mqtt.packet.PacketCodec;
+import dev.natsbroker.broker.mqtt.packet.PacketException;
 import dev.natsbroker.broker.mqtt.packet.PropertyValues;
 import dev.natsbroker.broker.mqtt.packet.PublishFlags;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
@@ -75,6 +76,14 @@ final class PacketWriter {
         if (!connection.isClosing()) {
             trySend(packet);
         }
+    }
+
+    /** Sends the CONNACK, which unlike other packets cannot be left out if it is too large. */
+    void accept(MqttMessage connAck) {
+        PacketException.require(
+                trySend(connAck),
+                ReasonCode.PACKET_TOO_LARGE,
+                "the client's maximum packet size is too small for the CONNACK");
     }
 
     private boolean trySend(MqttMessage packet) {
@@ -164,11 +173,12 @@ final class PacketWriter {
     }
 
     private boolean write(OutboundPublish publish, String topic, long nowMillis) {
+        if (usesAliases() && writeWithAlias(publish, topic, nowMillis)) {
+            return true;
+        }
         if (isV5) {
-            MqttProperties properties = MessageProperties.of(publish.message(), nowMillis);
-            publish.subscriptionIds()
-                    .forEach(id -> properties.add(new IntegerProperty(MqttProperties.SUBSCRIPTION_IDENTIFIER, id)));
-            if (usesAliases() || !properties.listAll().isEmpty()) {
+            MqttProperties properties = propertiesOf(publish, nowMillis);
+            if (!properties.listAll().isEmpty()) {
                 return writeWithProperties(publish, topic, properties);
             }
         }
@@ -183,24 +193,37 @@ final class PacketWriter {
         return true;
     }
 
-    /** The first topics get an alias for the whole connection. */
-    private boolean writeWithProperties(OutboundPublish publish, String topic, MqttProperties properties) {
+    /** The first topics get an alias for the whole connection. Returns false if there is none left, or the packet is too large with it. */
+    private boolean writeWithAlias(OutboundPublish publish, String topic, long nowMillis) {
         int alias = aliases.getOrDefault(topic, aliases.size() + 1);
-        boolean isKnown = alias <= aliases.size();
-        if (alias <= aliasesMax) {
-            properties.add(new IntegerProperty(MqttProperties.TOPIC_ALIAS, alias));
+        if (alias > aliasesMax) {
+            return false;
         }
+        MqttProperties properties = propertiesOf(publish, nowMillis);
+        properties.add(new IntegerProperty(MqttProperties.TOPIC_ALIAS, alias));
+        boolean isSent = writeWithProperties(publish, alias <= aliases.size() ? "" : topic, properties);
+        if (isSent) {
+            aliases.put(topic, alias);
+        }
+        return isSent;
+    }
+
+    private static MqttProperties propertiesOf(OutboundPublish publish, long nowMillis) {
+        MqttProperties properties = MessageProperties.of(publish.message(), nowMillis);
+        publish.subscriptionIds()
+                .forEach(id -> properties.add(new IntegerProperty(MqttProperties.SUBSCRIPTION_IDENTIFIER, id)));
+        return properties;
+    }
+
+    private boolean writeWithProperties(OutboundPublish publish, String topic, MqttProperties properties) {
         byte[] payload = publish.message().payload();
         byte[] bytes = codec.encode(new MqttPublishMessage(
                 new MqttFixedHeader(
                         MqttMessageType.PUBLISH, publish.dup(), MqttQoS.valueOf(publish.qos()), publish.retain(), 0),
-                new MqttPublishVariableHeader(isKnown ? "" : topic, publish.packetId(), properties),
+                new MqttPublishVariableHeader(topic, publish.packetId(), properties),
                 Unpooled.wrappedBuffer(payload)));
         if (bytes.length > packetMax) {
             return false;
-        }
-        if (alias <= aliasesMax) {
-            aliases.put(topic, alias);
         }
         connection.link().staged().beginMessage(bytes.length, payload.length).put(bytes, 0, bytes.length);
         return true;

@@ -167,6 +167,14 @@ final class PublishPipeline {
         return Stages.onFailure(received.release(packetId), device.protocol()::failed);
     }
 
+    /**
+     * Counts an UNSUBSCRIBE as pending, while reading goes on. Clients close without awaiting its response, which then resets the socket, and
+     * their unread DISCONNECT would be lost.
+     */
+    void include(CompletableFuture<Void> operation, int packetBytes) {
+        inOrder(operation, CONTROL_PACKET_BYTES + packetBytes, done -> {});
+    }
+
     /** Like a PONG, the response says that all earlier messages are processed. */
     void onPing() {
         inOrder(Stages.done(), CONTROL_PACKET_BYTES, done -> device.writer().pingResponse());

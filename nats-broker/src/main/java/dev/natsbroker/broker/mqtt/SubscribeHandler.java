@@ -11,10 +11,10 @@ import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.session.MqttSession;
 import dev.natsbroker.broker.mqtt.session.MqttSubscription;
 import dev.natsbroker.broker.mqtt.store.Stages;
+import dev.natsbroker.broker.mqtt.store.StoreException;
 import dev.natsbroker.broker.subject.Subjects;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.mqtt.MqttFixedHeader;
-import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
@@ -26,6 +26,7 @@ import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -79,17 +80,41 @@ final class SubscribeHandler {
         int[] codes = packet.payload().topicSubscriptions().stream()
                 .mapToInt(grants::decide)
                 .toArray();
-        MqttMessage subAck = new MqttSubAckMessage(
-                new MqttFixedHeader(MqttMessageType.SUBACK, false, MqttQoS.AT_MOST_ONCE, false, 0),
-                MqttMessageIdVariableHeader.from(packet.variableHeader().messageId()),
-                new MqttSubAckPayload(codes));
+        int packetId = packet.variableHeader().messageId();
         Permissions checked = device.login().permissions();
         return session.subscribe(
                         grants.granted.values(),
                         grants.withRetained.values(),
                         () -> grants.granted.values().forEach(live::put),
-                        () -> device.writer().send(subAck))
+                        () -> acknowledge(packetId, codes))
+                .exceptionallyCompose(StoreException.on(StoreException.Kind.QUOTA, () -> refuseAll(packetId, codes)))
                 .thenCompose(done -> device.login().permissions() == checked ? Stages.done() : removeDenied());
+    }
+
+    /** The session has undone the whole SUBSCRIBE. */
+    private CompletableFuture<Void> refuseAll(int packetId, int[] codes) {
+        device.loop()
+                .log()
+                .error(device.connection().label()
+                        + "MQTT subscription refused: raise the account's JetStream limits for consumers or storage");
+        acknowledge(
+                packetId,
+                Arrays.stream(codes)
+                        .map(code -> code <= MqttQoS.EXACTLY_ONCE.value() ? codeOf(ReasonCode.QUOTA_EXCEEDED) : code)
+                        .toArray());
+        return Stages.done();
+    }
+
+    private void acknowledge(int packetId, int[] codes) {
+        device.writer()
+                .send(new MqttSubAckMessage(
+                        new MqttFixedHeader(MqttMessageType.SUBACK, false, MqttQoS.AT_MOST_ONCE, false, 0),
+                        MqttMessageIdVariableHeader.from(packetId),
+                        new MqttSubAckPayload(codes)));
+    }
+
+    private int codeOf(ReasonCode reason) {
+        return (device.writer().isV5() ? reason : ReasonCode.UNSPECIFIED_ERROR).code();
     }
 
     CompletableFuture<Void> unsubscribe(MqttUnsubscribeMessage packet) {
@@ -200,10 +225,6 @@ final class SubscribeHandler {
                 case SEND_AT_SUBSCRIBE_IF_NOT_YET_EXISTS -> isNew;
                 case DONT_SEND_AT_SUBSCRIBE -> false;
             };
-        }
-
-        private int codeOf(ReasonCode reason) {
-            return (device.writer().isV5() ? reason : ReasonCode.UNSPECIFIED_ERROR).code();
         }
     }
 }

@@ -7,9 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.monitoring.meters.BrokerMeters;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
-import dev.natsbroker.broker.mqtt.TestBytes;
 import dev.natsbroker.broker.mqtt.TestConnect;
-import dev.natsbroker.broker.mqtt.TestPacket;
 import dev.natsbroker.broker.mqtt.TestProperty;
 import dev.natsbroker.broker.mqtt.TestPublish;
 import dev.natsbroker.broker.runtime.Await;
@@ -115,14 +113,8 @@ class MqttOperationsTest extends MqttPortFixture {
         assertThat(connect("a", "one").subscribe("a", 1)).isOne();
         MqttTestClient second = connect("b", "one");
         assertThat(logIn("one", "p")).isEqualTo(QUOTA_EXCEEDED);
-        second.send(
-                TestPacket.Type.SUBSCRIBE,
-                new TestBytes()
-                        .u16(1)
-                        .properties(V5, new TestBytes())
-                        .string("a")
-                        .u8(1));
-        assertThat(second.next().code()).isEqualTo(QUOTA_EXCEEDED);
+        assertThat(second.subscribe("a", 1)).isEqualTo(QUOTA_EXCEEDED);
+        assertThat(second.subscribe("a", 0)).isZero();
     }
 
     @Test

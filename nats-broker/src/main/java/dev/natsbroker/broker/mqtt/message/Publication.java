@@ -31,11 +31,12 @@ public record Publication(String subject, int qos, String headers, byte[] payloa
         return new Publication(subject, qos, headers + lines, payload);
     }
 
-    /** The message with an expiry that begins now. */
+    /** The message with an expiry that begins now. An expiry of 0 lasts a second, so that it still reaches the connected subscribers. */
     public Publication expiringIn(long seconds, long nowMillis) {
         return seconds == NEVER
                 ? this
-                : with(MqttHeaders.line(MqttHeaders.EXPIRES, nowMillis + TimeUnit.SECONDS.toMillis(seconds)));
+                : with(MqttHeaders.line(
+                        MqttHeaders.EXPIRES, nowMillis + TimeUnit.SECONDS.toMillis(Math.max(1, seconds))));
     }
 
     /** Whether it has an expiry. */
