@@ -60,6 +60,7 @@
     <!-- Libraries. What the Spring Boot BOM manages is not repeated here. -->
     <spring-boot.version>4.2.0</spring-boot.version>
     <jnats.version>2.26.3</jnats.version>
+    <hivemq-mqtt-client.version>1.4.2</hivemq-mqtt-client.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
     <!-- The release train for this Spring Boot. -->
     <spring-cloud.version>2026.0.0</spring-cloud.version>
@@ -216,6 +217,11 @@
         <groupId>io.nats</groupId>
         <artifactId>jnats</artifactId>
         <version>${jnats.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.hivemq</groupId>
+        <artifactId>hivemq-mqtt-client</artifactId>
+        <version>${hivemq-mqtt-client.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apiguardian</groupId>

@@ -96,6 +96,11 @@
       <artifactId>jnats</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.hivemq</groupId>
+      <artifactId>hivemq-mqtt-client</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Netty uses it if an application has it on its class path. -->
     <dependency>
       <groupId>io.netty</groupId>

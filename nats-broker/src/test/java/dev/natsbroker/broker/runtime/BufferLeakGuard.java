@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.runtime;
 
 import io.netty.util.LeakPresenceDetector;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -18,6 +20,14 @@ public final class BufferLeakGuard implements BeforeAllCallback {
 
     static {
         System.setProperty("io.netty.customResourceLeakDetector", Detector.class.getName());
+    }
+
+    /** Marks a test class that uses a library with buffers that are never released. */
+    @Retention(RetentionPolicy.RUNTIME)
+    public @interface Exempt {
+
+        /** The reason. */
+        String value();
     }
 
     /** Counts the buffers of all threads for the test class that runs, which is one at a time in a JVM. Netty makes it. */
@@ -41,7 +51,8 @@ public final class BufferLeakGuard implements BeforeAllCallback {
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        if (context.getEnclosingTestClasses().isEmpty()) {
+        if (context.getEnclosingTestClasses().isEmpty()
+                && !context.getRequiredTestClass().isAnnotationPresent(Exempt.class)) {
             String name = context.getDisplayName();
             scope = new LeakPresenceDetector.ResourceScope(name);
             // The store is closed last, after the static fields with @AutoClose.
