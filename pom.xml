@@ -62,6 +62,7 @@
     <jnats.version>2.26.3</jnats.version>
     <hivemq-mqtt-client.version>1.4.2</hivemq-mqtt-client.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
+    <paho.version>1.2.5</paho.version>
     <!-- The release train for this Spring Boot. -->
     <spring-cloud.version>2026.0.0</spring-cloud.version>
     <apiguardian.version>1.1.2</apiguardian.version>

@@ -19,6 +19,7 @@
     <module>exactly-once</module>
     <module>session-store</module>
     <module>file-sharing</module>
+    <module>devices</module>
   </modules>
 
   <properties>

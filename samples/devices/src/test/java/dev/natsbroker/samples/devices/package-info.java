@@ -1,0 +1,5 @@
+/** Tests of the sample. */
+@NullMarked
+package dev.natsbroker.samples.devices;
+
+import org.jspecify.annotations.NullMarked;
