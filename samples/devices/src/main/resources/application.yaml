@@ -17,7 +17,7 @@ nats:
         subjects: rooms.*.temperature # the topics rooms/+/temperature
         max-age: 7d
 
-sensor.url: tcp://127.0.0.1:${local.mqtt.port:1883}
+sensor.url: tcp://127.0.0.1:${local.mqtt.port}
 
 logging:
   level:

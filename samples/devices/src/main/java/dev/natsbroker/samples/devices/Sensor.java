@@ -10,13 +10,14 @@ import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.MqttException;
 import org.eclipse.paho.client.mqttv3.MqttMessage;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.ApplicationArguments;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 
 /** A simulated device with a thermometer and a fan. It knows only MQTT. */
@@ -25,15 +26,20 @@ class Sensor implements ApplicationRunner {
     private static final Logger log = LoggerFactory.getLogger(Sensor.class);
     private static final int AT_LEAST_ONCE = 1;
 
-    private final MqttClient client;
+    private final Environment environment;
     private final CompletableFuture<MqttMessage> firstCommand = new CompletableFuture<>();
+    private volatile @Nullable MqttClient connection;
 
-    Sensor(@Value("${sensor.url}") String url) throws MqttException {
-        this.client = new MqttClient(url, "attic", new MemoryPersistence());
+    Sensor(Environment environment) {
+        this.environment = environment;
     }
 
     @Override
     public void run(ApplicationArguments arguments) throws MqttException {
+        // Not injected, because a random port is known only once the broker has started.
+        String url = environment.getRequiredProperty("sensor.url");
+        MqttClient client = new MqttClient(url, "attic", new MemoryPersistence());
+        connection = client;
         MqttConnectOptions options = new MqttConnectOptions();
         options.setCleanSession(false); // the broker keeps commands while the device is offline
         options.setAutomaticReconnect(true);
@@ -56,6 +62,10 @@ class Sensor implements ApplicationRunner {
 
     @EventListener(ContextClosedEvent.class)
     void disconnect() throws MqttException {
+        MqttClient client = connection;
+        if (client == null) {
+            return;
+        }
         if (client.isConnected()) {
             client.disconnect();
         }
