@@ -33,6 +33,9 @@ final class ConsumerReader {
     private int missedHeartbeats;
     private boolean isResetting;
 
+    /** Deliveries can precede the response to a reset, so those that are missing may already be its own. */
+    private boolean needsAnotherReset;
+
     ConsumerReader(AccountStores stores, String name, Consumer<ConsumedMessage> receiver, SessionClient client) {
         this.stores = stores;
         this.name = name;
@@ -47,6 +50,7 @@ final class ConsumerReader {
         subscription = stores.client.subscribe(MessageStore.deliverSubject(name), null, this::receive);
         watchdog = stores.loop.after(MessageStore.HEARTBEAT, this::checkHeartbeats);
         if (consumerSequence == 0) {
+            needsAnotherReset = isResetting;
             reset();
         }
     }
@@ -104,6 +108,7 @@ final class ConsumerReader {
     }
 
     private void reset() {
+        needsAnotherReset |= isResetting && expected != 0;
         expected = 0;
         if (!isResetting) {
             isResetting = true;
@@ -112,7 +117,16 @@ final class ConsumerReader {
                             client.failed(failure);
                         }
                     })
-                    .thenRun(() -> isResetting = false);
+                    .thenRun(this::resetEnded);
+        }
+    }
+
+    private void resetEnded() {
+        boolean repeats = needsAnotherReset && expected == 0 && isReading();
+        isResetting = false;
+        needsAnotherReset = false;
+        if (repeats) {
+            reset();
         }
     }
 }

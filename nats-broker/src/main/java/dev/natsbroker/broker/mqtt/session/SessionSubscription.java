@@ -17,6 +17,6 @@ record SessionSubscription(MqttSubscription granted, long since, long until) {
 
     /** Whether its messages come from the session's own consumer. */
     boolean needsConsumer() {
-        return granted.qos() > 0 && granted.topics().group() == null;
+        return granted.qos() > 0 && !granted.filter().startsWith("$share/");
     }
 }

@@ -43,7 +43,7 @@ final class SessionSubscriptions {
         if (changed.isEmpty()) {
             return Stages.done();
         }
-        if (changed.stream().allMatch(each -> each.qos() == 0)) {
+        if (state.consumer == null && changed.stream().allMatch(each -> each.qos() == 0)) {
             return change(() -> changed.forEach(each -> put(each, 0)));
         }
         return lease.stores
@@ -72,7 +72,9 @@ final class SessionSubscriptions {
     }
 
     CompletableFuture<Void> remove(Collection<String> filters) {
-        return filters.isEmpty() ? Stages.done() : change(() -> filters.forEach(this::end));
+        return filters.isEmpty()
+                ? Stages.done()
+                : change(() -> filters.forEach(filter -> end(filter, consumer.committedTo())));
     }
 
     @Nullable
@@ -81,19 +83,20 @@ final class SessionSubscriptions {
         return found == null ? null : found.granted();
     }
 
-    /** A subscription that replaces another continues where that one ends. */
+    /** A subscription that replaces another continues where that one ends. With QoS 0 it cannot, so the old one keeps what is stored. */
     private SessionSubscription put(MqttSubscription granted, long streamEnd) {
-        SessionSubscription old = end(granted.filter());
+        SessionSubscription old =
+                end(granted.filter(), Math.max(consumer.committedTo(), granted.qos() == 0 ? streamEnd : 0));
         long since = old != null && old.needsConsumer() ? Math.max(old.since(), consumer.committedTo()) : streamEnd;
         SessionSubscription added = new SessionSubscription(granted, since, 0);
         state.subscriptions.put(granted.filter(), added);
         return added;
     }
 
-    private @Nullable SessionSubscription end(String filter) {
+    private @Nullable SessionSubscription end(String filter, long until) {
         SessionSubscription old = state.subscriptions.remove(filter);
-        if (old != null && old.needsConsumer() && consumer.committedTo() > old.since()) {
-            state.ended.add(new SessionSubscription(old.granted(), old.since(), consumer.committedTo()));
+        if (old != null && old.needsConsumer() && until > old.since()) {
+            state.ended.add(new SessionSubscription(old.granted(), old.since(), until));
         }
         return old;
     }
@@ -146,6 +149,18 @@ final class SessionSubscriptions {
 
     /** Drops the filters of ended subscriptions, which would collect messages while the client is absent. */
     CompletableFuture<Void> trim() {
-        return !state.ended.isEmpty() && state.outlivesConnection() ? change(() -> {}) : Stages.done();
+        SessionState.ConsumerName name = state.consumer;
+        if (name == null || state.ended.isEmpty() || !state.outlivesConnection()) {
+            return Stages.done();
+        }
+        // One that ends at a message of another subject is never reached by the floor.
+        return lease.stores
+                .messages
+                .isDrained(name.name())
+                .thenCompose(isDrained -> change(() -> {
+                    if (isDrained) {
+                        state.ended.clear();
+                    }
+                }));
     }
 }

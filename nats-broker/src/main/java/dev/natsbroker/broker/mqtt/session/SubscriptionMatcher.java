@@ -1,7 +1,10 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.message.TopicFilter;
+import dev.natsbroker.broker.subject.SubjectIndex;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -12,13 +15,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the subscriptions that get a message from the session's consumer. Immutable. */
+/** Finds the subscriptions that get a message from the session's consumer. Owned by an event loop. */
 final class SubscriptionMatcher {
+
+    /** With so few wildcard filters, a session does without the memory of an index. */
+    private static final int SCANNED_MAX = 8;
 
     private record Candidate(SessionSubscription subscription, TopicFilter filter) {}
 
     private final Map<String, List<Candidate>> literals;
     private final List<Candidate> wildcards;
+    private @Nullable SubjectIndex<Candidate> index;
 
     SubscriptionMatcher(SessionState state) {
         Map<Boolean, List<Candidate>> byLiteral = Stream.concat(
@@ -40,11 +47,28 @@ final class SubscriptionMatcher {
         return subjects;
     }
 
+    /** At least those that match. The index is built for the first message, since a device often subscribes many times in a row. */
+    private List<Candidate> wildcardsFor(String subject) {
+        if (wildcards.size() <= SCANNED_MAX) {
+            return wildcards;
+        }
+        if (index == null) {
+            SubjectIndex<Candidate> built = new SubjectIndex<>();
+            wildcards.forEach(
+                    each -> each.filter.subjects().forEach(filter -> built.insert(filter.getBytes(UTF_8), null, each)));
+            index = built;
+        }
+        byte[] bytes = subject.getBytes(UTF_8);
+        List<Candidate> found = new ArrayList<>();
+        index.collectPlain(bytes, 0, bytes.length, found);
+        return found;
+    }
+
     /** One PUBLISH for all subscriptions that match, with their highest QoS; null if there is none. */
     @Nullable
     OutboundPublish match(Publication message, long sequence, String clientHash, boolean dup) {
         List<Candidate> matching = new ArrayList<>(literals.getOrDefault(message.subject(), List.of()));
-        for (Candidate candidate : wildcards) {
+        for (Candidate candidate : wildcardsFor(message.subject())) {
             if (candidate.filter.matches(message.subject())) {
                 matching.add(candidate);
             }

@@ -1,11 +1,15 @@
 package dev.natsbroker.broker.mqtt.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.natsbroker.broker.config.MqttOptions;
 import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.mqtt.message.MqttHeaders;
 import dev.natsbroker.broker.mqtt.message.Publication;
+import dev.natsbroker.broker.subject.SubjectIndex;
 import dev.natsbroker.broker.subject.Subjects;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -138,14 +142,16 @@ public final class MessageStore {
 
     /** JetStream rejects a filter that another one covers. */
     private static Stream<String> withoutCovered(Collection<String> subjects) {
-        List<String> wildcards = subjects.stream()
+        SubjectIndex<String> wildcards = new SubjectIndex<>();
+        subjects.stream()
                 .filter(subject -> !Subjects.isLiteral(subject))
-                .toList();
-        return subjects.stream()
-                .distinct()
-                .sorted()
-                .filter(subject ->
-                        wildcards.stream().noneMatch(wide -> !wide.equals(subject) && Subjects.covers(wide, subject)));
+                .forEach(wide -> wildcards.insert(wide.getBytes(UTF_8), null, wide));
+        return subjects.stream().distinct().sorted().filter(subject -> {
+            byte[] bytes = subject.getBytes(UTF_8);
+            List<String> matching = new ArrayList<>();
+            wildcards.collectPlain(bytes, 0, bytes.length, matching);
+            return matching.stream().noneMatch(wide -> !wide.equals(subject) && Subjects.covers(wide, subject));
+        });
     }
 
     /** The storage of a consumer cannot change, so one from before a reload keeps its own. */
@@ -163,6 +169,14 @@ public final class MessageStore {
                                                                 .asBoolean(false))),
                                         missing -> {})
                                 .thenCompose(adjusted -> create.get())));
+    }
+
+    /** Whether all messages of a consumer are acknowledged. */
+    public CompletableFuture<Boolean> isDrained(String name) {
+        return call("INFO", name, null)
+                .thenApply(info -> info.path("num_pending").asLong()
+                                + info.path("num_ack_pending").asLong()
+                        == 0);
     }
 
     /** Makes a consumer deliver again, in order, from its first unacknowledged message. */

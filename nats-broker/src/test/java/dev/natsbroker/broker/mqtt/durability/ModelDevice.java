@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.TestPacket;
+import dev.natsbroker.broker.mqtt.TestProperty;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -30,6 +31,7 @@ final class ModelDevice {
 
     private final String id;
     private final int version;
+    private final int window;
     private final List<ModelMessage> published;
     private final Consumer<String> history;
 
@@ -49,9 +51,10 @@ final class ModelDevice {
     private @Nullable MqttTestClient client;
     private boolean hasSession;
 
-    ModelDevice(String id, int version, List<ModelMessage> published, Consumer<String> history) {
+    ModelDevice(String id, int version, int window, List<ModelMessage> published, Consumer<String> history) {
         this.id = id;
         this.version = version;
+        this.window = window;
         this.published = published;
         this.history = event -> history.accept(id + " " + event);
     }
@@ -63,7 +66,7 @@ final class ModelDevice {
     /** An earlier connection stays open, so that this one takes it over. */
     void connect(RestartableServer server) {
         history.accept("connects to " + server.name());
-        client = server.connect(version, kept(id), hasSession);
+        client = server.connect(version, kept(id).with(TestProperty.RECEIVE_MAXIMUM, window), hasSession);
         hasSession = true;
         responses.clear();
         outgoing.forEach((packetId, sent) -> {

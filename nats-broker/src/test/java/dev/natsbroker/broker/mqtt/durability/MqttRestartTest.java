@@ -242,6 +242,30 @@ class MqttRestartTest {
         assertThat(take(second, 1)).containsExactly("served");
     }
 
+    @Test
+    void shouldCollectNothingForASubscriptionThatEndedAfterACrash() {
+        server.subscriber("device", "a", 1);
+        server.publish("other", 1, "raises the sequence");
+        server.restart(Ending.KILL);
+
+        MqttTestClient device = server.resumeSession("device");
+        device.unsubscribe("a");
+        device.disconnect();
+
+        Await.until("no consumer", () -> server.consumers("$MQTT_msgs").isEmpty());
+    }
+
+    @Test
+    void shouldResumeFiltersThatCoverAndOverlapEachOther() {
+        server.newSession(kept("device"))
+                .subscribe(List.of("a/#", "a/+", "a/b/#", "+/b", "+/+/c", "a/b"), 1, new TestBytes());
+        server.publish("a/b", 1, "1", "2");
+
+        server.restart(Ending.KILL);
+
+        assertThat(take(server.resumeSession("device"), 2)).containsExactly("1", "2");
+    }
+
     private static TestPublish retained(String topic, String text) {
         return message(topic, text).qos(1).retain();
     }

@@ -28,7 +28,7 @@ final class SessionModel {
         this.nextServer = nextServer;
         List<ModelMessage> published = new ArrayList<>();
         devices = IntStream.range(0, 3)
-                .mapToObj(i -> new ModelDevice("d" + i, i == 0 ? V3 : V5, published, history::add))
+                .mapToObj(i -> new ModelDevice("d" + i, i == 0 ? V3 : V5, i == 1 ? 3 : 1000, published, history::add))
                 .toList();
     }
 
