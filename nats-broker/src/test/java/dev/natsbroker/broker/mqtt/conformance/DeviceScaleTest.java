@@ -10,6 +10,8 @@ import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.TestBytes;
 import dev.natsbroker.broker.mqtt.TestPacket;
 import dev.natsbroker.broker.mqtt.TestPublish;
+import dev.natsbroker.broker.runtime.Await;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,7 +104,13 @@ class DeviceScaleTest extends MqttWire {
 
         publishMany(connect(V3), 400, i -> message("a", i + " ".repeat(65_536)).qos(1));
 
-        assertInOrder(late, 400);
+        CompletableFuture<Void> read = CompletableFuture.runAsync(() -> assertInOrder(late, 400));
+        Await.until("the backlog", () -> {
+            // Ends the pauses of the consumer, long before a heartbeat or ack_wait.
+            advance(Duration.ofMillis(2));
+            return read.isDone();
+        });
+        assertThat(read).isCompleted();
     }
 
     @ParameterizedTest
