@@ -9,14 +9,23 @@ import dev.natsbroker.broker.mqtt.store.MqttLoop;
 /** What the MQTT connections of one event loop share. Owned by that loop, except where noted. */
 final class LoopResources {
 
+    /** The fraction (1/n) of the heap for the incomplete packets of all loops. */
+    private static final int HEAP_SHARE = 4;
+
     private final MqttLoop loop;
+    private final PartialPackets partialPackets;
     private final PacketCodec v3 = new PacketCodec(false);
     private final PacketCodec v5 = new PacketCodec(true);
     private final byte[] subject = new byte[Topics.EXPANSION * Topics.LENGTH_MAX];
     private final PerThreadSlots<byte[]> topics = new PerThreadSlots<>(() -> new byte[Topics.LENGTH_MAX]);
 
-    LoopResources(MqttLoop loop) {
+    LoopResources(MqttLoop loop, int loopCount) {
         this.loop = loop;
+        this.partialPackets = new PartialPackets(Runtime.getRuntime().maxMemory() / HEAP_SHARE / loopCount);
+    }
+
+    PartialPackets partialPackets() {
+        return partialPackets;
     }
 
     MqttLoop loop() {

@@ -55,7 +55,7 @@ final class MqttProtocol implements ClientProtocol {
         this.resources = resources;
         this.loop = resources.loop();
         this.login = new Login(this, connection, loop.clients(), loop.context());
-        this.reader = new PacketReader(connection, this, loop);
+        this.reader = new PacketReader(connection, this, resources);
     }
 
     @Override

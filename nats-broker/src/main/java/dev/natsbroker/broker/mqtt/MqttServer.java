@@ -38,7 +38,7 @@ public final class MqttServer {
         this.self = new SessionOwner(
                 Objects.requireNonNullElse(options.get().identity().serverName(), serverId), serverId);
         this.loops = contexts.stream()
-                .map(each -> new LoopResources(new MqttLoop(each, contexts.size(), clients, options)))
+                .map(each -> new LoopResources(new MqttLoop(each, contexts.size(), clients, options), contexts.size()))
                 .toList();
     }
 

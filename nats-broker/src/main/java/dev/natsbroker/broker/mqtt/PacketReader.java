@@ -15,24 +15,29 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the packets of one MQTT connection, and watches its keep alive. Owned by the event loop. */
-final class PacketReader implements Inbound.Reader, PacketFramer.Handler {
+final class PacketReader implements Inbound.Reader, PacketFramer.Handler, PartialPackets.PacketHolder {
 
     /** A client that is not authenticated yet may occupy no more. */
     private static final int CONNECT_BYTES_MAX = 256 << 10;
 
+    /** Most reads of a busy client end within a small packet, which is not worth counting. */
+    private static final int UNCOUNTED_BYTES_MAX = 2048;
+
     private final ClientConnection connection;
     private final MqttProtocol protocol;
     private final MqttLoop loop;
+    private final PartialPackets partialPackets;
     private final PacketFramer framer = new PacketFramer();
     private @Nullable PacketDispatcher dispatcher;
     private Timers.@Nullable Timer keepAlive;
     private volatile long lastPacketNanos;
     private boolean hasReadPacket;
 
-    PacketReader(ClientConnection connection, MqttProtocol protocol, MqttLoop loop) {
+    PacketReader(ClientConnection connection, MqttProtocol protocol, LoopResources resources) {
         this.connection = connection;
         this.protocol = protocol;
-        this.loop = loop;
+        this.loop = resources.loop();
+        this.partialPackets = resources.partialPackets();
         this.lastPacketNanos = now();
     }
 
@@ -62,12 +67,28 @@ final class PacketReader implements Inbound.Reader, PacketFramer.Handler {
             protocol.failed(e);
             return 0;
         } finally {
-            if (hasReadPacket) {
-                hasReadPacket = false;
-                lastPacketNanos = now();
-                protocol.countPublished();
-            }
+            endRead();
         }
+    }
+
+    private void endRead() {
+        if (hasReadPacket) {
+            hasReadPacket = false;
+            lastPacketNanos = now();
+            protocol.countPublished();
+            partialPackets.release(this);
+        }
+        if (framer.heldBytes() > UNCOUNTED_BYTES_MAX) {
+            partialPackets.hold(this, framer.heldBytes());
+        }
+    }
+
+    @Override
+    public void displaced() {
+        protocol.failed(
+                new PacketException(
+                        ReasonCode.QUOTA_EXCEEDED,
+                        "incomplete packets exceed their share of the heap, and this one is the oldest; raise the heap or lower max_payload"));
     }
 
     @Override
@@ -132,6 +153,7 @@ final class PacketReader implements Inbound.Reader, PacketFramer.Handler {
     void close() {
         loop.cancel(keepAlive);
         framer.clear();
+        partialPackets.release(this);
     }
 
     private long now() {

@@ -83,6 +83,11 @@ public final class PacketFramer {
         return -1;
     }
 
+    /** The memory that an incomplete packet takes. */
+    public int heldBytes() {
+        return partial.length;
+    }
+
     /** Discards an incomplete packet. */
     public void clear() {
         partial = EMPTY;
