@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,12 +50,17 @@ public final class StoreRoot implements AutoCloseable {
      */
     public static StoreRoot open(Disk disk, Path root) throws IOException {
         Path storeDirectory = Objects.requireNonNull(root.getParent());
-        boolean isNew = !disk.isDirectory(storeDirectory);
+        List<Path> parentsOfNew = Stream.iterate(
+                        storeDirectory,
+                        folder -> folder.getParent() != null && !disk.isDirectory(folder),
+                        Path::getParent)
+                .map(Path::getParent)
+                .toList();
         disk.createDirectories(root.resolve("accounts"));
         disk.syncDirectory(root);
         disk.syncDirectory(storeDirectory);
-        if (isNew && storeDirectory.getParent() != null) {
-            disk.syncDirectory(storeDirectory.getParent());
+        for (Path parent : parentsOfNew) {
+            disk.syncDirectory(parent);
         }
         if (disk != Disk.system()) {
             return new StoreRoot(disk, root, null);
