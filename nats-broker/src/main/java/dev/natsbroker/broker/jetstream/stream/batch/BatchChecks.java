@@ -87,6 +87,9 @@ final class BatchChecks {
         if (config.storage() == StorageType.FILE && size > PublishChecks.RECORD_MAX) {
             return JetStreamError.STREAM_STORE_FAILED.with("message too large");
         }
+        if (message.subjectLength > PublishChecks.SUBJECT_MAX) {
+            return PublishChecks.SUBJECT_TOO_LONG;
+        }
         if (message.headersLength > PublishChecks.HEADERS_MAX) {
             return JetStreamError.STREAM_HEADER_EXCEEDS_MAXIMUM.toError();
         }

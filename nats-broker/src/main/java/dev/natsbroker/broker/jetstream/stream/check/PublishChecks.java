@@ -46,6 +46,12 @@ public final class PublishChecks {
 
     public static final int RECORD_MAX = 32 << 20;
     public static final int HEADERS_MAX = 65_535;
+
+    /** Stored records have 16 bits for its length. */
+    public static final int SUBJECT_MAX = 65_535;
+
+    public static final ApiError SUBJECT_TOO_LONG =
+            JetStreamError.STREAM_STORE_FAILED.with("subject exceeds maximum allowed of 64k");
     private static final ApiError NONE = new ApiError(0, 0, "");
 
     private final StreamContext context;
@@ -91,6 +97,9 @@ public final class PublishChecks {
         long size = size(message);
         if (config.storage() == StorageType.FILE && size > RECORD_MAX) {
             return reject(JetStreamError.STREAM_STORE_FAILED.with("message too large"));
+        }
+        if (message.subjectLength > SUBJECT_MAX) {
+            return reject(SUBJECT_TOO_LONG);
         }
         if (config.sealed()) {
             return reject(JetStreamError.STREAM_SEALED);
