@@ -18,6 +18,7 @@ import dev.natsbroker.broker.jetstream.takeover.format.ForeignConsumer;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignFolder;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignMessages;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignStream;
+import dev.natsbroker.broker.subject.Subjects;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -42,6 +43,9 @@ final class StreamConversion {
     /** Without an index, the values that a limit had removed before their key was purged look live. */
     private boolean repeatsRollups;
 
+    /** Likewise the earlier versions of a deleted MQTT session or retained message. */
+    private boolean repeatsDeletions;
+
     private CompletableFuture<Runnable> writing = CompletableFuture.completedFuture(() -> {});
 
     /** @param damage receives a sentence for each loss */
@@ -62,6 +66,7 @@ final class StreamConversion {
             store.compress(definition.config().compression() == StoreCompression.S2);
             ForeignMessages messages = new ForeignMessages(source.folder(), damage);
             repeatsRollups = !messages.hasCurrentIndex() && hasAppliedAllRollups(source.config());
+            repeatsDeletions = !messages.hasCurrentIndex() && isMqttState(source.config());
             // In a cluster, a consumer may come from a member that has seen more acks.
             boolean mayLackRemovals =
                     !messages.hasCurrentIndex() || definition.config().numReplicas() > 1;
@@ -118,7 +123,10 @@ final class StreamConversion {
                             message.sequence,
                             message.timeNanos);
         }
-        if (repeatsRollups && headers.isIgnoringCase(PublishHeader.ROLLUP, "sub")) {
+        boolean endsSubject = repeatsDeletions
+                && !isLive
+                && Subjects.isLiteral(message.subject, message.subjectOffset, message.subjectLength);
+        if (endsSubject || (repeatsRollups && headers.isIgnoringCase(PublishHeader.ROLLUP, "sub"))) {
             store.purge(
                     Arrays.copyOfRange(
                             message.subject, message.subjectOffset, message.subjectOffset + message.subjectLength),
@@ -176,6 +184,12 @@ final class StreamConversion {
         return config.allowRollup()
                 && config.mirror() == null
                 && config.sources().isEmpty();
+    }
+
+    /** These streams have always kept one message a subject; the limit of another may have been higher before. */
+    private static boolean isMqttState(StreamConfig config) {
+        return config.maxMsgsPerSubject() == 1
+                && (config.name().equals("$MQTT_rmsgs") || config.name().equals("$MQTT_sess"));
     }
 
     private void copySourcePositions() throws IOException {

@@ -52,7 +52,7 @@ class MqttStoreTakeoverTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"2.9.10", "2.10.27"})
+    @ValueSource(strings = {"2.9.10", "2.10.27", "2.15.1"})
     void shouldKeepRetainedMessagesButNoRemovedOne(String version) throws IOException {
         startOn(version);
 
