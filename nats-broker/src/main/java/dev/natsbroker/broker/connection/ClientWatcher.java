@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.connection;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.message.MessageSender;
 
 /** Is notified when clients connect and disconnect. Called on their event loops, so it must not block. Thread-safe. */
 public interface ClientWatcher {
@@ -8,7 +9,7 @@ public interface ClientWatcher {
     ClientWatcher NONE = new ClientWatcher() {};
 
     /** A client has authenticated. */
-    default void loggedIn(ClientConnection client) {}
+    default void loggedIn(MessageSender client) {}
 
     /** A client was rejected after the auth callout of an account was consulted. */
     default void rejectedByService(ClosedClient client, Account account, String reason) {}

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.link;
 
 import dev.natsbroker.broker.routing.ReadTime;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.unix.UnixChannel;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -206,8 +208,12 @@ public final class Inbound {
         }
     }
 
+    /** At the end of the input the socket may have left the epoll set, where a change of its interest would fail. */
     private void setAutoRead(boolean on) {
-        link.context().channel().config().setAutoRead(on);
+        Channel channel = link.context().channel();
+        if (!(channel instanceof DuplexChannel socket && socket.isInputShutdown())) {
+            channel.config().setAutoRead(on);
+        }
     }
 
     /** Discards the buffered bytes when the connection closes. */

@@ -3,12 +3,12 @@ package dev.natsbroker.broker.system;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.PeerTraffic;
 import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
-import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.connection.ClientSnapshot;
 import dev.natsbroker.broker.connection.ClientWatcher;
 import dev.natsbroker.broker.connection.ClosedClient;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.lane.Lane;
+import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.SenderInfo;
@@ -94,9 +94,9 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     // ---- clients and leaf nodes ----
 
     @Override
-    public void loggedIn(ClientConnection client) {
+    public void loggedIn(MessageSender client) {
         if (interest.isPresent()) {
-            loggedIn(client.snapshot(false).origin());
+            loggedIn(client.describe());
         }
     }
 

@@ -138,11 +138,13 @@ class PackageDependenciesTest {
     @Test
     void shouldUseNettyChannelsOnlyWhereConnectionsLive() {
         noClasses()
-                .that(resideOutside("transport", "websocket", "protocol", "connection", "link", "cluster"))
+                .that(resideOutside(
+                        "transport", "websocket", "protocol", "connection", "link", "cluster", "mqtt.packet"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty.channel..")
-                .because("threads and pipelines belong to transport, websocket, protocol, link, connection and cluster")
+                .because("threads and pipelines belong to transport, websocket, protocol, link, connection and cluster;"
+                        + " Netty's MQTT codec works only in a channel")
                 .check(ENGINE);
     }
 
