@@ -31,7 +31,12 @@ class DeviceScaleTest extends MqttWire {
     @Test
     void shouldKeep2000SubscriptionsInOneSession() {
         MqttTestClient client = connect(V5, kept("id"));
-        IntStream.range(0, 2000).forEach(i -> subscribed(client, "home/" + i + (i % 2 == 0 ? "" : "/#"), 1));
+        for (int first = 0; first < 2000; first += 50) {
+            List<String> filters = IntStream.range(first, first + 50)
+                    .mapToObj(i -> "home/" + i + (i % 2 == 0 ? "" : "/#"))
+                    .toList();
+            assertThat(client.subscribe(filters, 1, new TestBytes()).codes()).containsOnly(1);
+        }
         client.disconnect();
 
         publishMany(connect(V3), 2000, i -> message("home/" + i, "" + i).qos(1));
