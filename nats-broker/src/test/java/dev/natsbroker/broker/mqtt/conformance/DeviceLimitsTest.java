@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Devices that send too much, too little or too often do not harm the others. */
+@Tag("full")
 class DeviceLimitsTest extends MqttWire {
 
     private static final int TOO_LARGE = 0x95;
@@ -122,7 +123,6 @@ class DeviceLimitsTest extends MqttWire {
     }
 
     @Test
-    @Tag("full")
     void shouldLeaveNothingBehindOfAFloodOfConnects() throws Exception {
         Connection nats = nats();
         MqttTestClient other = subscriber(V3, "a", 0);
@@ -187,7 +187,6 @@ class DeviceLimitsTest extends MqttWire {
     }
 
     @BothVersions
-    @Tag("full")
     void shouldSurviveDamagedPackets(int version) {
         Random random = new Random(Seeds.chosen());
         MqttTestClient watcher = subscriber(V5, "#", 2);

@@ -17,12 +17,14 @@ import dev.natsbroker.broker.mqtt.TestPacket;
 import io.nats.client.Connection;
 import io.nats.client.Subscription;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Permissions and accounts hold for live, stored and retained messages alike. */
+@Tag("full")
 class DevicePermissionsTest extends MqttWire {
 
     private static final String ACCOUNTS = """

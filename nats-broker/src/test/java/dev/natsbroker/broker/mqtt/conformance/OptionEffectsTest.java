@@ -18,9 +18,11 @@ import io.nats.client.Connection;
 import io.nats.client.api.ConsumerConfiguration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the options of the block {@code mqtt} change for a device. */
+@Tag("full")
 class OptionEffectsTest extends MqttWire {
 
     private static final int QOS_NOT_SUPPORTED = 0x9b;
