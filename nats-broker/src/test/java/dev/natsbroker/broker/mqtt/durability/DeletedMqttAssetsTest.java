@@ -44,6 +44,7 @@ class DeletedMqttAssetsTest {
                 () -> server.broker().view().clients().mqttCounters().get(MqttCounters.Event.STORE_FAILURE) > 0);
         device.awaitClose();
         device = server.resumeSession("device");
+        device.ping(); // the consumer is created after the CONNACK
         server.publish("a", 1, "after");
         assertThat(take(device, 1)).containsExactly("after");
     }

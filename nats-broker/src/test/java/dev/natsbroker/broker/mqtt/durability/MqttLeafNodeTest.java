@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.mqtt.durability;
 
+import static dev.natsbroker.broker.mqtt.MqttTestClient.V3;
+import static dev.natsbroker.broker.mqtt.TestConnect.clean;
 import static dev.natsbroker.broker.mqtt.TestPublish.message;
 import static dev.natsbroker.broker.mqtt.durability.PacketFlows.take;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.conformance.ReferenceServer;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.TestPacket;
+import dev.natsbroker.broker.mqtt.session.AccountSessions;
 import dev.natsbroker.broker.runtime.Await;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -49,6 +52,30 @@ class MqttLeafNodeTest {
                 ReferenceServer.start("jetstream { domain: hub, store_dir: '" + folder + "' }\n" + LEAF_PORT)) {
             assertSessionMovesBetweenLeafNodes(hub.leafNodePort());
             stop();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    @EnabledIfSystemProperty(named = "test.nats-server", matches = ".+")
+    void shouldLeaveTheCleanSessionsOfARunningNatsServerAlone() {
+        String conf = "server_name: H, mqtt { listen: '127.0.0.1:-1' }, jetstream { domain: hub, store_dir: '%s' }, %s";
+        try (ReferenceServer hub = ReferenceServer.start(conf.formatted(folder, LEAF_PORT));
+                MqttTestClient atHub = MqttTestClient.connected(hub.mqttPort(), V3, clean("device"));
+                RestartableServer leaf = RestartableServer.onManualClock(1)
+                        .jetStream("enabled: false")
+                        .mqtt("js_domain: hub")) {
+            atHub.subscribe("a", 1);
+            join(leaf, hub.leafNodePort());
+            leaf.publish("a", 1, "1");
+
+            for (int sweep = 0; sweep < 8; sweep++) {
+                leaf.advance(AccountSessions.SWEEP_INTERVAL);
+                awaitRoundTrip(leaf);
+            }
+
+            leaf.publish("a", 1, "2");
+            assertThat(take(atHub, 2)).containsExactly("1", "2");
         }
     }
 
@@ -102,6 +129,10 @@ class MqttLeafNodeTest {
         RestartableServer leaf =
                 RestartableServer.inRealTime(name, folder).jetStream(jetStream).mqtt(mqtt);
         servers.push(leaf);
+        return join(leaf, hubPort);
+    }
+
+    private static RestartableServer join(RestartableServer leaf, int hubPort) {
         awaitRoundTrip(leaf.with("leafnodes { remotes: [{url: 'nats://127.0.0.1:" + hubPort + "'}] }")
                 .start());
         return leaf;

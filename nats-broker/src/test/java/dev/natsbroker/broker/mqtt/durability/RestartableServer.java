@@ -12,7 +12,6 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.conformance.LoopTurns;
-import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
@@ -25,7 +24,6 @@ import dev.natsbroker.broker.runtime.ManualClock;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,11 +64,6 @@ final class RestartableServer implements AutoCloseable {
         this.store = store;
         this.clock = clock;
         this.disk = new SimulatedDisk(seed);
-        try {
-            Folders.make(disk, store);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** A server whose time stands still, so that no timer can make up for what it fails to do at once. */

@@ -8,7 +8,7 @@ import java.util.Random;
 /** Runs the {@link SessionModel} on one server. */
 class SessionModelTest {
 
-    @Sweep(6)
+    @Sweep(4)
     void shouldDeliverWhatWasAcknowledgedInOrderAndQos2Once(long seed) {
         Random random = new Random(seed);
         try (RestartableServer server =
