@@ -15,7 +15,7 @@ from pathlib import Path
 
 from servers import HOST, TIMEOUT_SECONDS, Failure, LoadGenerator, Server, Workspace, add_selection, selected
 
-MESSAGES = {"qos0": (1_000_000, 16_384), "qos1": (150_000, 512)}  # count and window
+MESSAGES = {"qos0": (1_000_000, 16_384), "qos1": (500_000, 512)}  # count and window
 SESSIONS = 15_000
 SIDES = ["ours", "peer", "mosquitto"]
 # By default, nats-server has room for 1,000 subscriptions with QoS 1.

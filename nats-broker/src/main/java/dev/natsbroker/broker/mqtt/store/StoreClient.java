@@ -3,7 +3,9 @@ package dev.natsbroker.broker.mqtt.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.Digits;
 import dev.natsbroker.broker.mqtt.message.MqttHeaders;
+import dev.natsbroker.broker.subject.Subjects;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,11 +38,16 @@ public final class StoreClient {
     private final StoreDomain domain;
     private final Exchanges exchanges;
     private final Queue<Exchange<?>> waiting = new ArrayDeque<>();
+    private final byte[] plainAckStart;
     private int requests;
 
     StoreClient(MqttLoop loop, InternalClient client, StoreDomain domain, Runnable onNoResponders) {
         this.loop = loop;
         this.domain = domain;
+        String ofDomain = domain.name() == null || domain.name().isEmpty()
+                ? ""
+                : ",\"domain\":" + GoJson.compactText(domain.name());
+        this.plainAckStart = ("{\"stream\":\"" + MqttStreams.MESSAGES + '"' + ofDomain + ",\"seq\":").getBytes(UTF_8);
         this.exchanges = new Exchanges(loop, client, onNoResponders);
     }
 
@@ -117,6 +124,10 @@ public final class StoreClient {
                     @Override
                     @Nullable
                     Stored read(MessageSnapshot response) {
+                        long sequence = sequenceOfPlainAck(response.payload());
+                        if (sequence > 0) {
+                            return new Stored(sequence, false);
+                        }
                         JsonNode ack = json(response);
                         // The subject crosses leaf node connections, so the stream of another domain may respond too.
                         boolean isOurs = ack.has("seq")
@@ -131,6 +142,14 @@ public final class StoreClient {
                     }
                 },
                 loop.options().mqtt().jsApiTimeout());
+    }
+
+    /** Reads the usual acknowledgement of a QoS 1 message without a JSON parser; -1 for any other. */
+    private long sequenceOfPlainAck(byte[] ack) {
+        int start = plainAckStart.length;
+        return ack.length > start + 1 && Subjects.equal(plainAckStart, 0, ack, 0, start)
+                ? Digits.parse(ack, start, ack.length - start - 1)
+                : -1;
     }
 
     /** Sends a request to another server; the result says whether it has responded. */
