@@ -72,7 +72,11 @@ def messages(generator, servers, name, options):
 def sessions(generator, server, options):
     made = generator.run([server], f"subscribe --subs {max(2, int(SESSIONS * options.scale))} --idle {options.idle} --seconds 20")
     start = server.restart()
-    resumed = generator.run([server], f"resume --subs {made['connections']} --msgs {made['sessions']}")
+    try:
+        resumed = generator.run([server], f"resume --subs {made['connections']} --msgs {made['sessions']}")
+    except Failure as failure:  # the figures of the other servers still stand
+        print(failure, file=sys.stderr)
+        resumed = {"secs": float("nan")}
     server.kill()
     return {"subscribed": made["sessions"], "to subscribe, s": made["secs"], "each, KiB": made["kb_per_session"],
             "restart, s": start, "until back, s": start + resumed["secs"]}
