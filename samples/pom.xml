@@ -20,6 +20,7 @@
     <module>session-store</module>
     <module>file-sharing</module>
     <module>devices</module>
+    <module>console</module>
   </modules>
 
   <properties>

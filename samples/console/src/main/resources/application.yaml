@@ -1,0 +1,14 @@
+spring:
+  application.name: console
+  main:
+    banner-mode: off
+    log-startup-info: false
+    keep-alive: true # until somebody presses Ctrl-C
+
+console.port: 8080 # 0 selects a random port
+
+logging:
+  level:
+    root: error
+    dev.natsbroker.samples: info
+  pattern.console: "%m%n"
