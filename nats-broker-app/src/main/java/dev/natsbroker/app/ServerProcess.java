@@ -146,7 +146,8 @@ final class ServerProcess {
     private static void allowNamelessCertificates(BrokerOptions options) {
         if (verifies(options.tls())
                 || verifies(options.webSocket().tls())
-                || verifies(options.mqtt().tls())) {
+                || verifies(options.mqtt().tls())
+                || verifies(options.console().tls())) {
             NamelessCertificates.allow();
         }
     }
@@ -308,6 +309,11 @@ final class ServerProcess {
             InetSocketAddress mqtt = view.mqttAddress();
             if (mqtt != null) {
                 file.add("mqtt", view.options().mqtt().tls() == null ? "mqtt" : "mqtts", mqtt);
+            }
+            InetSocketAddress console = view.consoleAddress();
+            if (console != null) {
+                boolean secure = view.options().console().effectiveTls(view.options()) != null;
+                file.add("console", secure ? "https" : "http", console);
             }
             file.write();
             portsFile = file;

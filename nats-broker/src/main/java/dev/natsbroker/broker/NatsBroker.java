@@ -56,6 +56,16 @@ public final class NatsBroker implements AutoCloseable {
         return address().getPort();
     }
 
+    /** The URL of the web console for a browser on this machine, e.g. {@code http://127.0.0.1:8280}; null if it is not enabled. */
+    public @Nullable URI consoleUri() {
+        InetSocketAddress address = view.consoleAddress();
+        if (address == null) {
+            return null;
+        }
+        String scheme = options().console().effectiveTls(options()) == null ? "http" : "https";
+        return URI.create(scheme + "://" + reachableHost(address) + ":" + address.getPort());
+    }
+
     /** The URL that WebSocket clients of this machine connect to, e.g. {@code ws://127.0.0.1:8080}; null without a port for them. */
     public @Nullable URI webSocketUri() {
         InetSocketAddress address = view.webSocketAddress();

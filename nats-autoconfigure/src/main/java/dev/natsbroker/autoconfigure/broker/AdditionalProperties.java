@@ -32,6 +32,7 @@ import org.springframework.util.unit.DataSize;
  * @param jetstream JetStream settings.
  * @param websocket WebSocket listener.
  * @param mqtt MQTT listener.
+ * @param console Web console.
  * @param cluster Cluster that the server belongs to.
  * @param leafNodes Leaf node connections.
  * @param gateway Gateways to other clusters.
@@ -54,6 +55,7 @@ record AdditionalProperties(
         @DefaultValue JetStream jetstream,
         @DefaultValue Port websocket,
         @DefaultValue @NestedConfigurationProperty MqttProperties mqtt,
+        @DefaultValue @NestedConfigurationProperty ConsoleProperties console,
         @DefaultValue ServerPort cluster,
         @DefaultValue Port leafNodes,
         @DefaultValue ServerPort gateway) {

@@ -16,27 +16,29 @@ import org.springframework.boot.ssl.SslBundles;
 /** Applies a reloaded SSL bundle to all listeners and leaf node remotes that use it, in a single reload of the broker. Immutable. */
 final class BundleReload {
     private final NatsBrokerProperties properties;
-    private final MqttProperties mqtt;
+    private final AdditionalProperties additional;
     private final String bundle;
     private final TlsKeyMaterial keys;
 
-    private BundleReload(NatsBrokerProperties properties, MqttProperties mqtt, String bundle, SslBundle reloaded) {
+    private BundleReload(
+            NatsBrokerProperties properties, AdditionalProperties additional, String bundle, SslBundle reloaded) {
         this.properties = properties;
-        this.mqtt = mqtt;
+        this.additional = additional;
         this.bundle = bundle;
         this.keys = TlsMapping.keyMaterial(reloaded);
     }
 
     static void watch(
             NatsBrokerProperties properties,
-            MqttProperties mqtt,
+            AdditionalProperties additional,
             BrokerOptions options,
             Supplier<SslBundles> bundles,
             NatsBrokerLifecycle lifecycle) {
         Stream<Optional<String>> ofPorts = Stream.of(
                 bundleOf(properties.tls(), options.tls()),
                 bundleOf(properties.websocket().tls(), options.webSocket().tls()),
-                bundleOf(mqtt.tls(), options.mqtt().tls()),
+                bundleOf(additional.mqtt().tls(), options.mqtt().tls()),
+                bundleOf(additional.console().tls(), options.console().tls()),
                 bundleOf(properties.cluster().tls(), options.cluster().tls()),
                 bundleOf(properties.gateway().tls(), options.gateway().tls()),
                 bundleOf(properties.leafNodes().tls(), options.leafNodes().tls()));
@@ -49,7 +51,7 @@ final class BundleReload {
                         .addBundleUpdateHandler(
                                 name,
                                 reloaded -> lifecycle.useKeys(running ->
-                                        new BundleReload(properties, mqtt, name, reloaded).applyTo(running))));
+                                        new BundleReload(properties, additional, name, reloaded).applyTo(running))));
     }
 
     /** Also empty if the configuration file or a customizer has replaced the bundle with files. */
@@ -82,7 +84,10 @@ final class BundleReload {
                 .tls(renewed(properties.tls(), options.tls()))
                 .webSocket(port -> port.tls(renewed(
                         properties.websocket().tls(), options.webSocket().tls())))
-                .mqtt(port -> port.tls(renewed(mqtt.tls(), options.mqtt().tls())))
+                .mqtt(port ->
+                        port.tls(renewed(additional.mqtt().tls(), options.mqtt().tls())))
+                .console(port -> port.tls(
+                        renewed(additional.console().tls(), options.console().tls())))
                 .cluster(port -> port.tls(
                         renewed(properties.cluster().tls(), options.cluster().tls())))
                 .gateway(port -> port.tls(

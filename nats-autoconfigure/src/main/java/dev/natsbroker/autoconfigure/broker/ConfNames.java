@@ -15,7 +15,7 @@ final class ConfNames {
     static final String USER = "(?:/authorization|" + ACCOUNT + "|" + LEAF_NODES + ")/users/\\d+";
     static final String PERMISSIONS =
             "(?:" + USER + "/permissions|(?:/authorization|" + ACCOUNT + ")/defaultpermissions)";
-    static final String PORT = "/websocket|/mqtt|/cluster|/gateway|" + LEAF_NODES;
+    static final String PORT = "/websocket|/mqtt|/console|/cluster|/gateway|" + LEAF_NODES;
 
     /** In order of application: a block is renamed before the keys in it. */
     private static final List<Block> RENAMED = List.of(
@@ -42,7 +42,7 @@ final class ConfNames {
                     authorization.timeout=auth-timeout"""),
             Block.of("/websocket|/mqtt", "authorization.token=token"),
             // The released record of tls has no component for it.
-            Block.of("/mqtt", "tls.ocsp-peer=ocsp-peer"),
+            Block.of("/mqtt|/console", "tls.ocsp-peer=ocsp-peer"),
             Block.of(
                     LEAF_NODES,
                     "authorization.users=users authorization.timeout=auth-timeout authorization.account=account"),

@@ -79,7 +79,7 @@ public final class NatsBrokerAutoConfiguration {
             ObjectProvider<SslBundles> sslBundles) {
         TrustMapping.requireInForce(additional, options);
         NatsBrokerLifecycle lifecycle = new NatsBrokerLifecycle(options, events);
-        BundleReload.watch(properties, additional.mqtt(), options, sslBundles::getObject, lifecycle);
+        BundleReload.watch(properties, additional, options, sslBundles::getObject, lifecycle);
         return lifecycle;
     }
 

@@ -158,6 +158,14 @@ public final class NatsBrokerOptionsMapper {
                                 "mqtt.tls",
                                 additional.mqtt().tls(),
                                 new AdditionalProperties.Tls(additional.mqtt().ocspPeer()))))
+                .console(console -> ConsoleMapping.map(
+                        console,
+                        additional.console(),
+                        tls.ofPort(
+                                "console.tls",
+                                additional.console().tls(),
+                                new AdditionalProperties.Tls(
+                                        additional.console().ocspPeer()))))
                 .cluster(cluster -> servers.cluster(cluster, properties.cluster(), additional.cluster()))
                 .leafNodes(leafNodes -> servers.leafNodes(leafNodes, properties.leafNodes(), additional.leafNodes()))
                 .gateway(gateway -> servers.gateway(gateway, properties.gateway(), additional.gateway()))

@@ -22,7 +22,7 @@ final class ShortForms {
             "(" + PERMISSIONS + "/(?:publish|subscribe)|/cluster/permissions/(?:import|export))(/\\d+)?");
     private static final Pattern JETSTREAM = Pattern.compile("(" + ACCOUNT + ")?/jetstream");
     private static final Pattern LISTEN = Pattern.compile("(" + PORT + ")?/listen");
-    private static final Pattern OCSP_PEER = Pattern.compile("(" + PORT + ")?/tls/ocsppeer|/mqtt/ocsppeer");
+    private static final Pattern OCSP_PEER = Pattern.compile("(" + PORT + ")?/tls/ocsppeer|/(?:mqtt|console)/ocsppeer");
     private static final Pattern COMPRESSION =
             Pattern.compile("(/cluster|" + LEAF_NODES + "|" + ConfNames.REMOTE + ")/compression");
     private static final Pattern EMPTY_ACCOUNT = Pattern.compile(ACCOUNT);

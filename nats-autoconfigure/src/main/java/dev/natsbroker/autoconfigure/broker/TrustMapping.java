@@ -128,9 +128,10 @@ final class TrustMapping {
         }
         if (options.tls() == null
                 && options.webSocket().tls() == null
-                && options.mqtt().tls() == null) {
+                && options.mqtt().tls() == null
+                && options.console().tls() == null) {
             throw problem(
-                    "ocsp is set without tls, websocket.tls or mqtt.tls; set one of them, or move ocsp to the file that has them");
+                    "ocsp is set without tls, websocket.tls, mqtt.tls or console.tls; set one of them, or move ocsp to the file that has them");
         }
         return ConfText.block("mode", mode);
     }

@@ -81,10 +81,10 @@ class NatsBrokerPropertiesMetadataTest {
                 .filteredOn(name -> !Set.of("nats.broker.enabled", "nats.broker.embedded", "nats.broker.config-file")
                         .contains(name))
                 .filteredOn(name -> !name.startsWith("nats.broker.authorization.default-permissions."))
-                .filteredOn(
-                        name -> !name.matches("nats[.]broker[.](websocket|mqtt|cluster|leaf-nodes|gateway)[.]tls[.].*"))
+                .filteredOn(name ->
+                        !name.matches("nats[.]broker[.](websocket|mqtt|console|cluster|leaf-nodes|gateway)[.]tls[.].*"))
                 .filteredOn(name -> !name.startsWith("nats.broker.resolver-tls."))
-                .filteredOn(name -> !name.startsWith("nats.broker.mqtt.ocsp-peer."))
+                .filteredOn(name -> !name.matches("nats[.]broker[.](mqtt|console)[.]ocsp-peer[.].*"))
                 .allSatisfy(name -> assertThat(onPage).contains(name));
         assertThat(onPage)
                 .filteredOn(name -> !name.equals("nats.broker.authorization.default-permissions"))

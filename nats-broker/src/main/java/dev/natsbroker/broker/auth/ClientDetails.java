@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param protocol the protocol version in its CONNECT
  * @param tls the negotiated TLS parameters; null without TLS
  * @param mqttClient its MQTT client identifier; null for other protocols
+ * @param console whether it has connected to the port of the console
  */
 public record ClientDetails(
         long id,
@@ -22,7 +23,8 @@ public record ClientDetails(
         @Nullable String version,
         int protocol,
         @Nullable TlsDetails tls,
-        @Nullable String mqttClient) {
+        @Nullable String mqttClient,
+        boolean console) {
     /** The placeholder where no details are known or needed. */
     public static final ClientDetails UNKNOWN = new ClientDetails(0, "", null, null, null, 0, null);
 
@@ -35,11 +37,16 @@ public record ClientDetails(
             @Nullable String version,
             int protocol,
             @Nullable TlsDetails tls) {
-        this(id, address, name, language, version, protocol, tls, null);
+        this(id, address, name, language, version, protocol, tls, null, false);
     }
 
     /** Returns a copy with the given MQTT client identifier. */
     public ClientDetails withMqttClient(@Nullable String clientId) {
-        return new ClientDetails(id, address, name, language, version, protocol, tls, clientId);
+        return new ClientDetails(id, address, name, language, version, protocol, tls, clientId, console);
+    }
+
+    /** Returns a copy that says whether the client has connected to the port of the console. */
+    public ClientDetails withConsole(boolean atConsole) {
+        return new ClientDetails(id, address, name, language, version, protocol, tls, mqttClient, atConsole);
     }
 }

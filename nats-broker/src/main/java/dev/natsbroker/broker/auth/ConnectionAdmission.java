@@ -21,6 +21,8 @@ public final class ConnectionAdmission {
     private record Port(PortPolicy policy, Authenticator authenticator, LoginRequirements requirements) {}
 
     private final Map<ConnectionType, Port> ports = new EnumMap<>(ConnectionType.class);
+    private final @Nullable Port console;
+    private final boolean consoleRequiresSecret;
     private final TrustedProxies proxies;
     private final Executor slow;
 
@@ -35,12 +37,28 @@ public final class ConnectionAdmission {
             BrokerOptions options, Function<ConfiguredAuthenticator, Authenticator> delegation, Executor slow) {
         this.proxies = new TrustedProxies(options.listen().trustedProxies());
         this.slow = slow;
-        for (PortPolicy policy : new PortPolicies(options).all()) {
-            Authenticator authenticator = delegation.apply(new ConfiguredAuthenticator(policy, slow));
-            LoginRequirements ofUsers = authenticator.requirements();
-            ports.put(
-                    policy.type(), new Port(policy, authenticator, proxies.isEmpty() ? ofUsers : ofUsers.withNonce()));
+        PortPolicies policies = new PortPolicies(options);
+        for (PortPolicy policy : policies.all()) {
+            ports.put(policy.type(), newPort(policy, delegation));
         }
+        this.console = options.console().enabled() ? newPort(policies.ofConsole(), delegation) : null;
+        this.consoleRequiresSecret = console != null && policies.requiresSecret(console.policy());
+    }
+
+    private Port newPort(PortPolicy policy, Function<ConfiguredAuthenticator, Authenticator> delegation) {
+        Authenticator authenticator = delegation.apply(new ConfiguredAuthenticator(policy, slow));
+        LoginRequirements ofUsers = authenticator.requirements();
+        return new Port(policy, authenticator, proxies.isEmpty() ? ofUsers : ofUsers.withNonce());
+    }
+
+    /** The authentication requirements at the port of the console. */
+    public LoginRequirements requirementsOfConsole() {
+        return consolePort().requirements();
+    }
+
+    /** Whether nobody gets into the console just by reaching its port, or by a certificate that the browser presents. */
+    public boolean consoleRequiresSecret() {
+        return consoleRequiresSecret;
     }
 
     /** The authentication requirements for connections of this type. */
@@ -65,7 +83,7 @@ public final class ConnectionAdmission {
     }
 
     private CompletionStage<AuthResult> admit(Credentials credentials, @Nullable String proxy) {
-        return portOf(credentials.type())
+        return portOf(credentials)
                 .authenticator()
                 .authenticate(credentials.withMqttToken())
                 .thenApply(result -> through(proxy, credentials, result));
@@ -73,7 +91,7 @@ public final class ConnectionAdmission {
 
     /** Decides whether a peer that was previously admitted as {@code known} may stay, and with which permissions. Does not block. */
     public CompletionStage<AuthResult> readmit(Credentials credentials, UserIdentity known) {
-        Port port = portOf(credentials.type());
+        Port port = portOf(credentials);
         String proxy = known.proxy();
         if (proxy != null && !proxies.trusts(proxy)) {
             return CompletableFuture.completedFuture(ended(known, Rejection.PROXY_NOT_TRUSTED));
@@ -89,7 +107,15 @@ public final class ConnectionAdmission {
     /** The listener has already decided, by {@code allow_non_tls}, whether a peer may connect without TLS. */
     private boolean isUnpinned(Credentials credentials) {
         return credentials.client().tls() != null
-                && !portOf(credentials.type()).policy().pinned().allows(credentials.certs());
+                && !portOf(credentials).policy().pinned().allows(credentials.certs());
+    }
+
+    private Port consolePort() {
+        return Objects.requireNonNull(console, "the console is not enabled");
+    }
+
+    private Port portOf(Credentials credentials) {
+        return credentials.client().console() ? consolePort() : portOf(credentials.type());
     }
 
     private Port portOf(ConnectionType type) {

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * client       the server's                 the server's           the server's           tls
  * WebSocket    the server's                 its own, else server's its own, else server's websocket.tls
  * MQTT         the server's                 its own, else server's its own, else server's mqtt.tls, also over WebSocket
+ * console      the server's                 the server's           the server's           console.tls, else inherited
  * leaf node    its own, and nothing else;
  *              without any, the server's    the server's           that of its transport  leafnodes.tls
  * </pre>
@@ -53,6 +54,34 @@ final class PortPolicies {
             all.addAll(ofMqtt(ofWeb));
         }
         return all;
+    }
+
+    /**
+     * The console has the rules of the client port. What the {@code websocket} block grants does not apply to it, but if that block has rules
+     * of its own, the console admits nobody anonymously.
+     */
+    PortPolicy ofConsole() {
+        TlsOptions tls = options.console().effectiveTls(options);
+        PortPolicy likeClients = ofClients(ConnectionType.WEBSOCKET, tls, server);
+        AuthorizationOptions ofWeb = overriddenBy(options.webSocket().authorization());
+        if (likeClients.admitsAnonymous() && options.webSocket().enabled() && !ofWeb.equals(server)) {
+            return ofClients(
+                    ConnectionType.WEBSOCKET,
+                    tls,
+                    ofWeb.toBuilder().noAuthUser(null).required(true).build());
+        }
+        return likeClients;
+    }
+
+    /** Whether each login under this policy takes a secret in CONNECT. An auth callout may admit anybody. */
+    boolean requiresSecret(PortPolicy policy) {
+        ConfiguredUser single = policy.singleUser();
+        return !policy.admitsAnonymous()
+                && !policy.mapsCertificates()
+                && !users.hasUserWithoutPassword()
+                && (single == null || !single.password().isEmpty())
+                && server.callout() == null
+                && isEmpty(server.operator().defaultSentinel());
     }
 
     /** The server's rules as a port's block overrides them. An emptied block does not open its port to the server's {@code no_auth_user}. */
@@ -180,7 +209,8 @@ final class PortPolicies {
         if (maps(options.tls())) {
             types.add(ConnectionType.STANDARD);
         }
-        if (options.webSocket().enabled() && maps(options.webSocket().tls())) {
+        if (options.webSocket().enabled() && maps(options.webSocket().tls())
+                || maps(options.console().effectiveTls(options))) {
             types.add(ConnectionType.WEBSOCKET);
         }
         if (options.mqtt().enabled() && maps(options.mqtt().tls())) {

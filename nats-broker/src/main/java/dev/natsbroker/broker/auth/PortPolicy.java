@@ -27,6 +27,10 @@ record PortPolicy(
         @Nullable ConfiguredUser noAuthUser,
         @Nullable String openAccount) {
 
+    boolean admitsAnonymous() {
+        return openAccount != null || noAuthUser != null;
+    }
+
     LoginRequirements requirements() {
         ConfiguredUser anonymous = noAuthUser;
         return new LoginRequirements(

@@ -36,6 +36,10 @@ final class UserTable {
         return !byName.isEmpty();
     }
 
+    boolean hasUserWithoutPassword() {
+        return byName.values().stream().anyMatch(user -> user.password().isEmpty());
+    }
+
     boolean hasNkeys() {
         return !byNkey.isEmpty();
     }

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param leafNodes the leaf node listener and remotes
  * @param gateway the super-cluster that the server's cluster belongs to
  * @param mqtt the MQTT listener
+ * @param console the listener of the web console
  */
 public record BrokerOptions(
         IdentityOptions identity,
@@ -56,7 +57,8 @@ public record BrokerOptions(
         ClusterOptions cluster,
         LeafNodeOptions leafNodes,
         GatewayOptions gateway,
-        MqttOptions mqtt) {
+        MqttOptions mqtt,
+        ConsoleOptions console) {
 
     /** The account of users that are not assigned to an account. */
     public static final String GLOBAL_ACCOUNT = "$G";
@@ -72,7 +74,7 @@ public record BrokerOptions(
         mappings = List.copyOf(mappings);
     }
 
-    /** Creates options without MQTT. */
+    /** Creates options without MQTT and the console. */
     public BrokerOptions(
             IdentityOptions identity,
             ListenOptions listen,
@@ -115,10 +117,11 @@ public record BrokerOptions(
                 cluster,
                 leafNodes,
                 gateway,
-                MqttOptions.defaults());
+                MqttOptions.defaults(),
+                ConsoleOptions.defaults());
     }
 
-    /** Creates options without MQTT, WebSocket, cluster, leaf nodes and gateways. */
+    /** Creates options without the console, MQTT, WebSocket, cluster, leaf nodes and gateways. */
     public BrokerOptions(
             IdentityOptions identity,
             ListenOptions listen,

@@ -40,6 +40,7 @@ public final class BrokerOptionsBuilder {
     private EngineOptions.Builder engine = EngineOptions.builder();
     private WebSocketOptions.Builder webSocket = WebSocketOptions.builder();
     private MqttOptions.Builder mqtt = MqttOptions.builder();
+    private ConsoleOptions.Builder console = ConsoleOptions.builder();
     private ClusterOptions.Builder cluster = ClusterOptions.builder();
     private LeafNodeOptions.Builder leafNodes = LeafNodeOptions.builder();
     private GatewayOptions.Builder gateway = GatewayOptions.builder();
@@ -65,6 +66,7 @@ public final class BrokerOptionsBuilder {
         engine = options.engine().toBuilder();
         webSocket = options.webSocket().toBuilder();
         mqtt = options.mqtt().toBuilder();
+        console = options.console().toBuilder();
         cluster = options.cluster().toBuilder();
         leafNodes = options.leafNodes().toBuilder();
         gateway = options.gateway().toBuilder();
@@ -238,6 +240,12 @@ public final class BrokerOptionsBuilder {
         return this;
     }
 
+    /** Customizes the web console; {@code console(c -> c.port(8280))} enables it. */
+    public BrokerOptionsBuilder console(UnaryOperator<ConsoleOptions.Builder> change) {
+        console = change.apply(console);
+        return this;
+    }
+
     /** Customizes the MQTT listener; {@code mqtt(m -> m.port(1883))} enables it. It needs JetStream. */
     public BrokerOptionsBuilder mqtt(UnaryOperator<MqttOptions.Builder> change) {
         mqtt = change.apply(mqtt);
@@ -289,6 +297,7 @@ public final class BrokerOptionsBuilder {
                 cluster.build(),
                 leafNodes.build(),
                 gateway.build(),
-                mqtt.build());
+                mqtt.build(),
+                console.build());
     }
 }

@@ -44,6 +44,8 @@ final class OptionsCheck {
         tls(options.webSocket().tls());
         new MqttCheck(options).requireValid();
         tls(options.mqtt().tls());
+        new ConsoleCheck(options).requireValid();
+        tls(options.console().tls());
         knownUrls();
     }
 
@@ -64,6 +66,7 @@ final class OptionsCheck {
                         options.tls(),
                         options.webSocket().tls(),
                         options.mqtt().tls(),
+                        options.console().tls(),
                         options.leafNodes().tls())
                 .anyMatch(tls -> tls != null && tls.checkKnownUrls())) {
             throw new ConfigException(

@@ -37,6 +37,7 @@ final class OptionsComparison {
         jetStream();
         webSocket();
         mqtt();
+        console();
         cluster();
         leafNodes();
         rest();
@@ -252,6 +253,18 @@ final class OptionsComparison {
                         .consumerMemoryStorage(false)
                         .consumerInactiveThreshold(Duration.ZERO)
                         .build());
+    }
+
+    private void console() {
+        fixed("ConsoleHost", options -> options.console().effectiveHost(running));
+        fixed("ConsolePort", options -> options.console().port());
+        fixed(
+                "ConsoleTLSMap",
+                options -> Objects.requireNonNullElse(options.console().effectiveTls(options), TlsOptions.defaults())
+                        .verifyAndMap());
+        shown("console no_tls", options -> options.console().noTls());
+        shown("console allowed_origins", options -> options.console().allowedOrigins());
+        named("console oidc", options -> text(options.console().oidc()));
     }
 
     private void cluster() {

@@ -288,7 +288,14 @@ public final class ClientConnection extends LinkHandler implements MessageSender
     }
 
     private static ClientSettings settingsOf(Clients clients, @Nullable WebRequest web) {
-        return web == null ? clients.settings() : clients.webSocketSettings();
+        if (web == null) {
+            return clients.settings();
+        }
+        return web.console() ? clients.consoleSettings() : clients.webSocketSettings();
+    }
+
+    boolean isAtConsole() {
+        return web != null && web.console();
     }
 
     /** How the client is connected. Any thread. */

@@ -52,6 +52,7 @@ public final class Clients {
     private final ArrayDeque<ClosedClient> closed = new ArrayDeque<>();
     private volatile ClientSettings settings;
     private volatile ClientSettings webSocketSettings;
+    private volatile ClientSettings consoleSettings;
     private volatile ClientWatcher watcher = ClientWatcher.NONE;
 
     /**
@@ -71,6 +72,7 @@ public final class Clients {
             MemoryWatch memory) {
         this.settings = settings;
         this.webSocketSettings = settings;
+        this.consoleSettings = settings;
         this.admission = admission;
         this.accounts = accounts;
         this.log = log;
@@ -94,14 +96,20 @@ public final class Clients {
         return webSocketSettings;
     }
 
+    ClientSettings consoleSettings() {
+        return consoleSettings;
+    }
+
     /**
      * Replaces the settings; open connections apply them on their own loops.
      *
      * @param forWebSocket the settings for WebSocket clients
+     * @param forConsole the settings for clients of the console
      */
-    public void reconfigure(ClientSettings newSettings, ClientSettings forWebSocket) {
+    public void reconfigure(ClientSettings newSettings, ClientSettings forWebSocket, ClientSettings forConsole) {
         this.settings = newSettings;
         this.webSocketSettings = forWebSocket;
+        this.consoleSettings = forConsole;
         refresh();
         ExcessClients.turnAway(this);
     }

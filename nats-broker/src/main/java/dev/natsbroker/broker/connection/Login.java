@@ -6,6 +6,7 @@ import dev.natsbroker.broker.auth.AuthResult;
 import dev.natsbroker.broker.auth.AuthResult.Rejection;
 import dev.natsbroker.broker.auth.Authentication;
 import dev.natsbroker.broker.auth.ClientDetails;
+import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.auth.Permissions;
@@ -71,7 +72,10 @@ public final class Login implements Authentication.Peer {
 
     /** The current authentication requirements of the client's port. */
     LoginRequirements requirements() {
-        return clients.admission().get().requirementsOf(connection.type());
+        ConnectionAdmission admission = clients.admission().get();
+        return connection.isAtConsole()
+                ? admission.requirementsOfConsole()
+                : admission.requirementsOf(connection.type());
     }
 
     /** Generates the nonce for INFO, if one is needed. */
@@ -142,7 +146,8 @@ public final class Login implements Authentication.Peer {
                                 options.version(),
                                 options.protocol(),
                                 tls == null ? null : tls.details())
-                        .withMqttClient(session.mqttClient()));
+                        .withMqttClient(session.mqttClient())
+                        .withConsole(connection.isAtConsole()));
     }
 
     @Override

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param jwt the user JWT in its cookies
  * @param forwardedFor the client address that a proxy reports; for the log only, since it can be spoofed
  * @param tls the negotiated TLS parameters, or null without TLS
+ * @param console whether the request came to the port of the console
  */
 public record WebRequest(
         @Nullable String user,
@@ -20,7 +21,8 @@ public record WebRequest(
         @Nullable String token,
         @Nullable String jwt,
         @Nullable String forwardedFor,
-        @Nullable TlsInfo tls) {
+        @Nullable TlsInfo tls,
+        boolean console) {
 
     /** Returns the CONNECT options, with missing credentials taken from the cookies. */
     ConnectOptions complete(ConnectOptions options) {

@@ -40,6 +40,11 @@ public interface BrokerView {
     /** The address that clients connect to. */
     InetSocketAddress clientAddress();
 
+    /** The address of the web console, or null without. */
+    default @Nullable InetSocketAddress consoleAddress() {
+        return null;
+    }
+
     /** The address that WebSocket clients connect to, or null without. */
     default @Nullable InetSocketAddress webSocketAddress() {
         return null;

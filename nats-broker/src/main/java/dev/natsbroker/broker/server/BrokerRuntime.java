@@ -18,6 +18,7 @@ import dev.natsbroker.broker.server.auth.AuthService;
 import dev.natsbroker.broker.server.auth.LoginServices;
 import dev.natsbroker.broker.server.clients.ClientPort;
 import dev.natsbroker.broker.server.clients.ClientService;
+import dev.natsbroker.broker.server.clients.ConsolePort;
 import dev.natsbroker.broker.server.clients.MqttPort;
 import dev.natsbroker.broker.server.clients.WebSocketPort;
 import dev.natsbroker.broker.server.cluster.ClusterService;
@@ -140,6 +141,9 @@ public final class BrokerRuntime {
         ClientService clients = services.add(new ClientService(state, auth::admission));
         MqttPort mqtt = options.mqtt().enabled() ? openMqtt() : null;
         WebSocketPort webSocket = options.webSocket().enabled() ? openWebSocket(mqtt) : null;
+        if (options.console().enabled()) {
+            state.show(services.add(ConsolePort.open(server, initial.consoleTls(), auth::admission)));
+        }
         state.show(services.add(ClientPort.open(server, initial.tls())));
         if (options.hasOtherServers()) {
             ClusterService others = services.add(new ClusterService(server, auth::admission, logins.worker(), clients));

@@ -14,6 +14,7 @@ import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.server.admin.MonitoringPort;
 import dev.natsbroker.broker.server.clients.ClientPort;
+import dev.natsbroker.broker.server.clients.ConsolePort;
 import dev.natsbroker.broker.server.clients.MqttPort;
 import dev.natsbroker.broker.server.clients.WebSocketPort;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
@@ -40,6 +41,7 @@ final class BrokerState implements BrokerView, Service {
     private volatile @Nullable InetSocketAddress clientAddress;
     private volatile @Nullable InetSocketAddress webSocketAddress;
     private volatile @Nullable InetSocketAddress mqttAddress;
+    private volatile @Nullable InetSocketAddress consoleAddress;
     private volatile @Nullable MonitoringServer monitoring;
     private volatile @Nullable JetStreamView jetStream;
     private volatile @Nullable ServersView servers;
@@ -77,6 +79,10 @@ final class BrokerState implements BrokerView, Service {
 
     void show(WebSocketPort port) {
         webSocketAddress = port.listener().address();
+    }
+
+    void show(ConsolePort port) {
+        consoleAddress = port.address();
     }
 
     void show(MonitoringPort port) {
@@ -169,6 +175,11 @@ final class BrokerState implements BrokerView, Service {
     @Override
     public @Nullable InetSocketAddress mqttAddress() {
         return mqttAddress;
+    }
+
+    @Override
+    public @Nullable InetSocketAddress consoleAddress() {
+        return consoleAddress;
     }
 
     @Override

@@ -61,6 +61,7 @@ final class ConfigurationCheck {
         TlsOptions webSocketTls =
                 options.webSocket().enabled() ? options.webSocket().tls() : null;
         TlsOptions mqttTls = options.mqtt().enabled() ? options.mqtt().tls() : null;
+        TlsOptions consoleTls = options.console().effectiveTls(options);
         return new ServerConfiguration(
                 options,
                 new ConnectionAdmission(
@@ -72,7 +73,8 @@ final class ConfigurationCheck {
                 byJwt,
                 tls == null ? null : new TlsSetup(tls, options.allowNonTls(), clock, log),
                 webSocketTls == null ? null : TlsSetup.withoutInfo(webSocketTls, clock, log),
-                mqttTls == null ? null : TlsSetup.withoutInfo(mqttTls, clock, log));
+                mqttTls == null ? null : TlsSetup.withoutInfo(mqttTls, clock, log),
+                consoleTls == null ? null : TlsSetup.withoutInfo(consoleTls, clock, log));
     }
 
     private static Authenticator withOperator(

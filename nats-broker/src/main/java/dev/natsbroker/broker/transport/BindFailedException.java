@@ -30,6 +30,16 @@ public final class BindFailedException extends RuntimeException {
                 "Unable to listen for MQTT connections: " + reason(host + ":" + port, failure), failure);
     }
 
+    /** The port of the console could not be opened. */
+    public static BindFailedException ofConsole(String host, int port, Throwable failure) {
+        return ofConsole(reason(host + ":" + port, failure), failure);
+    }
+
+    /** The console could not start for another reason. */
+    public static BindFailedException ofConsole(String reason, Throwable failure) {
+        return new BindFailedException("Can't start the console: " + reason, failure);
+    }
+
     /** The monitoring port could not be opened. */
     public static BindFailedException ofMonitoring(String host, int port, Throwable failure) {
         return ofMonitoring("can't listen to the monitor port: " + reason(host + ":" + port, failure), failure);

@@ -89,6 +89,17 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     }
 
     private void answer(ChannelHandlerContext channel, FullHttpRequest request) {
+        ConsoleRequests console = acceptor.console();
+        HttpReply reply =
+                console == null || request.decoderResult().isFailure() ? null : console.replyTo(request, tls != null);
+        if (reply == null) {
+            upgrade(channel, request);
+        } else {
+            reply.sendAndClose(channel);
+        }
+    }
+
+    private void upgrade(ChannelHandlerContext channel, FullHttpRequest request) {
         RequestCheck.Rejection rejection = acceptor.rejectionOf(request, tls != null);
         if (rejection != null) {
             fail(channel, rejection.reason());
@@ -99,7 +110,7 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
                 acceptor.options().compression() ? Compression.of(request.headers(), acceptor.inflatedMax()) : null;
         boolean masked = !"true".equals(request.headers().get(NO_MASKING));
         WebRequest said =
-                RequestDetails.of(request.headers(), acceptor.options().cookies(), tls);
+                RequestDetails.of(request.headers(), acceptor.options().cookies(), tls, acceptor.console() != null);
         UpgradeTarget target = UpgradeTarget.of(request.uri());
         boolean browser = request.headers().get(HttpHeaderNames.USER_AGENT, "").startsWith(BROWSER);
         // The request may offer several protocols, and Netty's handshaker takes no list.

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestDetails {
     private RequestDetails() {}
 
-    static WebRequest of(HttpHeaders headers, LoginCookies names, @Nullable TlsInfo tls) {
+    static WebRequest of(HttpHeaders headers, LoginCookies names, @Nullable TlsInfo tls, boolean console) {
         // Proxies that accept HTTP/2 forward each cookie in a separate header.
         List<Cookie> cookies = headers.getAll(HttpHeaderNames.COOKIE).stream()
                 .flatMap(header -> ServerCookieDecoder.LAX.decodeAll(header).stream())
@@ -26,7 +26,8 @@ final class RequestDetails {
                 value(cookies, names.token()),
                 value(cookies, names.jwt()),
                 address(headers.get("X-Forwarded-For")),
-                tls);
+                tls,
+                console);
     }
 
     /** If several cookies have the same name, the last one wins, as in nats-server. */

@@ -41,6 +41,7 @@ final class WebSocketAcceptor implements SocketListener.Acceptor {
     private volatile @Nullable TlsSetup tls;
     private volatile @Nullable LeafNodeAcceptor leafNodes;
     private volatile @Nullable ClientFactory mqtt;
+    private volatile @Nullable ConsoleRequests console;
 
     WebSocketAcceptor(
             WebSocketOptions options,
@@ -128,6 +129,16 @@ final class WebSocketAcceptor implements SocketListener.Acceptor {
 
     void acceptLeafNodes(LeafNodeAcceptor acceptor) {
         leafNodes = acceptor;
+    }
+
+    void serveConsole(ConsoleRequests requests) {
+        console = requests;
+    }
+
+    /** Null unless this is the port of the console. */
+    @Nullable
+    ConsoleRequests console() {
+        return console;
     }
 
     WebSocketOptions options() {

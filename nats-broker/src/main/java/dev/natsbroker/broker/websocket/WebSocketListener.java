@@ -60,6 +60,11 @@ public final class WebSocketListener implements AutoCloseable {
         acceptor.acceptLeafNodes(leafNodes);
     }
 
+    /** Makes this the port of the console. Called before {@link #accept()}, and again after a reload. */
+    public void serveConsole(ConsoleRequests requests) {
+        acceptor.serveConsole(requests);
+    }
+
     /** Also accepts MQTT clients. */
     public void acceptMqtt(ClientFactory clients) {
         acceptor.acceptMqtt(clients);

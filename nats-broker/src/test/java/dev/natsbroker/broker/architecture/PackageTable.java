@@ -66,6 +66,7 @@ final class PackageTable {
                 "runtime");
         row("transport", "connection", "link", "auth", "protocol", "config", "runtime");
         row("websocket", "transport", "connection", "link", "protocol", "config", "runtime");
+        row("console", "websocket", "config", "config.conf", "json", "runtime");
         row("mqtt.packet");
         row("mqtt.message", "mqtt.packet", "message", "subject", "jetstream.model");
         mqttRow("mqtt.store");
@@ -210,7 +211,7 @@ final class PackageTable {
         serviceRow("server.service", "jetstream.engine");
         serviceRow("server.accounts", "cluster", "routing", "jetstream.model");
         serviceRow("server.auth", "system");
-        serviceRow("server.clients", "mqtt", "connection", "protocol", "websocket");
+        serviceRow("server.clients", "mqtt", "connection", "protocol", "websocket", "console");
         serviceRow(
                 "server.cluster",
                 "server.clients",

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.AuthorizationOptions;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import dev.natsbroker.broker.config.ClusterOptions;
+import dev.natsbroker.broker.config.ConsoleOptions;
 import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.LeafNodeOptions;
 import dev.natsbroker.broker.config.LoadedConfig;
@@ -69,6 +70,7 @@ public final class OptionsReader {
                 .add((key, value) -> gateway(new GatewayReader(problems, tls).read(value)), "gateway")
                 .add((key, value) -> webSocket(new WebSocketReader(problems, tls).read(value)), "websocket", "ws")
                 .add((key, value) -> mqtt(new MqttReader(problems, tls).read(value)), "mqtt")
+                .add((key, value) -> console(new ConsoleReader(problems, tls).read(value)), "console")
                 .add((key, value) -> stapling = StaplingReader.read(value), "ocsp")
                 .add((key, value) -> proxies(new ProxiesReader(problems).read(value)), "proxies")
                 .add((key, value) -> {}, "system_account", "system");
@@ -99,6 +101,10 @@ public final class OptionsReader {
 
     private void webSocket(WebSocketOptions block) {
         options.webSocket(before -> block.toBuilder());
+    }
+
+    private void console(ConsoleOptions block) {
+        options.console(before -> block.toBuilder());
     }
 
     private void mqtt(MqttOptions block) {

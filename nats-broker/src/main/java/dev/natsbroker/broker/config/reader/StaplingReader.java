@@ -52,6 +52,9 @@ final class StaplingReader {
         if (tls == null) {
             tls = options.mqtt().tls();
         }
+        if (tls == null) {
+            tls = options.console().tls();
+        }
         return tls == null ? StaplingMode.OFF : tls.stapling();
     }
 
@@ -62,6 +65,7 @@ final class StaplingReader {
                 .webSocket(webSocket ->
                         webSocket.tls(withMode(mode, options.webSocket().tls())))
                 .mqtt(mqtt -> mqtt.tls(withMode(mode, options.mqtt().tls())))
+                .console(console -> console.tls(withMode(mode, options.console().tls())))
                 .build();
     }
 

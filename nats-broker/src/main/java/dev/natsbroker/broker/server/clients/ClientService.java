@@ -12,6 +12,7 @@ import dev.natsbroker.broker.protocol.ServerInfo;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.Service;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
@@ -83,7 +84,12 @@ public final class ClientService implements Service {
             ClientSettings standard = Settings.of(
                     options, info(options, options.listen().host(), view.clientAddress(), ConnectionType.STANDARD));
             InetSocketAddress webSocket = view.webSocketAddress();
-            view.clients().reconfigure(standard, webSocket == null ? standard : webSocketSettings(options, webSocket));
+            InetSocketAddress console = view.consoleAddress();
+            view.clients()
+                    .reconfigure(
+                            standard,
+                            webSocket == null ? standard : webSocketSettings(options, webSocket),
+                            console == null ? standard : consoleSettings(options, console));
         } finally {
             publishing.unlock();
         }
@@ -99,6 +105,22 @@ public final class ClientService implements Service {
                 info(applied, webSocket.host(), address, ConnectionType.WEBSOCKET));
     }
 
+    /** INFO lists no other servers, because the page may only connect to its own origin. */
+    private ClientSettings consoleSettings(BrokerOptions options, InetSocketAddress address) {
+        BrokerOptions applied = options.toBuilder()
+                .tls(options.console().effectiveTls(options))
+                .allowNonTls(false)
+                .build();
+        ServerInfo info = Settings.info(
+                applied,
+                view.serverId(),
+                options.console().effectiveHost(options),
+                address.getPort(),
+                admission.get().requirementsOfConsole(),
+                view.isLameDuck());
+        return Settings.of(applied, inCluster(info, List.of()));
+    }
+
     private ServerInfo info(BrokerOptions options, String host, InetSocketAddress address, ConnectionType type) {
         ServerInfo info = Settings.info(
                 options,
@@ -107,7 +129,11 @@ public final class ClientService implements Service {
                 address.getPort(),
                 admission.get().requirementsOf(type),
                 view.isLameDuck());
+        return inCluster(info, urls.of(type));
+    }
+
+    private ServerInfo inCluster(ServerInfo info, List<String> connectUrls) {
         String cluster = view.servers() == null ? null : ReportedCluster.of(view);
-        return cluster == null ? info : info.inCluster(cluster, urls.of(type));
+        return cluster == null ? info : info.inCluster(cluster, connectUrls);
     }
 }

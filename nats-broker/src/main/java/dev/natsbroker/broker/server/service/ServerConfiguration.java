@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS of the client port; null for plaintext
  * @param webSocketTls the same for the WebSocket port
  * @param mqttTls the same for the MQTT port
+ * @param consoleTls the same for the port of the console
  */
 public record ServerConfiguration(
         BrokerOptions options,
@@ -22,4 +23,5 @@ public record ServerConfiguration(
         @Nullable TokenAuthenticator operator,
         @Nullable TlsSetup tls,
         @Nullable TlsSetup webSocketTls,
-        @Nullable TlsSetup mqttTls) {}
+        @Nullable TlsSetup mqttTls,
+        @Nullable TlsSetup consoleTls) {}

@@ -1,0 +1,150 @@
+package dev.natsbroker.broker.config;
+
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The listener of the web console. It needs {@code dev.natsbroker:nats-console} on the class path.
+ *
+ * @param host address to bind to; null for that of the client listener
+ * @param port TCP port; 0 for off, -1 for a random free port
+ * @param tls TLS of the port; null to {@linkplain #effectiveTls inherit it}
+ * @param noTls whether the port is plaintext although the server has TLS
+ * @param allowedOrigins further origins under which browsers open the console, as {@code scheme://host[:port]}
+ * @param oidc the OpenID Connect provider that the page offers for signing in; null for none
+ */
+public record ConsoleOptions(
+        @Nullable String host,
+        int port,
+        @Nullable TlsOptions tls,
+        boolean noTls,
+        List<String> allowedOrigins,
+        @Nullable Oidc oidc) {
+
+    /** The port of a {@code console} block that names none. */
+    public static final int DEFAULT_PORT = 8280;
+
+    /** Validates the port and copies the list. */
+    public ConsoleOptions {
+        ListenOptions.requireOptionalPort("console port", port);
+        allowedOrigins = List.copyOf(allowedOrigins);
+    }
+
+    /**
+     * An OpenID Connect provider. The page presents its access token as the NATS token, for an auth callout to verify.
+     *
+     * @param issuer the provider's issuer URL
+     * @param clientId the ID of a public client
+     * @param scope the scopes to request, separated by spaces
+     * @param origins origins besides the issuer's that the page may call, such as that of the token endpoint
+     */
+    public record Oidc(String issuer, String clientId, String scope, List<String> origins) {
+        /** The scopes of an {@code oidc} block that names none. */
+        public static final String DEFAULT_SCOPE = "openid profile";
+
+        /** Copies the list. */
+        public Oidc {
+            origins = List.copyOf(origins);
+        }
+    }
+
+    /** Returns the default options, with the console off. */
+    public static ConsoleOptions defaults() {
+        return builder().build();
+    }
+
+    /** Returns a builder initialized with the defaults. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** Whether the console is enabled. */
+    public boolean enabled() {
+        return port != 0;
+    }
+
+    /** The bind address on {@code server}. */
+    public String effectiveHost(BrokerOptions server) {
+        return Objects.requireNonNullElse(host, server.listen().host());
+    }
+
+    /**
+     * The TLS of the port on {@code server}; null for plaintext. Without its own, the console has that of the client port, or else of the
+     * WebSocket port. One that verifies clients takes precedence.
+     */
+    public @Nullable TlsOptions effectiveTls(BrokerOptions server) {
+        if (!enabled() || noTls) {
+            return null;
+        }
+        if (tls != null) {
+            return tls;
+        }
+        TlsOptions ofClients = server.tls();
+        TlsOptions ofWebSocket =
+                server.webSocket().enabled() ? server.webSocket().tls() : null;
+        return ofClients == null || verifies(ofWebSocket) && !verifies(ofClients) ? ofWebSocket : ofClients;
+    }
+
+    static boolean verifies(@Nullable TlsOptions tls) {
+        return tls != null && (tls.verify() || tls.verifyAndMap());
+    }
+
+    /** Returns a builder initialized with these options. */
+    public Builder toBuilder() {
+        return builder()
+                .host(host)
+                .port(port)
+                .tls(tls)
+                .noTls(noTls)
+                .allowedOrigins(allowedOrigins)
+                .oidc(oidc);
+    }
+
+    /** Builds {@link ConsoleOptions}; each method sets the record component of the same name. Not thread-safe. */
+    public static final class Builder {
+        private @Nullable String host;
+        private int port;
+        private @Nullable TlsOptions tls;
+        private boolean noTls;
+        private List<String> allowedOrigins = List.of();
+        private @Nullable Oidc oidc;
+
+        private Builder() {}
+
+        public Builder host(@Nullable String host) {
+            this.host = host;
+            return this;
+        }
+
+        public Builder port(int port) {
+            this.port = port;
+            return this;
+        }
+
+        public Builder tls(@Nullable TlsOptions tls) {
+            this.tls = tls;
+            return this;
+        }
+
+        public Builder noTls(boolean noTls) {
+            this.noTls = noTls;
+            return this;
+        }
+
+        public Builder allowedOrigins(List<String> allowedOrigins) {
+            this.allowedOrigins = allowedOrigins;
+            return this;
+        }
+
+        public Builder oidc(@Nullable Oidc oidc) {
+            this.oidc = oidc;
+            return this;
+        }
+
+        /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
+        public ConsoleOptions build() {
+            return new ConsoleOptions(host, port, tls, noTls, allowedOrigins, oidc);
+        }
+    }
+}
