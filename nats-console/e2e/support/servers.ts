@@ -30,7 +30,10 @@ export async function startServer(config: string): Promise<Server> {
   const file = join(directory, 'nats.conf');
   const consoleBlock = /^\s*console\b/m.test(config) ? '' : 'console { listen: "127.0.0.1:-1" }';
   const store = config.includes('$STORE') ? `STORE: "${directory}"` : '';
-  writeFileSync(file, ['listen: "127.0.0.1:-1"', `ports_file_dir: "${directory}"`, store, consoleBlock, config].join('\n'));
+  writeFileSync(
+    file,
+    ['listen: "127.0.0.1:-1"', `ports_file_dir: "${directory}"`, store, consoleBlock, config].join('\n'),
+  );
 
   const child = spawn(`exec ${command} -c "${file}" 2>&1`, { shell: true });
   const closed = once(child, 'close');

@@ -39,5 +39,7 @@ function overlaps(subject: string[], filter: string[]): boolean {
 /** A consumer's name, here `*`, may be only a part of a token. */
 function fits(token: string, wanted: string): boolean {
   if (!wanted.includes('*')) return token === wanted;
-  return token.startsWith(wanted.slice(0, wanted.indexOf('*'))) && token.endsWith(wanted.slice(wanted.lastIndexOf('*') + 1));
+  return (
+    token.startsWith(wanted.slice(0, wanted.indexOf('*'))) && token.endsWith(wanted.slice(wanted.lastIndexOf('*') + 1))
+  );
 }

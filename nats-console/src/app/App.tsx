@@ -1,0 +1,76 @@
+import { QueryClient, QueryClientProvider } from '@tanstack/react-query';
+import { useMemo, useState } from 'react';
+import { createHashRouter, Link, type RouteObject, useRouteError } from 'react-router';
+import { RouterProvider } from 'react-router/dom';
+import { explain, type Session, SessionContext } from '../nats';
+import { Empty, ErrorNotice, Page, Toasts } from '../ui';
+import { Shell } from './Shell';
+import { SignIn } from './SignIn';
+
+const features = import.meta.glob<RouteObject[]>('../*/routes.tsx', { eager: true, import: 'routes' });
+
+const router = createHashRouter([
+  {
+    Component: Shell,
+    children: [
+      { ErrorBoundary: PageFailure, children: [...Object.values(features).flat(), { path: '*', Component: NotFound }] },
+    ],
+  },
+]);
+
+export function App() {
+  const [session, setSession] = useState<Session>();
+  const [ended, setEnded] = useState('');
+  // A cache for each session, so that no user sees what another has loaded. The server may be reachable while the browser is "offline".
+  const { queries } = useMemo(
+    () => ({
+      session,
+      queries: new QueryClient({
+        defaultOptions: {
+          queries: { retry: false, networkMode: 'always' },
+          mutations: { networkMode: 'always', gcTime: 0 },
+        },
+      }),
+    }),
+    [session],
+  );
+
+  async function run(opened: Session) {
+    setSession(opened);
+    const failure = await opened.nc.closed();
+    setEnded(failure ? `You were signed out. ${explain(failure)}` : '');
+    setSession(undefined);
+  }
+
+  return (
+    <QueryClientProvider client={queries}>
+      {session ? (
+        <SessionContext value={session}>
+          <Toasts>
+            <RouterProvider router={router} />
+          </Toasts>
+        </SessionContext>
+      ) : (
+        <SignIn notice={ended} onSignedIn={(opened) => void run(opened)} />
+      )}
+    </QueryClientProvider>
+  );
+}
+
+function NotFound() {
+  return (
+    <Page title="Not found">
+      <Empty title="There is no such page">
+        <Link to="/">Go to the overview</Link>
+      </Empty>
+    </Page>
+  );
+}
+
+function PageFailure() {
+  return (
+    <Page title="This page could not be shown">
+      <ErrorNotice error={useRouteError()} />
+    </Page>
+  );
+}

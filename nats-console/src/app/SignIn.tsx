@@ -1,0 +1,108 @@
+import {
+  type Authenticator,
+  credsAuthenticator,
+  nkeyAuthenticator,
+  tokenAuthenticator,
+  usernamePasswordAuthenticator,
+} from '@nats-io/nats-core';
+import { useMutation, useQuery } from '@tanstack/react-query';
+import { useRef, useState } from 'react';
+import { openSession, type Session } from '../nats';
+import { Button, ErrorNotice, Field, Form, Notice, Segmented, textOf } from '../ui';
+import logo from './logo.svg';
+import { accessToken } from './oidc';
+import { loadSettings, type OidcSettings } from './settings';
+
+const METHODS = { password: 'Password', token: 'Token', file: 'Credentials file' };
+
+export function SignIn({ notice, onSignedIn }: { notice: string; onSignedIn: (session: Session) => void }) {
+  const [method, setMethod] = useState<keyof typeof METHODS>('password');
+  const [inboxPrefix, setInboxPrefix] = useState('');
+  const oidc = useQuery({ queryKey: ['settings'], queryFn: loadSettings }).data?.oidc;
+  const attempt = useRef(new AbortController());
+  const signIn = useMutation({
+    mutationFn: async (credentials: FormData | OidcSettings) => {
+      attempt.current.abort();
+      attempt.current = new AbortController();
+      const authenticator =
+        credentials instanceof FormData
+          ? await authenticatorOf(credentials)
+          : tokenAuthenticator(await accessToken(credentials, attempt.current.signal));
+      return openSession(authenticator, inboxPrefix.trim() || '_INBOX');
+    },
+    onSuccess: onSignedIn,
+  });
+
+  return (
+    <main className="sign-in">
+      <div className="card stack">
+        <h1 className="brand">
+          <img src={logo} alt="" /> NATS console
+        </h1>
+        <p className="muted">Sign in as a NATS user. The system account sees the servers, any other its own data.</p>
+        {notice && <Notice tone="warn">{notice}</Notice>}
+        {!window.isSecureContext && (
+          <Notice tone="warn">This page is not encrypted: others on the network can read what you enter.</Notice>
+        )}
+        {oidc && <Button onClick={() => signIn.mutate(oidc)}>Continue with {new URL(oidc.issuer).hostname}</Button>}
+        <Segmented label="Method" options={METHODS} value={method} onChange={setMethod} />
+        <Form onSubmit={signIn.mutate}>
+          {method === 'password' && (
+            <>
+              <Field label="User" hint="Leave both empty if the server requires no login.">
+                <input name="user" autoComplete="username" autoCapitalize="none" />
+              </Field>
+              <Field label="Password">
+                <input name="password" type="password" autoComplete="current-password" />
+              </Field>
+            </>
+          )}
+          {method === 'token' && (
+            <Field label="Token">
+              <input name="token" type="password" autoComplete="off" required />
+            </Field>
+          )}
+          {method === 'file' && (
+            <Field label="Credentials file" hint="A .creds file or an NKey seed. The seed does not leave this page.">
+              <input name="file" type="file" required />
+            </Field>
+          )}
+          <details>
+            <summary>Advanced</summary>
+            <Field label="Inbox prefix" hint="If you may not subscribe to _INBOX.>">
+              <input
+                value={inboxPrefix}
+                placeholder="_INBOX"
+                onChange={(event) => setInboxPrefix(event.target.value)}
+              />
+            </Field>
+          </details>
+          <ErrorNotice error={signIn.error} />
+          <Button type="submit" variant="primary" busy={signIn.isPending && signIn.variables instanceof FormData}>
+            Sign in
+          </Button>
+        </Form>
+      </div>
+    </main>
+  );
+}
+
+async function authenticatorOf(form: FormData): Promise<Authenticator | undefined> {
+  const file = form.get('file');
+  if (file instanceof File) {
+    const text = await file.text();
+    const seed = /\bSU[A-Z2-7]{56}\b/.exec(text)?.[0];
+    if (!seed) {
+      throw new Error(`${file.name} has no user seed. Choose a .creds file or an NKey seed.`);
+    }
+    const encoder = new TextEncoder();
+    return text.includes('NATS USER JWT')
+      ? credsAuthenticator(encoder.encode(`${text}\n`))
+      : nkeyAuthenticator(encoder.encode(seed));
+  }
+  if (form.has('token')) {
+    return tokenAuthenticator(textOf(form, 'token').trim());
+  }
+  const user = textOf(form, 'user');
+  return user ? usernamePasswordAuthenticator(user, textOf(form, 'password')) : undefined;
+}

@@ -1,0 +1,40 @@
+import { errors } from '@nats-io/nats-core';
+
+/** The `error` in a response of the JetStream or system API. */
+export class ApiError extends Error {
+  constructor(
+    description: string,
+    readonly status: number,
+    readonly code = 0,
+  ) {
+    super(description);
+  }
+}
+
+/** What has failed and what to do, in a sentence or two. */
+export function explain(error: unknown): string {
+  for (let cause = error; cause instanceof Error; cause = cause.cause) {
+    if (cause instanceof errors.PermissionViolationError) {
+      return `Your user may not ${cause.operation === 'publish' ? 'publish' : 'subscribe'} to ${cause.subject}. Ask for that permission, or sign in as another user.`;
+    }
+    if (cause instanceof errors.NoRespondersError) {
+      return cause.subject.startsWith('$JS.')
+        ? 'JetStream does not respond. It is not enabled for this account, or has no leader.'
+        : `Nobody is subscribed to ${cause.subject}.`;
+    }
+    if (cause instanceof errors.TimeoutError) {
+      return 'No response came in time. Try again.';
+    }
+    if (cause instanceof errors.AuthorizationError) {
+      return 'The server has rejected the credentials. Check them, and that the user may connect by WebSocket.';
+    }
+    if (cause instanceof errors.UserAuthenticationExpiredError) {
+      return 'The credentials have expired.';
+    }
+    if (cause instanceof errors.ConnectionError) {
+      return 'The server cannot be reached. Check that it is running, and that a proxy in front of it passes WebSockets.';
+    }
+  }
+  const text = error instanceof Error ? error.message : String(error);
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

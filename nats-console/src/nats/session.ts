@@ -1,0 +1,90 @@
+import { type JetStreamClient, type JetStreamManager, jetstream, jetstreamManager } from '@nats-io/jetstream';
+import {
+  type Authenticator,
+  createInbox,
+  type NatsConnection,
+  type ServerInfo,
+  type Status,
+  wsconnect,
+} from '@nats-io/nats-core';
+import { createContext, use } from 'react';
+import { requestJson, TIMEOUT_MILLIS } from './requests';
+import { permits, type SubjectRules } from './subjects';
+
+/** A signed-in user. Its credentials exist only within the connection. */
+export interface Session {
+  nc: NatsConnection;
+  js: JetStreamClient;
+  jsm: JetStreamManager;
+  user: string;
+  /** A public key in operator mode. */
+  account: string;
+  accountName: string;
+  isSystem: boolean;
+  /** Only disables what would be denied: the server decides. */
+  mayPublish(subject: string): boolean;
+  newInbox(): string;
+  /** Returns the function that removes the listener. */
+  onStatus(listener: (status: Status) => void): () => void;
+}
+
+interface UserInfo {
+  user: string;
+  user_name?: string;
+  account: string;
+  account_name?: string;
+  permissions?: { publish?: SubjectRules };
+}
+
+export const SessionContext = createContext<Session | undefined>(undefined);
+
+export function useSession(): Session {
+  const session = use(SessionContext);
+  if (!session) {
+    throw new Error('Not signed in');
+  }
+  return session;
+}
+
+export async function openSession(authenticator: Authenticator | undefined, inboxPrefix: string): Promise<Session> {
+  const nc = await wsconnect({
+    servers: new URL('ws', location.href).href.replace(/^http/, 'ws'),
+    name: 'console',
+    authenticator,
+    inboxPrefix,
+    timeout: 2 * TIMEOUT_MILLIS,
+    ignoreClusterUpdates: true, // the other servers are other origins
+    maxReconnectAttempts: -1,
+    reconnectTimeWait: 1000,
+    pingInterval: TIMEOUT_MILLIS,
+  });
+  const listeners = new Set<(status: Status) => void>();
+  void notify(nc, listeners);
+  // A user may be denied this request, and still use the rest.
+  const user = (await requestJson<{ data: UserInfo }>(nc, '$SYS.REQ.USER.INFO').catch(() => undefined))?.data;
+  const info: (ServerInfo & { remote_account?: string; acc_is_sys?: boolean }) | undefined = nc.info;
+  const account = user?.account ?? info?.remote_account ?? '';
+  return {
+    nc,
+    js: jetstream(nc),
+    jsm: await jetstreamManager(nc, { checkAPI: false }),
+    user: user ? user.user_name || user.user : 'Signed in',
+    account,
+    accountName: user?.account_name || account,
+    isSystem: info?.acc_is_sys ?? false,
+    mayPublish: (subject) => permits(user?.permissions?.publish, subject),
+    newInbox: () => createInbox(inboxPrefix),
+    onStatus(listener) {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+  };
+}
+
+async function notify(nc: NatsConnection, listeners: Set<(status: Status) => void>) {
+  for await (const status of nc.status()) {
+    for (const listener of listeners) {
+      listener(status);
+    }
+  }
+}

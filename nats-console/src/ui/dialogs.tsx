@@ -1,0 +1,117 @@
+import { X } from 'lucide-react';
+import { type ReactNode, useLayoutEffect, useRef, useState } from 'react';
+import { type Action, useAction } from './actions';
+import { Button, type ButtonProps, Field, Form, IconButton } from './controls';
+import { ErrorNotice } from './states';
+
+interface DialogProps {
+  title: string;
+  /** A drawer is for the details of a row. */
+  kind?: 'dialog' | 'drawer';
+  onClose: () => void;
+  children: ReactNode;
+}
+
+/** Open while it is rendered. */
+export function Dialog({ title, kind = 'dialog', onClose, children }: DialogProps) {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => {
+    const element = dialog.current;
+    element?.showModal();
+    element?.querySelector<HTMLElement>('input, textarea, select')?.focus();
+    return () => element?.close();
+  }, []);
+  return (
+    <dialog
+      ref={dialog}
+      className={kind}
+      aria-label={title}
+      closedby={kind === 'drawer' ? 'any' : undefined}
+      onClose={(event) => event.target === event.currentTarget && onClose()}
+    >
+      <header>
+        <h2>{title}</h2>
+        <IconButton icon={X} label="Close" onClick={onClose} />
+      </header>
+      <div className="stack">{children}</div>
+    </dialog>
+  );
+}
+
+interface ActionDialogProps {
+  title: string;
+  /** The text of the button that runs the action. */
+  verb: string;
+  /** For an action that destroys data: the name that has to be typed. */
+  confirmName?: string;
+  action: Action<FormData>;
+  onDone?: () => void;
+  children: ReactNode;
+}
+
+/** A form that runs an action, and shows why that has failed. */
+export function ActionDialog({
+  title,
+  verb,
+  confirmName,
+  action,
+  onDone,
+  onClose,
+  children,
+}: ActionDialogProps & { onClose: () => void }) {
+  const [typed, setTyped] = useState('');
+  const run = useAction(action, () => {
+    onClose();
+    onDone?.();
+  });
+  const destroys = confirmName !== undefined;
+  return (
+    <Dialog title={title} onClose={onClose}>
+      <Form onSubmit={run.mutate}>
+        {children}
+        {destroys && (
+          <Field label={`Type ${confirmName} to confirm`}>
+            <input
+              autoComplete="off"
+              autoCapitalize="none"
+              value={typed}
+              onChange={(event) => setTyped(event.target.value)}
+            />
+          </Field>
+        )}
+        <ErrorNotice error={run.error} />
+        <div className="row end">
+          <Button onClick={onClose}>Cancel</Button>
+          <Button
+            type="submit"
+            variant={destroys ? 'danger' : 'primary'}
+            busy={run.isPending}
+            disabled={destroys && typed !== confirmName}
+          >
+            {verb}
+          </Button>
+        </div>
+      </Form>
+    </Dialog>
+  );
+}
+
+/** A button that opens an `ActionDialog`; its text is `label`, or the verb. */
+export function ActionButton({
+  label,
+  icon,
+  needs,
+  variant,
+  disabled,
+  ...dialog
+}: ActionDialogProps & { label?: string } & Pick<ButtonProps, 'icon' | 'needs' | 'variant' | 'disabled'>) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <Button icon={icon} needs={needs} variant={variant} disabled={disabled} onClick={() => setOpen(true)}>
+        {label ?? dialog.verb}
+      </Button>
+      {isOpen && <ActionDialog {...dialog} onClose={() => setOpen(false)} />}
+    </>
+  );
+}

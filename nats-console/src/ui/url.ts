@@ -1,0 +1,32 @@
+import { useSearchParams } from 'react-router';
+
+/** A path whose values are encoded: path`/streams/${name}`. */
+export function path(parts: TemplateStringsArray, ...values: (string | number)[]): string {
+  return String.raw(parts, ...values.map(encodeURIComponent));
+}
+
+/** State in the URL's query. A value that equals its default is left out. */
+export function useUrlState<K extends string>(
+  defaults: Record<K, string>,
+): [Record<K, string>, (changes: Partial<Record<K, string | number>>, history?: 'push' | 'replace') => void] {
+  const [params, setParams] = useSearchParams();
+  const state = { ...defaults };
+  for (const key in defaults) {
+    state[key] = params.get(key) ?? defaults[key];
+  }
+  return [
+    state,
+    (changes, history = 'push') => {
+      const next = new URLSearchParams(params);
+      for (const key in changes) {
+        const value = String(changes[key] ?? defaults[key]);
+        if (value === defaults[key]) {
+          next.delete(key);
+        } else {
+          next.set(key, value);
+        }
+      }
+      setParams(next, { replace: history === 'replace' });
+    },
+  ];
+}
