@@ -1,6 +1,7 @@
 # Builds the server's container image from a clone: docker build -t nats-broker .
 #   docker run -p 4222:4222 -v nats:/data nats-broker -js
 ARG BUILD_IMAGE=maven:3-eclipse-temurin-25
+ARG NODE_IMAGE=node:22-slim
 ARG DEBIAN_IMAGE=debian:stable-slim
 # scratch gets the C library and a shell from DEBIAN_IMAGE; any other base needs its own.
 ARG BASE_IMAGE=scratch
@@ -10,12 +11,17 @@ ARG BASE_IMAGE
 COPY nats-broker-app/src/docker/make-base /
 RUN mkdir /base && if [ "${BASE_IMAGE}" = scratch ]; then /make-base /base; fi
 
+FROM ${NODE_IMAGE} AS node
+
 FROM ${BUILD_IMAGE} AS build
+# Node.js builds the console, and is not part of the image.
+COPY --from=node /usr/local /opt/node
+ARG NPM_CONFIG_REGISTRY=https://registry.npmjs.org/
 # The startup caches to include: core, full or cluster. Every server can use any of them, and core is the smallest.
 ARG START_CACHES=core
 WORKDIR /source
 COPY . .
-RUN mvn -B -ntp -DskipTests -Dmaven.test.skip=true -Dexecutable.phase=none -P 'archive,!analysis' -pl nats-broker-app -am package \
+RUN PATH=/opt/node/bin:$PATH mvn -B -ntp -DskipTests -Dmaven.test.skip=true -Dexecutable.phase=none -P 'archive,!analysis' -pl nats-broker-app -am package \
  && nats-broker-app/src/assembly/with-runtime --compress=zip-6 \
  && mv nats-broker-app/target/with-runtime/nats-server-* /nats-server \
  && mv /nats-server/cache /caches && mkdir /nats-server/cache \
@@ -32,7 +38,7 @@ RUN ln -s /opt/nats-server/bin/nats-server /usr/local/bin/nats-server \
  && mkdir -p /data && chown 1000:1000 /data
 USER 1000:1000
 VOLUME /data
-EXPOSE 4222 8222 6222 1883
+EXPOSE 4222 8222 6222 1883 8280
 # Lame duck mode: clients move to another server before this one stops. That takes up to 30 s: use `docker stop -t 60`.
 STOPSIGNAL SIGUSR2
 ENTRYPOINT ["/opt/nats-server/bin/entrypoint"]

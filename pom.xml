@@ -36,6 +36,7 @@
     <module>nats-spring-boot-starter</module>
     <module>nats-spring-modulith</module>
     <module>nats-spring-cloud-stream</module>
+    <module>nats-console</module>
     <module>nats-broker-app</module>
     <module>nats-broker-bench</module>
     <module>helm</module>
@@ -90,6 +91,7 @@
     <flatten-maven-plugin.version>1.7.3</flatten-maven-plugin.version>
     <japicmp-maven-plugin.version>0.27.0</japicmp-maven-plugin.version>
     <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
+    <maven-antrun-plugin.version>3.1.0</maven-antrun-plugin.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.15.0</maven-compiler-plugin.version>
@@ -148,6 +150,11 @@
       <dependency>
         <groupId>dev.natsbroker</groupId>
         <artifactId>nats-broker-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.natsbroker</groupId>
+        <artifactId>nats-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

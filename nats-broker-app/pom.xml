@@ -36,6 +36,11 @@
       <artifactId>nats-autoconfigure</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.natsbroker</groupId>
+      <artifactId>nats-console</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-actuator-autoconfigure</artifactId>
     </dependency>

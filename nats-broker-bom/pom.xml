@@ -30,6 +30,11 @@
       </dependency>
       <dependency>
         <groupId>dev.natsbroker</groupId>
+        <artifactId>nats-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.natsbroker</groupId>
         <artifactId>nats-broker-test</artifactId>
         <version>${project.version}</version>
       </dependency>

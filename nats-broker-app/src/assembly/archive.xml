@@ -22,6 +22,12 @@
     <file>
       <source>${project.basedir}/../LICENSE</source>
     </file>
+    <file>
+      <source>${project.basedir}/../nats-console/target/web/licenses.txt</source>
+      <outputDirectory>licenses</outputDirectory>
+      <destName>CONSOLE.txt</destName>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <fileSets>
     <fileSet>
