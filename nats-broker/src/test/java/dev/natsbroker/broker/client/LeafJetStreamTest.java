@@ -168,7 +168,7 @@ class LeafJetStreamTest {
     }
 
     @Test
-    void shouldTakeARedriveRequestInOneDomainOnly() throws Exception {
+    void shouldTakeARedriveOrListRequestInOneDomainOnly() throws Exception {
         try (Connection there = Brokers.connect(hub);
                 Connection here = Brokers.connect(edge)) {
             new ExtensionClient(there).stream("CREATE", "DEAD", "");
@@ -180,6 +180,8 @@ class LeafJetStreamTest {
 
             assertThat(ExtensionClient.errorOf(local)).isEqualTo("stream not found");
             assertThat(ExtensionClient.errorOf(ofHub)).contains("none was started");
+            assertThat(client.ask("$BROKER.hub.API.LIST.SUBJECTS.DEAD", "").has("tokens"))
+                    .isTrue();
         }
     }
 }

@@ -18,6 +18,7 @@ final class ApiEndpoints {
                 new ConsumerCreateApi(context, guard).endpoints(),
                 new SnapshotApi(context).endpoints(),
                 new RedriveApi(context, admin).endpoints(),
+                new ListingApi(context).endpoints(),
                 new RestoreApi(context, guard, admin).endpoints(),
                 new PeerApi(context, admin).endpoints()));
     }

@@ -11,6 +11,7 @@ import dev.natsbroker.broker.jetstream.model.PriorityPolicy;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerStateJson;
+import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.json.GoTime;
 import dev.natsbroker.broker.message.Message;
 import java.time.Instant;
@@ -49,6 +50,11 @@ public final class ConsumerEntry {
     /** The ConsumerInfo, showing this configuration. */
     public ConsumerInfo info(ConsumerConfig shown) {
         return consumer.info(shown);
+    }
+
+    /** The messages that it tracks; callers must not modify them. */
+    public PendingMessages pending() {
+        return consumer.state().pending();
     }
 
     /** The consumer as stored in an archive of its stream. */

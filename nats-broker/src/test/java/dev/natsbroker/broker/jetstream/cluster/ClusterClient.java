@@ -38,7 +38,7 @@ record ClusterClient(ReplicatedCluster cluster, Connection connection) {
         }
     }
 
-    private JsonNode ask(String subject, Headers headers, String body) {
+    JsonNode ask(String subject, Headers headers, String body) {
         return cluster.retry(() -> {
             JsonNode answer = once(subject, headers, body);
             if (answer.isMissingNode() || codeOf(answer) == 10008) {

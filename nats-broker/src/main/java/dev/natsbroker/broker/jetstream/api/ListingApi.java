@@ -1,0 +1,53 @@
+package dev.natsbroker.broker.jetstream.api;
+
+import dev.natsbroker.broker.jetstream.engine.ConsumerEntry;
+import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Lists what the JetStream API only counts: a consumer's pending messages, and one level of a stream's subjects. Called on the control lane. */
+final class ListingApi {
+    static final String PREFIX = ApiRequest.OWN_PREFIX + "LIST.";
+
+    private static final int STREAM = 4;
+    private static final int CONSUMER = 5;
+
+    private final ApiContext context;
+
+    ListingApi(ApiContext context) {
+        this.context = context;
+    }
+
+    List<ApiEndpoint> endpoints() {
+        return List.of(
+                ApiEndpoint.of(PREFIX + "PENDING.*.*", PendingPage.RESPONSE, this::pending)
+                        .weighing(ApiEndpoint.HEAVY),
+                ApiEndpoint.of(PREFIX + "SUBJECTS.*", SubjectLevel.RESPONSE, this::subjects)
+                        .weighing(ApiEndpoint.HEAVY));
+    }
+
+    private CompletionStage<ApiResponse> pending(ApiRequest request) {
+        ListingRequest wanted = ListingRequest.read(request, ListingRequest.OF_PENDING);
+        return stream(request)
+                .ask(consumers -> {
+                    ConsumerEntry consumer = consumers.require(request.token(CONSUMER));
+                    return consumers.whenShown(List.of(consumer), PendingPage.of(consumer.pending(), wanted));
+                })
+                .thenCompose(durable -> durable)
+                .thenApplyAsync(PendingPage::response, context.writer());
+    }
+
+    private CompletionStage<ApiResponse> subjects(ApiRequest request) {
+        SubjectLevel level = new SubjectLevel(ListingRequest.read(request, ListingRequest.OF_SUBJECTS));
+        StreamEntry stream = stream(request);
+        return stream.ask(consumers -> consumers.stream().operations().subjects(level.filter(), level))
+                .thenCompose(visited -> visited)
+                .thenCompose(visited -> stream.ask(consumers -> consumers.whenShown(level)))
+                .thenCompose(durable -> durable)
+                .thenApplyAsync(SubjectLevel::response, context.writer());
+    }
+
+    private static StreamEntry stream(ApiRequest request) {
+        return request.account().require(request.token(STREAM));
+    }
+}
