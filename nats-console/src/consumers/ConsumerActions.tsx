@@ -1,0 +1,87 @@
+import type { ConsumerInfo } from '@nats-io/jetstream';
+import { Pause, Play, RotateCcw, Trash2 } from 'lucide-react';
+import { useNavigate } from 'react-router';
+import { requestJson } from '../nats';
+import { apiSubject } from '../streams/api';
+import { type Action, ActionButton, Field, formatTime, path, plural, textOf } from '../ui';
+
+const PAUSE_MINUTES = { '5 minutes': 5, '1 hour': 60, '1 day': 1440, '1 week': 7 * 1440, '1 year': 365 * 1440 };
+
+export function ConsumerActions({ info }: { info: ConsumerInfo }) {
+  const navigate = useNavigate();
+  const { stream_name: stream, name } = info;
+  const subject = (operation: string) => apiSubject(`CONSUMER.${operation}`, stream, name);
+
+  const pause: Action<FormData> = async ({ nc }, form) => {
+    // By the server's clock, which ends the pause.
+    const until = new Date(new Date(info.ts ?? Date.now()).getTime() + 60_000 * Number(textOf(form, 'minutes')));
+    await requestJson(nc, subject('PAUSE'), { pause_until: until });
+    return `Paused ${name} until ${formatTime(until)}.`;
+  };
+  const resume: Action<FormData> = async ({ nc }) => {
+    await requestJson(nc, subject('PAUSE'));
+    return `Resumed ${name}.`;
+  };
+  const reset: Action<FormData> = async ({ nc }, form) => {
+    const response = await requestJson<{ reset_seq: number }>(nc, subject('RESET'), {
+      seq: Number(textOf(form, 'seq')),
+    });
+    return `${name} continues at message ${response.reset_seq}.`;
+  };
+  const remove: Action<FormData> = async ({ nc }) => {
+    await requestJson(nc, subject('DELETE'));
+    return `Deleted consumer ${name}.`;
+  };
+
+  return (
+    <>
+      {info.paused ? (
+        <ActionButton title={`Resume ${name}`} verb="Resume" icon={Play} needs={subject('PAUSE')} action={resume}>
+          <p>It continues at once, with {plural(info.num_pending, 'message')} to deliver.</p>
+        </ActionButton>
+      ) : (
+        <ActionButton title={`Pause ${name}`} verb="Pause" icon={Pause} needs={subject('PAUSE')} action={pause}>
+          <Field label="Duration" hint="Its clients stay connected. You can resume it earlier.">
+            <select name="minutes" defaultValue={60}>
+              {Object.entries(PAUSE_MINUTES).map(([label, minutes]) => (
+                <option key={label} value={minutes}>
+                  {label}
+                </option>
+              ))}
+            </select>
+          </Field>
+        </ActionButton>
+      )}
+      <ActionButton
+        title={`Reset ${name}`}
+        verb="Reset"
+        icon={RotateCcw}
+        needs={subject('RESET')}
+        confirmName={name}
+        action={reset}
+      >
+        <p>
+          It forgets its pending messages and delivers everything from this sequence on. Earlier messages are skipped,
+          and a work queue or interest stream may remove them.
+        </p>
+        <Field label="Continue at sequence" hint="Leave it empty to continue at the first unacknowledged message.">
+          <input name="seq" type="number" min={1} />
+        </Field>
+      </ActionButton>
+      <ActionButton
+        title={`Delete ${name}`}
+        verb="Delete"
+        icon={Trash2}
+        needs={subject('DELETE')}
+        confirmName={name}
+        action={remove}
+        onDone={() => navigate(path`/streams/${stream}?tab=consumers`)}
+      >
+        <p>
+          Its position is lost, and its dead letters can no longer be redriven. An interest stream removes the messages
+          that only this consumer needs.
+        </p>
+      </ActionButton>
+    </>
+  );
+}

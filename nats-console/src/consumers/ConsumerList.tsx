@@ -1,0 +1,112 @@
+import type { ConsumerInfo } from '@nats-io/jetstream';
+import { Plus } from 'lucide-react';
+import { useHistory, useLive } from '../nats';
+import { apiSubject, consumerInfo, listAll } from '../streams/api';
+import { type InfoRow, NAMES_REFRESH_MILLIS, searchNames, useInfoPage } from '../streams/info-page';
+import { ConsumerLink } from '../streams/links';
+import {
+  Badge,
+  Button,
+  Card,
+  type Column,
+  Empty,
+  formatCount,
+  Loaded,
+  Pager,
+  pageOf,
+  SearchBox,
+  Table,
+  useUrlState,
+} from '../ui';
+import { type Diagnosis, diagnose } from './diagnosis';
+import { StateBadge, trendStart } from './StateBadge';
+
+type Row = InfoRow<ConsumerInfo> & { stream: string; diagnosis?: Diagnosis };
+
+const COLUMNS: Column<Row>[] = [
+  { title: 'Name', cell: ({ stream, name }) => <ConsumerLink stream={stream} consumer={name} /> },
+  {
+    title: 'State',
+    cell: ({ diagnosis, failure }) =>
+      diagnosis ? <StateBadge state={diagnosis.state} /> : failure && <Badge tone="bad">Unavailable</Badge>,
+  },
+  {
+    title: 'Why',
+    kind: 'fill',
+    optional: true,
+    cell: ({ diagnosis, failure }) => (
+      <span className="muted" title={diagnosis?.sentence}>
+        {diagnosis?.sentence ?? failure}
+      </span>
+    ),
+  },
+  { title: 'To deliver', kind: 'number', cell: ({ info }) => info && formatCount(info.num_pending) },
+  {
+    title: 'Ack pending',
+    kind: 'number',
+    optional: true,
+    cell: ({ info }) => info && formatCount(info.num_ack_pending),
+  },
+  {
+    title: 'Redelivered',
+    kind: 'number',
+    optional: true,
+    cell: ({ info }) => info && formatCount(info.num_redelivered),
+  },
+];
+
+export function ConsumerList({ stream }: { stream: string }) {
+  const [{ search, page }, setUrl] = useUrlState({ search: '', page: '1', view: '' });
+  const names = useLive(
+    ['consumer names', stream],
+    (session) => listAll<string>(session, apiSubject('CONSUMER.NAMES', stream)),
+    { refreshMillis: NAMES_REFRESH_MILLIS },
+  );
+  const found = searchNames(names.data, search);
+  const { query, rows } = useInfoPage(`consumers ${stream}`, pageOf(found, page), (session, name) =>
+    consumerInfo(session, stream, name),
+  );
+  const history = useHistory(
+    `consumers ${stream}`,
+    query,
+    (loaded) => new Map(loaded.map(({ name, info }) => [name, info])),
+  );
+  const earlier = (name: string) => trendStart(history.filter(({ value }) => value.has(name)))?.get(name);
+  const diagnosed = rows.map((row) => ({
+    ...row,
+    stream,
+    diagnosis: row.info && diagnose(row.info, earlier(row.name)),
+  }));
+  const empty = search ? (
+    <Empty title="No consumer matches">Search for a part of a name.</Empty>
+  ) : (
+    <Empty title="No consumers yet">Create a consumer to deliver the messages to an application.</Empty>
+  );
+  return (
+    <>
+      <div className="row spread">
+        <SearchBox
+          label="Search consumers"
+          value={search}
+          onChange={(search) => setUrl({ search, page: 1 }, 'replace')}
+        />
+        <Button
+          variant="primary"
+          icon={Plus}
+          needs={`${apiSubject('CONSUMER.CREATE', stream)}.>`}
+          onClick={() => setUrl({ view: 'new-consumer' })}
+        >
+          New consumer
+        </Button>
+      </div>
+      <Loaded query={names}>
+        {() => (
+          <Card>
+            <Table label="Consumers" columns={COLUMNS} rows={diagnosed} rowKey={({ name }) => name} empty={empty} />
+            <Pager page={page} total={found.length} onChange={(page) => setUrl({ page })} />
+          </Card>
+        )}
+      </Loaded>
+    </>
+  );
+}

@@ -1,0 +1,101 @@
+import type { ConsumerInfo } from '@nats-io/jetstream';
+import { Link } from 'react-router';
+import { ratesOf, type Sample } from '../nats';
+import {
+  Ago,
+  Card,
+  Chart,
+  Facts,
+  formatCompact,
+  formatCount,
+  formatNanos,
+  formatRate,
+  formatTime,
+  path,
+  Stat,
+  Stats,
+} from '../ui';
+
+export function ConsumerOverview({ info, history }: { info: ConsumerInfo; history: Sample<ConsumerInfo>[] }) {
+  const { config } = info;
+  const { max_ack_pending: limit = -1, max_deliver: deliveries = -1 } = config;
+  const deadLetters = config.metadata?.['broker.in_force.dead_letter'];
+  const lag = {
+    'To deliver': history.map(({ value }) => value.num_pending),
+    'Ack pending': history.map(({ value }) => value.num_ack_pending),
+  };
+  return (
+    <>
+      <Stats>
+        <Stat
+          label="To deliver"
+          value={formatCount(info.num_pending)}
+          detail={info.num_pending > 0 && <Link to={nextMessagesPath(info)}>Show in the stream</Link>}
+        />
+        <Stat
+          label="Ack pending"
+          value={formatCount(info.num_ack_pending)}
+          detail={limit > 0 && `of ${formatCount(limit)}`}
+          tone={limit > 0 && info.num_ack_pending >= limit ? 'warn' : undefined}
+        />
+        <Stat label="Redelivered" value={formatCount(info.num_redelivered)} />
+        {config.deliver_subject ? (
+          <Stat label="Subscriber" value={info.push_bound ? 'Connected' : 'None'} />
+        ) : (
+          <Stat label="Waiting pulls" value={formatCount(info.num_waiting)} />
+        )}
+      </Stats>
+      <div className="columns">
+        <Card title="Lag in messages">
+          <Chart label="Lag over time" samples={history} series={lag} format={formatCompact} />
+        </Card>
+        <Card title="Deliveries">
+          <Chart
+            label="Deliveries per second"
+            samples={history}
+            series={{ Delivered: ratesOf(history, ({ delivered }) => delivered.consumer_seq) }}
+            format={formatRate}
+          />
+        </Card>
+      </div>
+      <div className="columns">
+        <Card title="Progress">
+          <Facts
+            facts={{
+              'Delivered up to': `#${info.delivered.stream_seq}`,
+              'Last delivery': <Ago time={info.delivered.last_active} />,
+              'Acknowledged up to': `#${info.ack_floor.stream_seq}`,
+              'Last ack': <Ago time={info.ack_floor.last_active} />,
+              'Paused until': info.paused && config.pause_until && formatTime(config.pause_until),
+              Leader: info.cluster?.leader,
+              Created: formatTime(info.created),
+            }}
+          />
+        </Card>
+        <Card title="Details">
+          <Facts
+            facts={{
+              Type: `${config.durable_name ? 'Durable' : 'Ephemeral'}, ${config.deliver_subject ? `push to ${config.deliver_subject}` : 'pull'}`,
+              Subjects: <code>{filtersOf(info).join(' ')}</code>,
+              'Ack policy': config.ack_policy,
+              'Ack wait':
+                config.backoff?.map(formatNanos).join(', ') ?? (config.ack_wait && formatNanos(config.ack_wait)),
+              'Max deliveries': deliveries > 0 ? deliveries : 'No limit',
+              'Dead letters': deadLetters && <Link to="/dead-letters">{deadLetters}</Link>,
+            }}
+          />
+        </Card>
+      </div>
+    </>
+  );
+}
+
+function filtersOf({ config }: ConsumerInfo): string[] {
+  return config.filter_subjects ?? [config.filter_subject ?? '>'];
+}
+
+function nextMessagesPath(info: ConsumerInfo): string {
+  const filters = filtersOf(info);
+  const subject = filters.length === 1 ? filters.join() : '';
+  return path`/streams/${info.stream_name}?tab=messages&order=oldest&from=${info.delivered.stream_seq + 1}&subject=${subject}`;
+}

@@ -1,0 +1,45 @@
+import { useHistory, useLive } from '../nats';
+import { consumerInfo } from '../streams/api';
+import { consumerParents } from '../streams/links';
+import { Loaded, Notice, Page, Tabs, useUrlState } from '../ui';
+import { ConsumerActions } from './ConsumerActions';
+import { EditConsumer } from './ConsumerEditors';
+import { ConsumerOverview } from './ConsumerOverview';
+import { diagnose } from './diagnosis';
+import { PendingMessages } from './PendingMessages';
+import { CONSUMER_STATES, StateBadge, trendStart } from './StateBadge';
+
+const TABS = { overview: 'Overview', pending: 'Pending', redelivered: 'Redelivered', config: 'Configuration' };
+
+export function ConsumerPage({ stream, consumer }: { stream: string; consumer: string }) {
+  const [{ tab }] = useUrlState({ tab: 'overview' });
+  const query = useLive(['consumer', stream, consumer], (session) => consumerInfo(session, stream, consumer));
+  const history = useHistory(`consumer ${stream} ${consumer}`, query, (info) => info);
+  const diagnosis = query.data && diagnose(query.data, trendStart(history));
+  return (
+    <Page
+      title={consumer}
+      description={query.data?.config.description}
+      parents={consumerParents(stream)}
+      badges={diagnosis && <StateBadge state={diagnosis.state} />}
+      actions={query.data && <ConsumerActions info={query.data} />}
+    >
+      {diagnosis && (
+        <Notice tone={CONSUMER_STATES[diagnosis.state].tone}>
+          <strong>{diagnosis.sentence}</strong> {diagnosis.advice}
+        </Notice>
+      )}
+      <Tabs tabs={TABS} current={tab} />
+      <Loaded query={query}>
+        {(info) => (
+          <>
+            {tab === 'overview' && <ConsumerOverview info={info} history={history} />}
+            {tab === 'pending' && <PendingMessages info={info} redelivered={false} />}
+            {tab === 'redelivered' && <PendingMessages info={info} redelivered />}
+            {tab === 'config' && <EditConsumer info={info} />}
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}

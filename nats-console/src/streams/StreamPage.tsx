@@ -1,0 +1,54 @@
+import { ConsumerList } from '../consumers/ConsumerList';
+import { useHistory } from '../nats';
+import { Loaded, Page, Tabs, useUrlState } from '../ui';
+import { useStreamInfo } from './api';
+import { STREAMS_LINK } from './links';
+import { Messages } from './messages/Messages';
+import { ReplicaBadge } from './Replication';
+import { DeleteStreamButton, PublishButton, PurgeButton } from './StreamActions';
+import { EditStream } from './StreamEditors';
+import { StreamOverview } from './StreamOverview';
+import { SubjectTree } from './SubjectTree';
+
+const TABS = {
+  overview: 'Overview',
+  messages: 'Messages',
+  subjects: 'Subjects',
+  consumers: 'Consumers',
+  config: 'Configuration',
+};
+
+export function StreamPage({ stream }: { stream: string }) {
+  const [{ tab }] = useUrlState({ tab: 'overview' });
+  const query = useStreamInfo(stream);
+  const history = useHistory(`stream ${stream}`, query, ({ state }) => state);
+  const { data } = query;
+  return (
+    <Page
+      title={stream}
+      description={data?.config.description}
+      parents={[STREAMS_LINK]}
+      badges={data && <ReplicaBadge info={data} />}
+      actions={
+        <>
+          {data && <PublishButton info={data} />}
+          {data && <PurgeButton info={data} />}
+          <DeleteStreamButton stream={stream} />
+        </>
+      }
+    >
+      <Tabs tabs={TABS} current={tab} />
+      <Loaded query={query}>
+        {(info) => (
+          <>
+            {tab === 'overview' && <StreamOverview info={info} history={history} />}
+            {tab === 'messages' && <Messages info={info} />}
+            {tab === 'subjects' && <SubjectTree info={info} />}
+            {tab === 'consumers' && <ConsumerList stream={stream} />}
+            {tab === 'config' && <EditStream stream={stream} />}
+          </>
+        )}
+      </Loaded>
+    </Page>
+  );
+}

@@ -1,0 +1,93 @@
+import { useState } from 'react';
+import { requestJson, type Session, useLive } from '../../nats';
+import { ActionDialog, Facts, Loaded, Notice } from '../../ui';
+import { exactConfig } from '../api';
+import { ConfigForm } from './ConfigForm';
+import { type JsonObject, stringifyExact } from './exact-json';
+import { changedFields, type Sections, settingText } from './settings';
+
+interface ConfigUpdateProps {
+  name: string;
+  sections: Sections;
+  infoSubject: string;
+  requestFor: (config: JsonObject) => { subject: string; body: JsonObject };
+  findDestructive: (before: JsonObject, after: JsonObject) => string[];
+}
+
+/** Edits an existing configuration, and shows the changes before it saves them. */
+export function ConfigUpdate({ name, sections, infoSubject, requestFor, findDestructive }: ConfigUpdateProps) {
+  const query = useLive(['config', infoSubject], (session) => exactConfig(session, infoSubject), {
+    refreshMillis: false,
+  });
+  const [update, setUpdate] = useState<Update>();
+  const destructive = update ? findDestructive(update.before, update.after) : [];
+
+  function review(before: JsonObject, after: JsonObject) {
+    if (changedFields(before, after).length === 0) throw new Error('Nothing was changed.');
+    setUpdate({ before, after });
+  }
+
+  async function save(session: Session, { before, after }: Update) {
+    const changedMeanwhile = changedFields(before, await exactConfig(session, infoSubject));
+    if (changedMeanwhile.length > 0) {
+      throw new Error(
+        `Someone has changed ${changedMeanwhile.join(', ')} meanwhile. Cancel, and edit the current configuration.`,
+      );
+    }
+    const { subject, body } = requestFor(after);
+    await requestJson(session.nc, subject, stringifyExact(body));
+    return `Updated ${name}.`;
+  }
+
+  return (
+    <>
+      <Loaded query={query}>
+        {(config) => (
+          <ConfigForm
+            key={stringifyExact(config)}
+            initial={config}
+            sections={sections}
+            needs={requestFor(config).subject}
+            onSubmit={(after) => review(config, after)}
+          />
+        )}
+      </Loaded>
+      {update && (
+        <ActionDialog
+          title={`Update ${name}`}
+          verb="Save"
+          confirmName={destructive.length > 0 ? name : undefined}
+          action={(session) => save(session, update)}
+          onClose={() => setUpdate(undefined)}
+        >
+          <Changes {...update} sections={sections} />
+          {destructive.length > 0 && (
+            <Notice tone="warn">The change of {destructive.join(', ')} may remove data, or cannot be undone.</Notice>
+          )}
+        </ActionDialog>
+      )}
+    </>
+  );
+}
+
+interface Update {
+  before: JsonObject;
+  after: JsonObject;
+}
+
+function Changes({ before, after, sections }: Update & { sections: Sections }) {
+  const show = (config: JsonObject, field: string) => {
+    const value = config[field];
+    const setting = Object.values(sections)
+      .flat()
+      .find((each) => each.path.join() === field);
+    if (value === undefined) return 'not set';
+    return setting && typeof value !== 'object' ? settingText(config, setting) || 'not set' : stringifyExact(value);
+  };
+  const change = (field: string) => (
+    <code>
+      <del className="muted">{show(before, field)}</del> → {show(after, field)}
+    </code>
+  );
+  return <Facts facts={Object.fromEntries(changedFields(before, after).map((field) => [field, change(field)]))} />;
+}

@@ -1,0 +1,84 @@
+import { Trash2 } from 'lucide-react';
+import type { ReactNode } from 'react';
+import { requestJson, type Session, useLive } from '../../nats';
+import {
+  type Action,
+  ActionButton,
+  Checkbox,
+  Dialog,
+  Empty,
+  formatTime,
+  Loaded,
+  MessageView,
+  useUrlState,
+} from '../../ui';
+import { apiSubject } from '../api';
+import { bytesOf, getMessage, headersOf } from './stored';
+
+interface DrawerProps {
+  stream: string;
+  factsOf?: (headers: string) => Record<string, ReactNode>;
+}
+
+/** Shows the message that the URL names. */
+export function MessageDrawer(props: DrawerProps) {
+  const [{ message }, setUrl] = useUrlState({ message: '' });
+  const close = () => setUrl({ message: '' });
+  return (
+    message && (
+      <Dialog kind="drawer" title={`Message ${message}`} onClose={close}>
+        <Details {...props} seq={Number(message)} onDeleted={close} />
+      </Dialog>
+    )
+  );
+}
+
+function Details({ stream, factsOf, seq, onDeleted }: DrawerProps & { seq: number; onDeleted: () => void }) {
+  const load = async (session: Session) => {
+    const message = await getMessage(session, stream, { seq });
+    return message ? { ...message, headers: headersOf(message), data: bytesOf(message.data) } : null;
+  };
+  const query = useLive(['message', stream, seq], load, { refreshMillis: false });
+  const subject = apiSubject('STREAM.MSG.DELETE', stream);
+  const remove: Action<FormData> = async ({ nc }, form) => {
+    await requestJson(nc, subject, { seq, no_erase: !form.has('erase') });
+    return `Deleted message ${seq}.`;
+  };
+  return (
+    <Loaded query={query}>
+      {(message) =>
+        message ? (
+          <>
+            <MessageView
+              headers={message.headers}
+              data={message.data}
+              facts={{
+                Subject: <code>{message.subject}</code>,
+                Stored: <span title={message.time}>{formatTime(message.time)}</span>,
+                ...factsOf?.(message.headers),
+              }}
+            />
+            <div className="row end">
+              <ActionButton
+                title={`Delete message ${seq}`}
+                verb="Delete message"
+                icon={Trash2}
+                needs={subject}
+                confirmName={stream}
+                action={remove}
+                onDone={onDeleted}
+              >
+                <p>This removes the message from {stream} for good, for all consumers.</p>
+                <Checkbox name="erase" label="Also overwrite its bytes in the store" />
+              </ActionButton>
+            </div>
+          </>
+        ) : (
+          <Empty title="This message is not in the stream">
+            It may have been acknowledged, deleted, or removed by a limit.
+          </Empty>
+        )
+      }
+    </Loaded>
+  );
+}

@@ -1,0 +1,23 @@
+import { type RouteObject, useParams } from 'react-router';
+import { NewConsumerPage } from '../consumers/ConsumerEditors';
+import { useUrlState } from '../ui';
+import { NewStreamPage } from './StreamEditors';
+import { StreamPage } from './StreamPage';
+import { StreamsPage } from './StreamsPage';
+import './streams.css';
+
+export const routes: RouteObject[] = [
+  { path: '/streams', Component: StreamsRoute },
+  { path: '/streams/:stream', Component: StreamRoute },
+];
+
+function StreamsRoute() {
+  const [{ view }] = useUrlState({ view: '' });
+  return view === 'new' ? <NewStreamPage /> : <StreamsPage />;
+}
+
+function StreamRoute() {
+  const { stream = '' } = useParams();
+  const [{ view }] = useUrlState({ view: '' });
+  return view === 'new-consumer' ? <NewConsumerPage stream={stream} /> : <StreamPage key={stream} stream={stream} />;
+}
