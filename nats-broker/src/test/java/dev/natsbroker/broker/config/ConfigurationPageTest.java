@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Keeps {@code docs/configuration.md} true; the module with the properties checks their names. */
 class ConfigurationPageTest {
     private static final Path PAGE = Path.of("../docs/configuration.md");
-    private static final Pattern KEY = Pattern.compile("`([a-z_.]+)`");
+    private static final Pattern KEY = Pattern.compile("`([a-z][a-z0-9_.]*)`");
 
     @Test
     void shouldOnlyNameKeysThatExist() throws IOException {

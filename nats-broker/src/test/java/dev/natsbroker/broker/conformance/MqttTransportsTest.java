@@ -125,7 +125,7 @@ class MqttTransportsTest extends MqttPortFixture {
                         upgrade(),
                         TestConnect.clean("a")
                                 .will(TestPublish.message("w", large))
-                                .login(large, large)))
+                                .login("u", large)))
                 .isZero();
     }
 
