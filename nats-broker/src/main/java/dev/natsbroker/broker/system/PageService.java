@@ -19,6 +19,7 @@ enum PageService {
                     .choice("state", "open", "closed", "all")
                     .text("user", "user")
                     .text("mqtt_client", "mqtt_client")
+                    .text("search", "search")
                     .text("acc", "acc")
                     .text("filter_subject", "filter_subject")),
     SUBSZ(
@@ -49,7 +50,10 @@ enum PageService {
             "/jsz",
             new Table("JszEventOptions")
                     .text("account", "acc")
-                    .flags("accounts", "streams", "config", "raft")
+                    .flags("accounts", "streams", "config", "raft", "attention", "disk")
+                    .text("stream", "stream")
+                    .text("subjects", "subjects")
+                    .number("stream_limit", "stream-limit")
                     .flag("consumer", "consumers", "true")
                     .flag("direct_consumer", "direct-consumers", "true")
                     .flag("leader_only", "leader-only", "true")

@@ -94,8 +94,13 @@ final class RequestOptions {
 
         Table numbers(String... names) {
             for (String name : names) {
-                fields.optional(name, JsonType.INT, o -> 0L, (o, value) -> o.put(name, value.toString()));
+                number(name, name);
             }
+            return this;
+        }
+
+        Table number(String name, String parameter) {
+            fields.optional(name, JsonType.INT, o -> 0L, (o, value) -> o.put(parameter, value.toString()));
             return this;
         }
 

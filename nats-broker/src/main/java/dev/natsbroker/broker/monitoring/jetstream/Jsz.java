@@ -51,7 +51,16 @@ record Jsz(
             String name,
             String id,
             @JsonUnwrapped JetStreamVarz.Stats stats,
-            @OmitEmpty List<StreamDetail> streamDetail) {}
+            @OmitEmpty List<StreamDetail> streamDetail,
+            @OmitEmpty @Nullable Selected selection) {}
+
+    /**
+     * Shown if the request selects streams.
+     *
+     * @param total the number of selected streams, before the limit
+     * @param deadLetterSubjects also those of streams that need no attention
+     */
+    record Selected(int total, @OmitEmpty List<String> deadLetterSubjects) {}
 
     /** One stream. */
     record StreamDetail(
@@ -84,9 +93,13 @@ record Jsz(
             @OmitEmpty @Nullable Journal journal,
             @OmitEmpty List<JetStreamProblem> problems,
             @OmitEmpty List<ClusterFigures.CatchUp> catchingUp,
-            @OmitEmpty List<String> unservedAccounts) {
-        static final Own NONE = new Own("", null, List.of(), List.of(), List.of());
+            @OmitEmpty List<String> unservedAccounts,
+            @OmitEmpty @Nullable DiskSpace disk) {
+        static final Own NONE = new Own("", null, List.of(), List.of(), List.of(), null);
     }
+
+    /** The file system of the store. */
+    record DiskSpace(long freeBytes) {}
 
     /**
      * The journals of all lanes together.

@@ -14,6 +14,7 @@ import dev.natsbroker.broker.monitoring.Query;
  * @param raft whether the response says how many streams and consumers are led here, and names their groups
  * @param metaLeaderOnly whether only the meta leader answers
  * @param streamLeaderOnly whether only streams are shown that this server leads
+ * @param disk whether the free space of the disk is shown
  */
 public record JszOptions(
         String account,
@@ -26,7 +27,9 @@ public record JszOptions(
         boolean metaLeaderOnly,
         boolean streamLeaderOnly,
         long offset,
-        long limit) {
+        long limit,
+        boolean disk,
+        StreamSelection selection) {
     private static final long DEFAULT_LIMIT = 1024;
 
     public static JszOptions of(Query query) {
@@ -53,6 +56,8 @@ public record JszOptions(
                 metaLeaderOnly,
                 streamLeaderOnly,
                 Math.max(0, offset),
-                limit <= 0 ? DEFAULT_LIMIT : limit);
+                limit <= 0 ? DEFAULT_LIMIT : limit,
+                query.flag("disk"),
+                new StreamSelection(query));
     }
 }

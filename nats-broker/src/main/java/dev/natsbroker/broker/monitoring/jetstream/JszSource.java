@@ -17,6 +17,7 @@ import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.Page;
 import dev.natsbroker.broker.monitoring.Paging;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -93,20 +94,32 @@ public final class JszSource {
                         engine,
                         lanes,
                         JetStreamProblems.find(jetStream, inquiry, lanes, figures),
-                        inquiry.cluster(jetStream)));
+                        inquiry.cluster(jetStream),
+                        options.disk()));
     }
 
     private static Jsz.Own own(
             JetStream engine,
             Collection<LaneFigures> lanes,
             List<JetStreamProblem> problems,
-            @Nullable ClusterFigures cluster) {
+            @Nullable ClusterFigures cluster,
+            boolean withDisk) {
         return new Jsz.Own(
                 syncMode(engine),
                 journal(engine.laneCount(), lanes),
                 problems,
                 cluster == null ? List.of() : cluster.catchingUp(),
-                engine.waitingAccounts().stream().sorted().toList());
+                engine.waitingAccounts().stream().sorted().toList(),
+                withDisk ? diskSpace(engine) : null);
+    }
+
+    private static Jsz.@Nullable DiskSpace diskSpace(JetStream engine) {
+        try {
+            return new Jsz.DiskSpace(
+                    engine.setup().disk().usableBytes(engine.options().dataDirectory()));
+        } catch (IOException e) {
+            return null; // not every file system reports it
+        }
     }
 
     /** {@code always} or {@code lazy}. */
@@ -181,29 +194,55 @@ public final class JszSource {
     private Jsz.AccountDetail detail(
             JetStreamAccount account, JszOptions options, LaneInquiry inquiry, List<FollowedStream> followed) {
         String id = account.name();
-        List<Jsz.StreamDetail> streams = new ArrayList<>();
-        if (options.streams()) {
-            streams.addAll(inquiry.ask(account.snapshot(), consumers -> led(id, consumers, options))
-                    .values());
-            followed.stream()
-                    .filter(each ->
-                            !options.streamLeaderOnly() && each.account().equals(id))
-                    .forEach(each -> streams.add(
-                            stream(id, each.info(), options.consumers() ? each.consumers() : List.of(), options)));
-            streams.sort(Comparator.comparing(Jsz.StreamDetail::name, Utf8Order.INSTANCE));
-        }
+        StreamSelection selection = options.selection();
+        List<LocalReplica> replicas = options.streams() ? replicas(account, options, inquiry, followed) : List.of();
+        List<LocalReplica> selected =
+                replicas.stream().filter(selection::includes).toList();
+        List<Jsz.StreamDetail> streams = selected.stream()
+                .sorted(Comparator.comparing(LocalReplica::name, Utf8Order.INSTANCE))
+                .limit(selection.limit())
+                .map(each -> stream(id, each.info(), each.consumers(), options))
+                .toList();
         return new Jsz.AccountDetail(
-                accountNames.apply(id), id, JetStreamVarz.Stats.ofAccount(account.resources()), streams);
+                accountNames.apply(id),
+                id,
+                JetStreamVarz.Stats.ofAccount(account.resources()),
+                streams,
+                selection.isRequested() ? new Jsz.Selected(selected.size(), deadLetterSubjects(replicas)) : null);
+    }
+
+    private static List<String> deadLetterSubjects(List<LocalReplica> replicas) {
+        return replicas.stream()
+                .flatMap(each -> each.deadLetterSubjects().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    private static List<LocalReplica> replicas(
+            JetStreamAccount account, JszOptions options, LaneInquiry inquiry, List<FollowedStream> followed) {
+        StreamSelection selection = options.selection();
+        List<StreamEntry> named = account.snapshot().stream()
+                .filter(each -> selection.includesName(each.name()))
+                .toList();
+        List<LocalReplica> replicas = new ArrayList<>(
+                inquiry.ask(named, consumers -> led(consumers, options)).values());
+        followed.stream()
+                .filter(each -> !options.streamLeaderOnly() && each.account().equals(account.name()))
+                .map(each -> new LocalReplica(each.info(), options.consumers() ? each.consumers() : List.of(), false))
+                .filter(each -> selection.includesName(each.name()))
+                .forEach(replicas::add);
+        return replicas;
     }
 
     /** Called on the stream's lane. */
-    private Jsz.StreamDetail led(String account, StreamConsumers consumers, JszOptions options) {
+    private static LocalReplica led(StreamConsumers consumers, JszOptions options) {
         List<ConsumerInfo> shown = consumers.all().stream()
                 .filter(each -> options.consumers()
                         && (options.directConsumers() || !each.config().direct()))
                 .map(each -> each.info(each.config()))
                 .toList();
-        return stream(account, StreamInfos.of(consumers, false, ""), shown, options);
+        return new LocalReplica(StreamInfos.of(consumers, false, ""), shown, true);
     }
 
     private Jsz.StreamDetail stream(String account, StreamInfo info, List<ConsumerInfo> consumers, JszOptions options) {
@@ -234,6 +273,7 @@ public final class JszSource {
     private static List<ConsumerInfo> shown(List<ConsumerInfo> consumers, boolean direct, JszOptions options) {
         return consumers.stream()
                 .filter(each -> Objects.requireNonNull(each.config()).direct() == direct)
+                .filter(options.selection()::includes)
                 .map(each -> options.config() ? each : each.withoutConfig())
                 .toList();
     }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param numConnections on this page
  * @param total before paging
+ * @param search repeats the option, because other servers ignore it
  * @param connections null (and an empty id) if the requested account does not exist
  */
 record Connz(
@@ -20,6 +21,7 @@ record Connz(
         int total,
         long offset,
         long limit,
+        @OmitEmpty String search,
         @Nullable List<Connection> connections) {
 
     /** One connection; JSON has the fields of all parts on one level. */

@@ -15,6 +15,7 @@ import java.util.Locale;
  * @param account only connections of this account; empty for all
  * @param subject only connections with a subscription that overlaps this subject; empty for all
  * @param mqttClient only connections with this MQTT client identifier; empty for all
+ * @param search only connections whose description contains this text, which is in lower case; empty for all
  */
 public record ConnzOptions(
         ConnzSort sort,
@@ -27,7 +28,8 @@ public record ConnzOptions(
         String user,
         String account,
         String subject,
-        String mqttClient) {
+        String mqttClient,
+        String search) {
 
     private static final long DEFAULT_LIMIT = 1024;
 
@@ -87,6 +89,7 @@ public record ConnzOptions(
                 query.text("user"),
                 query.text("acc"),
                 subject,
-                query.text("mqtt_client"));
+                query.text("mqtt_client"),
+                query.text("search").toLowerCase(Locale.ROOT));
     }
 }

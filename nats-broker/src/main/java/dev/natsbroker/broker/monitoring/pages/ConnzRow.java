@@ -12,6 +12,7 @@ import dev.natsbroker.broker.connection.ClientSnapshot.SubscriptionSnapshot;
 import dev.natsbroker.broker.connection.ClosedClient;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +81,22 @@ record ConnzRow(ClientSnapshot client, @Nullable Instant stop, String reason) {
 
     boolean isLeafNode() {
         return client.traffic().type() == ConnectionType.LEAFNODE;
+    }
+
+    /** Whether one of the texts that describe it contains {@code lowerCase}, ignoring case. */
+    boolean contains(String lowerCase) {
+        return contains(client.name(), lowerCase)
+                || contains(client.user(), lowerCase)
+                || contains(client.account(), lowerCase)
+                || contains(client.mqttClient(), lowerCase)
+                || contains(client.lang(), lowerCase)
+                || contains(isLeafNode() ? "leafnode" : traffic().typeName(), lowerCase)
+                || contains(traffic().ip() + ':' + traffic().port(), lowerCase)
+                || contains(reason, lowerCase);
+    }
+
+    private static boolean contains(@Nullable String text, String lowerCase) {
+        return text != null && text.toLowerCase(Locale.ROOT).contains(lowerCase);
     }
 
     /** One of its subscriptions. */

@@ -40,7 +40,7 @@ public final class ConnzSource {
     public Connz read(ConnzOptions options) {
         Instant now = view.now();
         if (!options.account().isEmpty() && view.accounts().find(options.account()) == null) {
-            return new Connz("", now, 0, 0, options.offset(), options.limit(), null);
+            return new Connz("", now, 0, 0, options.offset(), options.limit(), options.search(), null);
         }
         List<ConnzRow> open = options.state().includesOpen() ? open(options) : List.of();
         List<ConnzRow> closed = options.state().includesClosed() ? closed(options) : List.of();
@@ -56,6 +56,7 @@ public final class ConnzSource {
                 open.size() + closed.size(),
                 options.offset(),
                 options.limit(),
+                options.search(),
                 page);
     }
 
@@ -84,6 +85,7 @@ public final class ConnzSource {
     private static List<ConnzRow> wanted(Stream<ConnzRow> clients, Stream<ConnzRow> leafNodes, ConnzOptions options) {
         return Stream.concat(clients, leafNodes)
                 .filter(row -> isOfAccount(row.client(), options) && isReached(row.client(), options))
+                .filter(row -> options.search().isEmpty() || row.contains(options.search()))
                 .toList();
     }
 
