@@ -1,0 +1,121 @@
+import { execFileSync } from 'node:child_process';
+import { connect } from 'node:net';
+import { jetstream, jetstreamManager } from '@nats-io/jetstream';
+import type { Page } from '@playwright/test';
+import { accounts, expect, freePort, hostile, startCluster, test, unique } from './support';
+
+const finding = (page: Page, title: string | RegExp) =>
+  page.getByRole('list', { name: 'Findings' }).getByRole('link', { name: title });
+
+test('finds a stuck consumer, dead letters and a full stream for each kind of user', async ({
+  page,
+  signIn,
+  visit,
+  connectAs,
+}) => {
+  const nats = await connectAs('app');
+  const [js, jsm] = [jetstream(nats), await jetstreamManager(nats, { timeout: 30_000 })];
+  // Names that come first among the findings, and need encoding in a URL.
+  const [name, dead, consumer] = [unique('0WORK'), unique('0DEAD'), '<b&x=#?'];
+  await jsm.streams.add({ name: dead });
+  await jsm.streams.add({
+    name,
+    description: hostile,
+    num_replicas: 3,
+    max_msgs: 1,
+    discard: 'new',
+    metadata: { 'broker.dead_letter': dead },
+  });
+  await jsm.consumers.add(name, { durable_name: consumer, ack_policy: 'explicit' });
+  await jsm.consumers.add(name, { durable_name: 'failing', ack_policy: 'explicit' });
+  await js.publish(name);
+  (await (await js.consumers.get(name, 'failing')).next())?.term();
+  await expect.poll(async () => (await jsm.streams.info(dead)).state.messages).toBe(1);
+
+  for (const user of ['admin', 'observer', 'app', 'reader'] as const) {
+    const account = user === 'admin' || user === 'observer' ? ' in SHOP' : '';
+    await signIn(user, '/?topic=limits');
+    await expect(page.getByRole('heading', { name: /\d problems/ })).toBeVisible();
+    await expect(finding(page, `Stream ${name}${account} uses 100% of its message limit`)).toBeVisible();
+    await visit('/?topic=dead-letters');
+    await expect(finding(page, `Stream ${dead}${account} holds 1 dead letter`)).toBeVisible();
+    await visit('/?topic=consumers');
+    await finding(page, `Consumer ${consumer} of ${name}${account} is stuck`).click();
+    await expect(page.getByRole('heading', { name: consumer })).toBeVisible();
+    await expect(page.getByText('Start the application')).toBeVisible();
+    if (account) await expect(page.getByText(hostile)).toBeVisible();
+  }
+  await Promise.all([name, dead].map((each) => jsm.streams.delete(each)));
+});
+
+test('says that all is well in an empty account, and charts its traffic', async ({ page, signIn }) => {
+  await signIn('empty');
+
+  await expect(page.getByRole('heading', { name: 'All is well' })).toBeVisible();
+  await expect(page.getByRole('figure', { name: 'Bytes per second' })).toContainText('B/s');
+});
+
+test('finds what is wrong with a server, and admits what it may not check', async ({
+  page,
+  signIn,
+  connectAs,
+  ownServer,
+}) => {
+  const [certificate, key] = [test.info().outputPath('cert.pem'), test.info().outputPath('key.pem')];
+  const request = 'req -x509 -newkey rsa:2048 -nodes -days 3 -subj /CN=localhost'.split(' ');
+  execFileSync('openssl', [...request, '-out', certificate, '-keyout', key], { stdio: 'pipe' });
+  const server = await ownServer(`
+    server_name: lonely
+    write_deadline: 100ms
+    cluster { name: core, listen: "127.0.0.1:-1", routes: ["nats://127.0.0.1:${await freePort()}"] }
+    websocket { listen: "127.0.0.1:-1", tls { cert_file: "${certificate}", key_file: "${key}" } }
+    ${accounts.replace('password: empty', '$&, permissions: { publish: nothing }')}`);
+  const app = await connectAs('app', { servers: server.natsUrl });
+  const slow = connect(Number(new URL(server.natsUrl).port), '127.0.0.1').on('error', () => {});
+  slow.write(`CONNECT ${JSON.stringify({ user: 'app', pass: 'app', name: hostile })}\r\nSUB flood 1\r\n`);
+  await expect(async () => {
+    app.publish('flood', new Uint8Array(1_000_000));
+    expect((await app.request('$SYS.REQ.ACCOUNT.PING.CONNZ', '{"state":1}')).string()).toContain('Slow Consumer');
+  }).toPass({ intervals: [10] });
+  slow.destroy();
+
+  await signIn('observer', '/', server);
+  await expect(finding(page, /Server 127.0.0.1:\d+ is unreachable/)).toBeVisible();
+  await expect(finding(page, 'certificate on lonely expires in 2 d')).toBeVisible();
+  await finding(page, `Client ${hostile} was disconnected as a slow consumer`).click();
+  await expect(page.getByRole('dialog', { name: hostile })).toContainText('Slow Consumer');
+
+  await signIn('empty', '/', server);
+  await expect(page.getByRole('heading', { name: 'Not everything could be checked' })).toBeVisible();
+  await expect(page.getByText('may not publish to $JS.API.INFO')).toBeVisible();
+});
+
+test('finds killed servers, also those that died before the page opened', async ({
+  page,
+  signIn,
+  visit,
+  connectAs,
+}) => {
+  const servers = await startCluster();
+  const [first, second, third] = servers;
+  try {
+    const jsm = await jetstreamManager(await connectAs('app', { servers: first.natsUrl }), { timeout: 30_000 });
+    await jsm.streams.add({ name: 'ORDERS', num_replicas: 3 });
+    await signIn('admin', '/', first);
+    await expect(page.getByText('3 of 3')).toBeVisible();
+
+    await third.stop();
+    await expect(finding(page, 'Server east-3 is down')).toBeVisible();
+
+    await second.stop();
+    await signIn('observer', '/', first);
+    await expect(finding(page, /Server east-[23] is down/)).toHaveCount(2);
+    await expect(finding(page, 'Stream ORDERS in SHOP has no leader')).toBeVisible();
+    await visit('/servers');
+    await expect(
+      page.getByRole('figure', { name: 'Topology' }).getByRole('link', { name: 'east-3 Down' }),
+    ).toBeVisible();
+  } finally {
+    await Promise.all(servers.map((server) => server.stop()));
+  }
+});

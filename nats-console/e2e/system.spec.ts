@@ -1,0 +1,66 @@
+import { expect, hostile, test, unique } from './support';
+
+for (const user of ['admin', 'observer'] as const) {
+  test(`${user} goes from the picture to a server and its connections`, async ({ page, signIn }) => {
+    await signIn(user, '/servers');
+    const picture = page.getByRole('figure', { name: 'Topology' });
+    await expect(picture.getByRole('link', { name: /^east-/ })).toHaveCount(3);
+    await expect(page.getByRole('row', { name: /^Route east-\d east-\d .*s$/ })).toHaveCount(3);
+    if (user === 'admin') await expect(picture).toContainText(/\d\/s · [\d.]+ [µm]?s/);
+
+    await picture.getByRole('link', { name: /^east-1/ }).press('Enter');
+    await expect(page.getByRole('region', { name: 'JetStream' })).toContainText('Free on the disk');
+    await page.getByRole('link', { name: 'Show connections' }).click();
+    await expect(page.getByRole('row', { name: `console SYS ${user}` })).toContainText('east-1');
+  });
+}
+
+test('only an administrator kicks a connection', async ({ page, signIn, connectAs }) => {
+  const id = unique('victim');
+  const name = `${hostile}${id}`;
+  const victim = await connectAs('app', { name, reconnect: false });
+  victim.subscribe('<script>alert(1)</script>', { queue: 'workers' });
+  await victim.flush();
+  const kick = page.getByRole('button', { name: 'Kick' });
+
+  await signIn('observer', `/connections?search=${id}`);
+  await page.getByRole('button', { name }).click();
+  await expect(page.getByRole('row', { name: '<script>alert(1)</script> workers' })).toBeVisible();
+  await expect(kick).toBeDisabled();
+
+  await signIn('admin', new URL(page.url()).hash.slice(1));
+  await kick.click();
+  await page.getByRole('dialog', { name: 'Kick this connection' }).locator(kick).click();
+  await victim.closed();
+  await expect(page.getByRole('dialog', { name })).toContainText('Kicked');
+  await page.keyboard.press('Escape');
+  await page.getByRole('button', { name: 'Closed', exact: true }).click();
+  await expect(page.getByRole('row', { name })).toContainText('Kicked');
+});
+
+test('a reader searches, pages and sorts the connections of its account only', async ({
+  page,
+  signIn,
+  visit,
+  connectAs,
+}) => {
+  const id = unique('worker');
+  await connectAs('empty', { name: `${id}-foreign` });
+  await Promise.all(Array.from({ length: 26 }, (_, i) => connectAs('app', { name: `${id}-${i}` })));
+  const last = await connectAs('app', { name: `${id}-last` });
+  last.subscribe(id);
+  await last.flush();
+  const rows = page.getByRole('row', { name: id });
+
+  await signIn('reader', '/connections');
+  await page.getByRole('searchbox').fill(id.toUpperCase());
+  await expect(page.getByText('1–25 of 27')).toBeVisible();
+  await page.getByRole('button', { name: 'Next page' }).click();
+  await expect(rows).toContainText([id, `${id}-last`]);
+  await expect(rows).toHaveCount(2);
+  await page.getByLabel('Order').selectOption('subs');
+  await expect(rows.first()).toContainText(`${id}-last`);
+
+  await visit('/servers');
+  await expect(page.getByText('This page is for the system account')).toBeVisible();
+});

@@ -1,0 +1,64 @@
+import type { PeerInfo } from '@nats-io/jetstream';
+import type { Traffic } from '../traffic';
+
+interface Port {
+  tls_cert_not_after?: string;
+}
+
+export interface Varz extends Port, Traffic {
+  product?: string;
+  version: string;
+  go: string;
+  host: string;
+  port: number;
+  now: string;
+  start: string;
+  config_load_time: string;
+  tags?: string[];
+  cpu: number;
+  cores: number;
+  mem: number;
+  connections: number;
+  max_connections: number;
+  max_payload: number;
+  subscriptions: number;
+  slow_consumers: number;
+  in_client_msgs?: number;
+  out_client_msgs?: number;
+  in_client_bytes?: number;
+  out_client_bytes?: number;
+  cluster?: Port;
+  gateway?: Port & { name?: string; gateways?: { name: string }[] };
+  leaf?: Port & { remotes?: unknown[] };
+  websocket?: Port;
+  mqtt?: Port;
+  jetstream?: {
+    config?: { max_memory: number; max_storage: number; store_dir?: string; domain?: string };
+    stats?: { memory: number; storage: number; reserved_storage: number; api: { total: number; errors: number } };
+    meta?: { leader?: string; replicas?: PeerInfo[] };
+  };
+}
+
+export function certificatesOf(varz: Varz): { port: string; expires: string }[] {
+  const ports = {
+    client: varz,
+    cluster: varz.cluster,
+    gateway: varz.gateway,
+    'leaf node': varz.leaf,
+    WebSocket: varz.websocket,
+    MQTT: varz.mqtt,
+  };
+  return Object.entries(ports)
+    .map(([port, options]) => ({ port, expires: options?.tls_cert_not_after ?? '' }))
+    .filter(({ expires }) => Date.parse(expires) > 0);
+}
+
+/** Older servers count clients and other servers together. */
+export function clientTraffic(varz: Varz): Traffic {
+  return {
+    in_msgs: varz.in_client_msgs ?? varz.in_msgs,
+    out_msgs: varz.out_client_msgs ?? varz.out_msgs,
+    in_bytes: varz.in_client_bytes ?? varz.in_bytes,
+    out_bytes: varz.out_client_bytes ?? varz.out_bytes,
+  };
+}
