@@ -26,6 +26,11 @@
     </dependency>
     <dependency>
       <groupId>dev.natsbroker</groupId>
+      <artifactId>nats-console</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.natsbroker</groupId>
       <artifactId>nats-broker-test</artifactId>
       <scope>test</scope>
     </dependency>

@@ -44,8 +44,14 @@ final class Assets {
     }
 
     private static void createStreams(JetStreamManagement jetStream) throws IOException, JetStreamApiException {
-        jetStream.addStream(stream("ORDERS", "Orders by region").subjects("orders.>").replicas(3).build());
-        jetStream.addStream(stream("DEAD_LETTERS", "What consumers gave up on").subjects("dead.>").replicas(3).build());
+        jetStream.addStream(stream("ORDERS", "Orders by region")
+                .subjects("orders.>")
+                .replicas(3)
+                .build());
+        jetStream.addStream(stream("DEAD_LETTERS", "What consumers gave up on")
+                .subjects("dead.>")
+                .replicas(3)
+                .build());
         jetStream.addStream(stream("PAYMENTS", "Payments to collect")
                 .subjects("payments.*")
                 .retentionPolicy(RetentionPolicy.WorkQueue)
@@ -56,7 +62,10 @@ final class Assets {
                 .mirror(Mirror.builder().name("ORDERS").build())
                 .build());
         jetStream.addStream(stream("ORDERS_EU", "European orders, for the tax report")
-                .sources(Source.builder().name("ORDERS").filterSubject("orders.eu.>").build())
+                .sources(Source.builder()
+                        .name("ORDERS")
+                        .filterSubject("orders.eu.>")
+                        .build())
                 .build());
     }
 
@@ -67,8 +76,10 @@ final class Assets {
     private static void createConsumers(JetStreamManagement jetStream) throws IOException, JetStreamApiException {
         jetStream.addOrUpdateConsumer("ORDERS", consumer("shipping").build());
         jetStream.addOrUpdateConsumer("ORDERS", consumer("analytics").build());
-        jetStream.addOrUpdateConsumer("ORDERS", consumer("invoicing").maxAckPending(5).build());
-        jetStream.addOrUpdateConsumer("PAYMENTS", consumer("billing").maxDeliver(3).build());
+        jetStream.addOrUpdateConsumer(
+                "ORDERS", consumer("invoicing").maxAckPending(5).build());
+        jetStream.addOrUpdateConsumer(
+                "PAYMENTS", consumer("billing").maxDeliver(3).build());
     }
 
     private static ConsumerConfiguration.Builder consumer(String name) {
@@ -76,9 +87,15 @@ final class Assets {
     }
 
     private static void createKeys(Connection nats) throws IOException, JetStreamApiException {
-        nats.keyValueManagement().create(KeyValueConfiguration.builder("stock").maxHistoryPerKey(10).build());
         nats.keyValueManagement()
-                .create(KeyValueConfiguration.builder("settings").maxHistoryPerKey(10).replicas(3).build());
+                .create(KeyValueConfiguration.builder("stock")
+                        .maxHistoryPerKey(10)
+                        .build());
+        nats.keyValueManagement()
+                .create(KeyValueConfiguration.builder("settings")
+                        .maxHistoryPerKey(10)
+                        .replicas(3)
+                        .build());
         KeyValue settings = nats.keyValue("settings");
         settings.put("checkout.currency", "EUR");
         settings.put("shipping.rates", "{\"standard\":3.9,\"express\":9.9}");
@@ -87,9 +104,11 @@ final class Assets {
 
     private static void createObjects(Connection nats)
             throws IOException, JetStreamApiException, NoSuchAlgorithmException {
-        nats.objectStoreManagement().create(ObjectStoreConfiguration.builder("documents").build());
+        nats.objectStoreManagement()
+                .create(ObjectStoreConfiguration.builder("documents").build());
         ObjectStore documents = nats.objectStore("documents");
         documents.put("terms.txt", "Returns are free within 30 days.\n".getBytes(UTF_8));
-        documents.put("sales.csv", "kettle,1,39.00\nteapot,2,24.50\n".repeat(10_000).getBytes(UTF_8));
+        documents.put(
+                "sales.csv", "kettle,1,39.00\nteapot,2,24.50\n".repeat(10_000).getBytes(UTF_8));
     }
 }

@@ -48,7 +48,8 @@ final class Servers implements AutoCloseable {
 
     private void startEast() throws IOException {
         List<Integer> ports = List.of(freePort(), freePort(), freePort());
-        String routes = ports.stream().map(port -> "'nats://127.0.0.1:" + port + "'").collect(joining(", "));
+        String routes =
+                ports.stream().map(port -> "'nats://127.0.0.1:" + port + "'").collect(joining(", "));
         for (int i = 0; i < ports.size(); i++) {
             String name = "east-" + (i + 1);
             String console = i == 0 ? "console { listen: '127.0.0.1:" + consolePort + "' }" : "";
@@ -71,8 +72,12 @@ final class Servers implements AutoCloseable {
 
     private void startLeafNode() {
         startServer("warehouse", """
-                leafnodes { remotes: [{ url: 'nats://app:app@127.0.0.1:%d', account: SHOP }] }
-                """.formatted(requireNonNull(broker("east-3").leafNodeUri()).getPort()));
+                leafnodes { remotes: [
+                  { url: 'nats://app:app@127.0.0.1:%1$d', account: SHOP }
+                  { url: 'nats://admin:admin@127.0.0.1:%1$d', account: SYS }
+                ] }
+                """.formatted(
+                        requireNonNull(broker("east-3").leafNodeUri()).getPort()));
     }
 
     private void startServer(String name, String config) {

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /** The shop's applications, each with its own connection. Some are faulty, so that the console has findings. */
 final class Shop {
     private static final Logger log = LoggerFactory.getLogger(Shop.class);
+    private static final int EARLIER_ORDERS = 120;
     private static final List<String> REGIONS = List.of("eu.de", "eu.fr", "eu.nl", "us.ca", "us.ny", "asia.jp");
     private static final List<String> ITEMS = List.of("kettle", "teapot", "grinder", "scale", "mug", "filter");
 
@@ -44,6 +45,9 @@ final class Shop {
     void open() throws Exception {
         Connection checkout = connect("checkout", "east-1");
         Assets.create(checkout);
+        for (int i = 0; i < EARLIER_ORDERS; i++) {
+            attempt(() -> placeOrder(checkout));
+        }
         every(Duration.ofSeconds(1), () -> placeOrder(checkout));
         startConsumers();
         startPricing(connect("pricing", "east-2"));
@@ -55,8 +59,14 @@ final class Shop {
 
     private void startInventory(Connection inventory, Connection scanner) throws IOException {
         KeyValue stock = inventory.keyValue("stock");
-        inventory.createDispatcher(count -> attempt(() -> stock.put(count.getSubject(), count.getData()))).subscribe("shelf.*");
-        every(Duration.ofSeconds(2), () -> scanner.publish("shelf." + any(ITEMS), String.valueOf(random.nextInt(500)).getBytes(UTF_8)));
+        inventory
+                .createDispatcher(count -> attempt(() -> stock.put(count.getSubject(), count.getData())))
+                .subscribe("shelf.*");
+        every(
+                Duration.ofSeconds(2),
+                () -> scanner.publish(
+                        "shelf." + any(ITEMS),
+                        String.valueOf(random.nextInt(500)).getBytes(UTF_8)));
     }
 
     private void placeOrder(Connection checkout) throws IOException, JetStreamApiException {
