@@ -1,0 +1,95 @@
+import { randomBytes } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { Kvm } from '@nats-io/kv';
+import { Objm } from '@nats-io/obj';
+import type { Page } from '@playwright/test';
+import { expect, hostile, test, unique } from './support';
+
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
+
+async function confirm(page: Page, name: string, verb: string) {
+  await expect(button(page, verb)).toBeDisabled();
+  await page.getByLabel(`Type ${name} to confirm`).fill(name);
+  await button(page, verb).click();
+}
+
+test('creates a bucket, edits a key with a revision check, and deletes both', async ({ page, signIn, connectAs }) => {
+  const name = unique('flags');
+  await signIn('app', '/buckets');
+  await button(page, 'New bucket').click();
+  await page.getByLabel('Name').fill(name);
+  await button(page, 'Create').click();
+  await button(page, 'New key').click();
+  await page.getByLabel('Key', { exact: true }).fill('colour');
+  await page.getByLabel('Value').fill('red');
+  await button(page, 'Create').click();
+  await button(page, 'colour').click();
+  const kv = await new Kvm(await connectAs('app')).open(name);
+
+  await button(page, 'Edit').click();
+  await kv.put('colour', 'green');
+  await expect(page.getByRole('table', { name: 'History' })).toContainText('green');
+  await button(page, 'Save').click();
+  await expect(page.getByRole('alert')).toContainText('Someone has changed colour since revision 1');
+  await button(page, 'Cancel').click();
+  await button(page, 'Edit').click();
+  await page.getByLabel('Value').fill('blue');
+  await button(page, 'Save').click();
+  await expect(page.getByRole('table', { name: 'History' })).toContainText(/#3blue.*#2green.*#1red/);
+
+  await button(page, 'Delete key').click();
+  await confirm(page, 'colour', 'Delete');
+  await expect(page.getByText('The key was deleted.')).toBeVisible();
+  expect((await kv.get('colour'))?.operation).toBe('DEL');
+  await page.keyboard.press('Escape');
+  await button(page, 'Delete bucket').click();
+  await confirm(page, name, 'Delete');
+  await expect(page).toHaveURL(/#\/buckets$/);
+  await expect(kv.status()).rejects.toThrow('stream not found');
+});
+
+test('lets a reader page, search and watch keys, but not change them', async ({ page, signIn, connectAs }) => {
+  const name = unique('users');
+  const kv = await new Kvm(await connectAs('app')).create(name, { replicas: 3 });
+  await Promise.all(Array.from({ length: 30 }, (_, i) => kv.put(`user.${10 + i}`, hostile)));
+  await signIn('reader', `/buckets/kv/${name}?page=2`);
+  await expect(page.getByRole('cell', { name: hostile })).toHaveCount(5);
+  await page.getByRole('searchbox').fill('*.17');
+  await expect(page.getByRole('cell', { name: hostile })).toHaveCount(1);
+  await expect(button(page, 'New key')).toBeDisabled();
+  await expect(button(page, 'Delete bucket')).toBeDisabled();
+
+  await page.getByRole('link', { name: 'Watch' }).click();
+  await expect(page.getByText('Watching')).toBeVisible();
+  await kv.put('late', 'news');
+  await button(page, 'late').click();
+  await expect(button(page, 'Edit')).toBeDisabled();
+  await kv.destroy();
+});
+
+test('uploads, replaces, downloads and deletes an object', async ({ page, signIn, connectAs }) => {
+  const name = unique('files');
+  const store = await new Objm(await connectAs('app')).create(name, { replicas: 3 });
+  await store.putBlob({ name: hostile }, randomBytes(3));
+  const content = randomBytes(4_500_000);
+  await signIn('app', `/buckets/objects/${name}`);
+  await button(page, 'Upload a file').click();
+  await page
+    .getByLabel('File', { exact: true })
+    .setInputFiles({ name: hostile, mimeType: 'text/html', buffer: content });
+  await button(page, 'Upload').click();
+  await confirm(page, hostile, 'Replace');
+  await expect(page.getByRole('table')).toContainText('4.29 MiB');
+
+  await signIn('reader', `/buckets/objects/${name}`);
+  const [saved] = await Promise.all([page.waitForEvent('download'), button(page, `Download ${hostile}`).click()]);
+  expect(content.equals(await readFile(await saved.path()))).toBe(true);
+  await expect(button(page, 'Upload a file')).toBeDisabled();
+  await expect(button(page, `Delete ${hostile}`)).toBeDisabled();
+
+  await signIn('app', `/buckets/objects/${name}`);
+  await button(page, `Delete ${hostile}`).click();
+  await confirm(page, hostile, 'Delete');
+  await expect(page.getByRole('table')).toContainText('deleted');
+  await store.destroy();
+});

@@ -1,0 +1,120 @@
+import { jetstreamManager } from '@nats-io/jetstream';
+import { headers } from '@nats-io/transport-node';
+import { expect, hostile, test, unique } from './support';
+
+test('shows a reader hostile and huge messages as text, and why it cannot publish', async ({
+  page,
+  signIn,
+  visit,
+  connectAs,
+}) => {
+  const subject = unique('news');
+  const nats = await connectAs('app');
+  await signIn('reader', `/subscribe?subject=${subject}.*`);
+  await page.getByRole('button', { name: 'Subscribe' }).click();
+  await expect(page.getByText('Listening')).toBeVisible();
+  const note = headers();
+  note.set('Note', hostile);
+  nats.publish(`${subject}.<b>`, hostile.repeat(30_000), { headers: note });
+  await page.getByRole('button', { name: `${subject}.<b>` }).click();
+  await expect(page.getByRole('dialog')).toContainText(`Note: ${hostile}`);
+  await expect(page.getByText('Only the first 64 KiB are shown')).toBeVisible();
+  await page.getByRole('button', { name: 'Hex' }).click();
+  await expect(page.getByRole('dialog')).toContainText('0000 3c 69 6d 67');
+
+  await visit(`/publish?subject=${subject}`);
+  await page.getByRole('button', { name: 'Send' }).click();
+  await expect(page.getByRole('alert')).toContainText(`Your user may not publish to ${subject}`);
+  await visit(`/trace?subject=${subject}`);
+  await page.getByRole('button', { name: 'Trace' }).click();
+  await expect(page.getByRole('alert')).toContainText('Your user may not publish');
+});
+
+test('publishes and requests', async ({ page, signIn, connectAs }) => {
+  const subject = unique('echo');
+  const nats = await connectAs('app');
+  const received: string[] = [];
+  nats.subscribe(subject, {
+    max: 2,
+    callback: (_error, message) => {
+      received.push(`${message.headers?.get('Note')} ${message.string()}`);
+      message.respond('{"id":9007199254740993}');
+    },
+  });
+  await nats.flush();
+  await signIn('app', `/publish?subject=${subject}`);
+  const send = page.getByRole('button', { name: 'Send' });
+  await page.getByLabel('Headers').fill('Note: a:b');
+  await page.getByLabel('Payload').fill('hello');
+  await send.click();
+  await expect(page.getByText(`Published to ${subject}`)).toBeVisible();
+
+  await page.getByRole('button', { name: 'Request' }).click();
+  await page.getByLabel('Timeout').fill('30');
+  await send.click();
+  await expect(page.getByRole('region', { name: 'Result' })).toContainText('"id": 9007199254740993');
+  expect(received).toEqual(['a:b hello', 'a:b hello']);
+  await send.click();
+  await expect(page.getByRole('alert')).toContainText(`Nobody is subscribed to ${subject}`);
+});
+
+test('traces a message to a stream and to a client of another server, without delivering it', async ({
+  page,
+  signIn,
+  connectAs,
+}) => {
+  const name = unique('traced');
+  const near = await connectAs('app');
+  const far = await connectAs('app', {
+    name: hostile,
+    servers: near.info?.connect_urls?.find((url) => !url.endsWith(`:${near.info?.port}`)),
+  });
+  const subscription = far.subscribe(name);
+  const { streams } = await jetstreamManager(far);
+  await streams.add({ name });
+  await signIn('app', `/trace?subject=${name}`);
+  await page.getByRole('button', { name: 'Trace' }).click();
+
+  const way = page.getByRole('region', { name: 'Way' });
+  await expect(way).toContainText(`Stream ${name}`);
+  await expect(
+    way
+      .getByRole('listitem')
+      .filter({ hasText: `${far.info?.server_name}by route` })
+      .last(),
+  ).toContainText(hostile);
+  expect([(await streams.info(name)).state.messages, subscription.getReceived()]).toEqual([0, 0]);
+  await streams.delete(name);
+});
+
+for (const user of ['app', 'reader'] as const) {
+  test(`sums the statistics of a service's instances for ${user}`, async ({ page, signIn, connectAs }) => {
+    const name = unique('service');
+    const nats = await connectAs('app');
+    const endpoints = [
+      { name: 'quote', subject: 'quote', num_requests: 600, num_errors: 1, processing_time: 12e8, last_error: hostile },
+    ];
+    nats.subscribe('$SRV.>', {
+      callback: (_error, request) => {
+        for (const response of [
+          { name, id: 'a', endpoints },
+          { name, id: 'b', endpoints },
+          { name: {}, endpoints: [null] },
+          null,
+        ]) {
+          request.respond(JSON.stringify(response));
+        }
+      },
+    });
+    await signIn(user, '/services');
+    await page.getByRole('link', { name }).click();
+    await expect(page.getByRole('table', { name: 'Endpoints' }).getByRole('cell')).toHaveText([
+      'quote',
+      'quote',
+      hostile,
+      '1,200',
+      '2',
+      '2 ms',
+    ]);
+  });
+}

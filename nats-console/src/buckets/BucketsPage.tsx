@@ -1,0 +1,135 @@
+import { Kvm } from '@nats-io/kv';
+import { nanos } from '@nats-io/nats-core';
+import { Objm } from '@nats-io/obj';
+import { Database, Plus } from 'lucide-react';
+import { useState } from 'react';
+import { Link, useNavigate } from 'react-router';
+import { type Session, useLive, useSession } from '../nats';
+import {
+  ActionButton,
+  Ago,
+  Badge,
+  Card,
+  Empty,
+  Field,
+  formatBytes,
+  Loaded,
+  Page,
+  Pager,
+  pageOf,
+  path,
+  SearchBox,
+  Segmented,
+  Table,
+  textOf,
+  useUrlState,
+} from '../ui';
+import { type Bucket, KINDS, listBuckets, streamOf } from './bucket';
+import { HISTORY_MAX } from './entries';
+
+export function BucketsPage() {
+  const [{ q, page }, setUrl] = useUrlState({ q: '', page: '1' });
+  const buckets = useLive(['buckets'], listBuckets, { refreshMillis: 10_000 });
+  const found = buckets.data?.filter(({ name }) => name.toLowerCase().includes(q.toLowerCase())) ?? [];
+  const shown = pageOf(found, page);
+  const infos = useLive(['bucket infos', shown], ({ jsm }) =>
+    Promise.all(shown.map((bucket) => jsm.streams.info(streamOf(bucket)).catch(() => undefined))),
+  );
+  return (
+    <Page
+      title="Buckets"
+      description="Key-value and object stores"
+      actions={<NewBucket existing={buckets.data ?? []} />}
+    >
+      <Card
+        actions={
+          <SearchBox label="Search buckets" value={q} onChange={(text) => setUrl({ q: text, page: 1 }, 'replace')} />
+        }
+      >
+        <Loaded query={buckets}>
+          {() => (
+            <Table
+              label="Buckets"
+              rows={shown.map((bucket, i) => ({ ...bucket, info: infos.data?.[i] }))}
+              rowKey={streamOf}
+              columns={[
+                { title: 'Name', cell: ({ kind, name }) => <Link to={path`/buckets/${kind}/${name}`}>{name}</Link> },
+                {
+                  title: 'Kind',
+                  cell: ({ kind }) => <Badge tone={kind === 'kv' ? 'info' : 'neutral'}>{KINDS[kind]}</Badge>,
+                },
+                { title: 'Description', kind: 'fill', optional: true, cell: ({ info }) => info?.config.description },
+                { title: 'Size', kind: 'number', cell: ({ info }) => info && formatBytes(info.state.bytes) },
+                { title: 'Replicas', kind: 'number', optional: true, cell: ({ info }) => info?.config.num_replicas },
+                { title: 'Changed', optional: true, cell: ({ info }) => info && <Ago time={info.state.last_ts} /> },
+              ]}
+              empty={
+                q ? (
+                  <Empty title="No bucket matches" />
+                ) : (
+                  <Empty icon={Database} title="No buckets yet">
+                    A bucket keeps values by key, or files of any size. Create one with “New bucket”.
+                  </Empty>
+                )
+              }
+            />
+          )}
+        </Loaded>
+        <Pager page={page} total={found.length} onChange={(next) => setUrl({ page: next })} />
+      </Card>
+    </Page>
+  );
+}
+
+function NewBucket({ existing }: { existing: Bucket[] }) {
+  const [kind, setKind] = useState<Bucket['kind']>('kv');
+  const isClustered = Boolean(useSession().nc.info?.cluster);
+  const navigate = useNavigate();
+
+  async function create({ js }: Session, form: FormData) {
+    const name = textOf(form, 'name');
+    if (existing.some((bucket) => bucket.kind === kind && bucket.name === name)) {
+      throw new Error(`${name} exists already. Choose another name.`);
+    }
+    const options = { description: textOf(form, 'description'), replicas: Number(form.get('replicas')) };
+    const ttlMillis = 1000 * Number(form.get('ttl'));
+    await (kind === 'kv'
+      ? new Kvm(js).create(name, { ...options, ttl: ttlMillis, history: Number(form.get('history')) })
+      : new Objm(js).create(name, { ...options, ttl: nanos(ttlMillis) }));
+    await navigate(path`/buckets/${kind}/${name}`);
+    return `Created ${name}.`;
+  }
+
+  return (
+    <ActionButton
+      label="New bucket"
+      title="New bucket"
+      verb="Create"
+      icon={Plus}
+      variant="primary"
+      needs="$JS.API.STREAM.CREATE.*"
+      action={create}
+    >
+      <Segmented label="Kind" options={KINDS} value={kind} onChange={setKind} />
+      <Field label="Name" hint="Letters, digits, - and _">
+        <input name="name" required pattern="[\w\-]+" />
+      </Field>
+      <Field label="Description">
+        <input name="description" />
+      </Field>
+      <div className="row">
+        <Field label="Replicas">
+          <input name="replicas" type="number" required min={1} max={5} defaultValue={isClustered ? 3 : 1} />
+        </Field>
+        <Field label="TTL in seconds">
+          <input name="ttl" type="number" min={1} placeholder="none" />
+        </Field>
+        {kind === 'kv' && (
+          <Field label="Revisions per key">
+            <input name="history" type="number" required min={1} max={HISTORY_MAX} defaultValue={10} />
+          </Field>
+        )}
+      </div>
+    </ActionButton>
+  );
+}

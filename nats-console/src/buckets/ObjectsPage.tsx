@@ -1,0 +1,184 @@
+import type { StreamInfo } from '@nats-io/jetstream';
+import { Objm } from '@nats-io/obj';
+import { Download, Files, Trash2, Upload } from 'lucide-react';
+import { useState } from 'react';
+import { Link, useParams } from 'react-router';
+import type { Session } from '../nats';
+import {
+  ActionDialog,
+  Ago,
+  Badge,
+  Button,
+  Card,
+  download,
+  Empty,
+  ErrorNotice,
+  Field,
+  formatBytes,
+  formatCount,
+  IconButton,
+  Loaded,
+  Notice,
+  Pager,
+  pageOf,
+  path,
+  SearchBox,
+  Table,
+  useAction,
+  useUrlState,
+} from '../ui';
+import { BucketPage } from './BucketPage';
+import { useLastMessages, useSubjects } from './bucket';
+import { nameOf, objectOf, readObject, type StoredObject } from './objects';
+
+export function ObjectsPage() {
+  const { bucket = '' } = useParams();
+  const [isUploading, setUploading] = useState(false);
+  return (
+    <BucketPage
+      bucket={{ kind: 'objects', name: bucket }}
+      actions={
+        <Button variant="primary" icon={Upload} needs={`$O.${bucket}.>`} onClick={() => setUploading(true)}>
+          Upload a file
+        </Button>
+      }
+    >
+      {(info) => (
+        <>
+          <Objects bucket={bucket} info={info} />
+          {isUploading && <UploadDialog bucket={bucket} onClose={() => setUploading(false)} />}
+        </>
+      )}
+    </BucketPage>
+  );
+}
+
+function Objects({ bucket, info }: { bucket: string; info: StreamInfo }) {
+  const [{ q, page }, setUrl] = useUrlState({ q: '', page: '1' });
+  const [deleting, setDeleting] = useState<string>();
+  const names = useSubjects(info, '$O.*.M.>');
+  const found = (names.data?.subjects ?? [])
+    .map((subject) => ({ subject, name: nameOf(subject).toLowerCase() }))
+    .filter(({ name }) => name.includes(q.toLowerCase()))
+    .sort((one, other) => (one.name < other.name ? -1 : 1));
+  const descriptions = useLastMessages(
+    info,
+    pageOf(found, page).map(({ subject }) => subject),
+  );
+  const save = useAction(async (session, object: StoredObject) => {
+    download(object.name, await readObject(session, bucket, object));
+    return `Downloaded ${object.name}.`;
+  });
+  const empty = q ? (
+    <Empty title="No object matches" />
+  ) : (
+    <Empty icon={Files} title="No objects yet">
+      Add one with “Upload a file”.
+    </Empty>
+  );
+
+  const actionsOf = (object: StoredObject) => (
+    <>
+      {object.linksTo ? (
+        <Link to={path`/buckets/objects/${object.linksTo}`}>link to {object.linksTo}</Link>
+      ) : (
+        <IconButton
+          icon={Download}
+          label={`Download ${object.name}`}
+          busy={save.isPending && save.variables.name === object.name}
+          onClick={() => save.mutate(object)}
+        />
+      )}
+      <IconButton
+        icon={Trash2}
+        label={`Delete ${object.name}`}
+        needs={`$O.${bucket}.>`}
+        onClick={() => setDeleting(object.name)}
+      />
+    </>
+  );
+
+  return (
+    <>
+      <Card
+        actions={
+          <SearchBox label="Search objects" value={q} onChange={(text) => setUrl({ q: text, page: 1 }, 'replace')} />
+        }
+      >
+        <ErrorNotice error={save.error ?? descriptions.error} />
+        <Loaded query={names}>
+          {({ subjects, total }) => (
+            <>
+              {total > subjects.length && (
+                <Notice>
+                  Only {formatCount(subjects.length)} of {formatCount(total)} objects are listed and searched.
+                </Notice>
+              )}
+              <Table
+                label="Objects"
+                rows={descriptions.data?.flatMap(objectOf) ?? []}
+                rowKey={({ name }) => name}
+                empty={found.length === 0 && empty}
+                columns={[
+                  { title: 'Name', kind: 'fill', cell: ({ name }) => name },
+                  { title: 'Size', kind: 'number', cell: ({ size, isDeleted }) => !isDeleted && formatBytes(size) },
+                  { title: 'Changed', optional: true, cell: ({ time }) => <Ago time={time} /> },
+                  {
+                    title: 'Actions',
+                    kind: 'number',
+                    cell: (object) => (object.isDeleted ? <Badge>deleted</Badge> : actionsOf(object)),
+                  },
+                ]}
+              />
+            </>
+          )}
+        </Loaded>
+        <Pager page={page} total={found.length} onChange={(next) => setUrl({ page: next })} />
+      </Card>
+      {deleting && (
+        <ActionDialog
+          title={`Delete ${deleting}`}
+          verb="Delete"
+          confirmName={deleting}
+          onClose={() => setDeleting(undefined)}
+          action={async ({ js }) => {
+            await (await new Objm(js).open(bucket)).delete(deleting);
+            return `Deleted ${deleting}.`;
+          }}
+        >
+          <p>This cannot be undone.</p>
+        </ActionDialog>
+      )}
+    </>
+  );
+}
+
+function UploadDialog({ bucket, onClose }: { bucket: string; onClose: () => void }) {
+  const [replaced, setReplaced] = useState<string>();
+
+  async function upload({ js }: Session, form: FormData) {
+    const file = form.get('file') as File;
+    const store = await new Objm(js).open(bucket);
+    const existing = await store.info(file.name);
+    if (existing && !existing.deleted && replaced !== file.name) {
+      setReplaced(file.name);
+      throw new Error(`${file.name} exists already. Type its name to replace it.`);
+    }
+    await store.put({ name: file.name }, file.stream());
+    return `Uploaded ${file.name} (${formatBytes(file.size)}).`;
+  }
+
+  return (
+    <ActionDialog
+      title={`Upload to ${bucket}`}
+      verb={replaced ? 'Replace' : 'Upload'}
+      confirmName={replaced}
+      action={upload}
+      onClose={onClose}
+    >
+      <Field label="File">
+        <input name="file" type="file" required onChange={() => setReplaced(undefined)} />
+      </Field>
+    </ActionDialog>
+  );
+}

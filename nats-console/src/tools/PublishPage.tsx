@@ -1,0 +1,90 @@
+import { useMutation } from '@tanstack/react-query';
+import { Send } from 'lucide-react';
+import { publish, type Session, useSession } from '../nats';
+import {
+  Button,
+  Card,
+  draftOf,
+  Empty,
+  ErrorNotice,
+  Field,
+  Form,
+  formatClock,
+  formatNanos,
+  headerLines,
+  MessageFields,
+  MessageView,
+  Notice,
+  Page,
+  Segmented,
+  useUrlState,
+} from '../ui';
+
+export function PublishPage() {
+  const session = useSession();
+  const [{ mode, subject }, setUrl] = useUrlState({ mode: 'publish', subject: '' });
+  const isRequest = mode === 'request';
+  const send = useMutation({
+    mutationFn: (form: FormData) => sendMessage(session, form, isRequest),
+    onSuccess: (sent) => setUrl({ subject: sent.subject }, 'replace'),
+  });
+  const response = send.data?.response;
+  return (
+    <Page title="Publish" description="Send a message, or a request and see its response">
+      <div className="columns">
+        <Card>
+          <Form onSubmit={send.mutate}>
+            <Segmented
+              label="Mode"
+              options={{ publish: 'Message', request: 'Request' }}
+              value={mode}
+              onChange={(next) => setUrl({ mode: next })}
+            />
+            <MessageFields subject={subject} />
+            {isRequest && (
+              <Field label="Timeout in seconds">
+                <input name="timeout" type="number" required min={1} max={600} defaultValue={5} />
+              </Field>
+            )}
+            <div className="row end">
+              <Button type="submit" variant="primary" icon={Send} busy={send.isPending}>
+                Send
+              </Button>
+            </div>
+          </Form>
+        </Card>
+        <Card title="Result">
+          <div aria-live="polite">
+            <ErrorNotice error={send.error} />
+            {send.isIdle && (
+              <Empty icon={Send} title="Nothing sent yet">
+                A request to the subject of a stream shows its acknowledgement.
+              </Empty>
+            )}
+            {send.data &&
+              (response ? (
+                <MessageView
+                  facts={{ 'Round trip': formatNanos(send.data.nanos) }}
+                  headers={headerLines(() => response.headers)}
+                  data={response.data}
+                />
+              ) : (
+                <Notice tone="good">
+                  Published to {send.data.subject} at {formatClock(send.submittedAt)}.
+                </Notice>
+              ))}
+          </div>
+        </Card>
+      </div>
+    </Page>
+  );
+}
+
+async function sendMessage(session: Session, form: FormData, isRequest: boolean) {
+  const { subject, headers, payload } = draftOf(form);
+  const start = performance.now();
+  const response = isRequest
+    ? await session.nc.request(subject, payload, { headers, timeout: 1000 * Number(form.get('timeout')) })
+    : await publish(session, subject, payload, { headers });
+  return { subject, response, nanos: 1e6 * (performance.now() - start) };
+}
