@@ -75,10 +75,10 @@ test('traces a message to a stream and to a client of another server, without de
   await signIn('app', `/trace?subject=${name}`);
   await page.getByRole('button', { name: 'Trace' }).click();
 
-  const way = page.getByRole('region', { name: 'Way' });
-  await expect(way).toContainText(`Stream ${name}`);
+  const path = page.getByRole('region', { name: 'Path' });
+  await expect(path).toContainText(`Stream ${name}`);
   await expect(
-    way
+    path
       .getByRole('listitem')
       .filter({ hasText: `${far.info?.server_name}by route` })
       .last(),

@@ -3,6 +3,8 @@ import { useEffect, useState } from 'react';
 import { type Session, useSession } from './session';
 
 const REFRESH_MILLIS = 3000;
+/** Results can hold payloads, so those that no page shows are dropped soon. */
+const UNUSED_MILLIS = 30_000;
 const SAMPLES_MAX = 600;
 
 interface Polling {
@@ -24,6 +26,7 @@ export function useLive<T>(
     queryKey: key,
     queryFn: ({ signal }) => load(session, signal),
     refetchInterval: refreshMillis,
+    gcTime: UNUSED_MILLIS,
     refetchOnWindowFocus: refreshMillis !== false,
     enabled,
     placeholderData: keepPrevious ? keepPreviousData : undefined,

@@ -1,5 +1,6 @@
 import { useMutation } from '@tanstack/react-query';
 import { Send } from 'lucide-react';
+import { useEffect, useRef } from 'react';
 import { publish, type Session, useSession } from '../nats';
 import {
   Button,
@@ -29,6 +30,12 @@ export function PublishPage() {
     onSuccess: (sent) => setUrl({ subject: sent.subject }, 'replace'),
   });
   const response = send.data?.response;
+  const result = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (send.data || send.error) {
+      result.current?.scrollIntoView({ block: 'nearest' }); // on a telephone it is below the form
+    }
+  }, [send.data, send.error]);
   return (
     <Page title="Publish" description="Send a message, or a request and see its response">
       <div className="columns">
@@ -54,7 +61,7 @@ export function PublishPage() {
           </Form>
         </Card>
         <Card title="Result">
-          <div aria-live="polite">
+          <div ref={result} aria-live="polite">
             <ErrorNotice error={send.error} />
             {send.isIdle && (
               <Empty icon={Send} title="Nothing sent yet">

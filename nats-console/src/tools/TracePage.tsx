@@ -15,7 +15,7 @@ import {
   Page,
   useUrlState,
 } from '../ui';
-import { isComplete, type Step, type TraceReport, wayOf } from './trace';
+import { isComplete, pathOf, type Step, type TraceReport } from './trace';
 
 const ICONS = { server: Server, client: Laptop, stream: Layers, account: Users, nobody: CircleOff };
 const CLIENTS_MAX = 20;
@@ -25,7 +25,7 @@ export function TracePage() {
   const [{ subject }, setUrl] = useUrlState({ subject: '' });
   const trace = useMutation({
     mutationFn: (form: FormData) => traceMessage(session, form),
-    onSuccess: (_way, form) => setUrl({ subject: draftOf(form).subject }, 'replace'),
+    onSuccess: (_path, form) => setUrl({ subject: draftOf(form).subject }, 'replace'),
   });
   return (
     <Page title="Trace" description="Follow a message through servers, accounts and streams">
@@ -56,9 +56,9 @@ export function TracePage() {
         </Form>
       </Card>
       <ErrorNotice error={trace.error} />
-      <Card title="Way">
+      <Card title="Path">
         {trace.data ? (
-          <ul className="way">
+          <ul className="trace-path">
             <StepView step={trace.data} />
           </ul>
         ) : (
@@ -84,11 +84,11 @@ async function traceMessage(session: Session, form: FormData): Promise<Step> {
     tracing.set('Nats-Trace-Only', String(!form.has('deliver')));
     return publish(session, subject, payload, { headers: tracing });
   };
-  const way = wayOf(await gather<TraceReport>(session, send, { isComplete, waitMillis: 5000 }));
-  if (!way) {
+  const path = pathOf(await gather<TraceReport>(session, send, { isComplete, waitMillis: 5000 }));
+  if (!path) {
     throw new Error('The server has not reported. Check that your user may publish and subscribe to its inbox.');
   }
-  return { id: 'console', kind: 'client', title: 'This console', details: [subject], next: [way] };
+  return { id: 'console', kind: 'client', title: 'This console', details: [subject], next: [path] };
 }
 
 function StepView({ step }: { step: Step }) {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isComplete, type TraceReport, wayOf } from './trace';
+import { isComplete, pathOf, type TraceReport } from './trace';
 
 const first: TraceReport = {
   server: { name: 'a' },
@@ -21,7 +21,7 @@ const second: TraceReport = {
 
 test('joins reports in any order', () => {
   expect(isComplete([second, first])).toBe(true);
-  expect(wayOf([second, first])).toMatchObject({
+  expect(pathOf([second, first])).toMatchObject({
     title: 'a',
     details: ['mapped to new'],
     next: [{ title: 'b', details: ['by gateway'], next: [{ title: 'Stream S', problem: 'full' }] }],
@@ -30,5 +30,5 @@ test('joins reports in any order', () => {
 
 test('shows a server that has not reported', () => {
   expect([isComplete([first]), isComplete([second])]).toEqual([false, false]);
-  expect(wayOf([first])?.next).toMatchObject([{ title: 'b', problem: 'It has not reported.' }]);
+  expect(pathOf([first])?.next).toMatchObject([{ title: 'b', problem: 'It has not reported.' }]);
 });

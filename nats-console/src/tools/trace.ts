@@ -42,8 +42,8 @@ export function isComplete(reports: TraceReport[]): boolean {
   return ['', ...hops].every((hop) => reportOf(reports, hop));
 }
 
-/** The way from the server with this hop on; undefined if that has not reported. */
-export function wayOf(reports: TraceReport[], hop = ''): Step | undefined {
+/** The path from the server with this hop on; undefined if that has not reported. */
+export function pathOf(reports: TraceReport[], hop = ''): Step | undefined {
   const report = reportOf(reports, hop);
   if (!report) {
     return undefined;
@@ -88,7 +88,7 @@ function stepOf(event: TraceEvent, id: string, reports: TraceReport[]): Step | u
     case 'eg':
       if (link) {
         return (
-          (event.hop ? wayOf(reports, event.hop) : undefined) ?? {
+          (event.hop ? pathOf(reports, event.hop) : undefined) ?? {
             ...step,
             kind: 'server',
             title: event.name ?? 'Server',
