@@ -36,6 +36,7 @@ public final class MqttHeaders {
     private static final String LINE_END = "\r\n";
     private static final byte[] QOS_NAME = (QOS + ':').getBytes(UTF_8);
     private static final byte[] STORED_NAME = (STORED + ':').getBytes(UTF_8);
+    private static final byte[] LEAF_SENDER_END = ("\"Leafnode\"}" + LINE_END + LINE_END).getBytes(UTF_8);
     private static final byte[] PLAIN = block(line(QOS, 0));
 
     private MqttHeaders() {}
@@ -105,8 +106,10 @@ public final class MqttHeaders {
             return qos >= 0 && (bytes[qos] == '1' || bytes[qos] == '2');
         }
         int markEnd = HeaderLines.lineEnd(bytes, mark, end);
-        // A service import appends a header.
-        return markEnd == end - 2 * LINE_END.length()
+        // A service import appends a header. So does a hub that verifies senders, but within the account.
+        boolean isInItsAccount = markEnd == end - 2 * LINE_END.length()
+                || Subjects.equal(LEAF_SENDER_END, 0, bytes, end - LEAF_SENDER_END.length, LEAF_SENDER_END.length);
+        return isInItsAccount
                 && Digits.parse(bytes, mark, markEnd - mark)
                         == checksum(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
     }

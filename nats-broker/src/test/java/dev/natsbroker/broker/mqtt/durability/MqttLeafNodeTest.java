@@ -120,6 +120,23 @@ class MqttLeafNodeTest {
         assertThat(take(atLeaf, 1)).containsExactly("alone");
     }
 
+    @Test
+    void shouldPassAMessageOnceWhenTheHubAddsItsVerifiedSender() {
+        RestartableServer hub = RestartableServer.inRealTime("hub", folder)
+                .jetStream("domain: hub")
+                .with(
+                        LEAF_PORT
+                                + "\naccounts { A { jetstream: enabled, verified_sender: [a], users: [{user: u}] } }\nno_auth_user: u");
+        servers.push(hub.start());
+        RestartableServer leaf = leaf("leaf", hub.broker().leafNodeUri().getPort(), "enabled: false", "js_domain: hub");
+        MqttTestClient device = hub.subscriber("device", "a", 2);
+        awaitRoundTrip(leaf);
+
+        leaf.publish("a", 2, "1", "2", "3");
+
+        assertThat(take(device, 3)).containsExactly("1", "2", "3");
+    }
+
     private RestartableServer hub() {
         servers.push(RestartableServer.inRealTime("hub", folder));
         return servers.element().jetStream("domain: hub").with(LEAF_PORT).start();
