@@ -34,11 +34,7 @@ const COLUMNS: Column<Row>[] = [
     title: 'Why',
     kind: 'fill',
     optional: true,
-    cell: ({ diagnosis, failure }) => (
-      <span className="muted" title={diagnosis?.sentence}>
-        {diagnosis?.sentence ?? failure}
-      </span>
-    ),
+    cell: ({ diagnosis, failure }) => <span className="muted sentence">{diagnosis?.sentence ?? failure}</span>,
   },
   { title: 'To deliver', kind: 'number', cell: ({ info }) => info && formatCount(info.num_pending) },
   {

@@ -62,9 +62,9 @@ export function ConsumerOverview({ info, history }: { info: ConsumerInfo; histor
         <Card title="Progress">
           <Facts
             facts={{
-              'Delivered up to': `#${info.delivered.stream_seq}`,
+              'Delivered up to': info.delivered.stream_seq > 0 && `#${info.delivered.stream_seq}`,
               'Last delivery': <Ago time={info.delivered.last_active} />,
-              'Acknowledged up to': `#${info.ack_floor.stream_seq}`,
+              'Acknowledged up to': info.ack_floor.stream_seq > 0 && `#${info.ack_floor.stream_seq}`,
               'Last ack': <Ago time={info.ack_floor.last_active} />,
               'Paused until': info.paused && config.pause_until && formatTime(config.pause_until),
               Leader: info.cluster?.leader,

@@ -1,7 +1,8 @@
 import { useHistory, useLive } from '../nats';
 import { consumerInfo } from '../streams/api';
 import { consumerParents } from '../streams/links';
-import { Loaded, Notice, Page, Tabs, useUrlState } from '../ui';
+import { isMissing, MissingPage } from '../streams/MissingPage';
+import { Loaded, Notice, Page, path, Tabs, useUrlState } from '../ui';
 import { ConsumerActions } from './ConsumerActions';
 import { EditConsumer } from './ConsumerEditors';
 import { ConsumerOverview } from './ConsumerOverview';
@@ -16,6 +17,9 @@ export function ConsumerPage({ stream, consumer }: { stream: string; consumer: s
   const query = useLive(['consumer', stream, consumer], (session) => consumerInfo(session, stream, consumer));
   const history = useHistory(`consumer ${stream} ${consumer}`, query, (info) => info);
   const diagnosis = query.data && diagnose(query.data, trendStart(history));
+  if (isMissing(query.error)) {
+    return <MissingPage kind="consumer" name={consumer} list={path`/streams/${stream}?tab=consumers`} />;
+  }
   return (
     <Page
       title={consumer}

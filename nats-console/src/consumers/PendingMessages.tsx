@@ -13,6 +13,7 @@ import {
   Card,
   type Column,
   Empty,
+  formatAgo,
   formatCount,
   IconButton,
   Loaded,
@@ -47,21 +48,19 @@ interface PendingPage {
 
 const COLUMNS: Column<Pending>[] = [
   { title: 'Sequence', cell: ({ seq }) => <SequenceLink seq={seq} /> },
-  {
-    title: 'State',
-    cell: ({ state, due }) => (
-      <>
-        {STATES[state]}{' '}
-        {due && (
-          <span className="muted">
-            due <Ago time={due} />
-          </span>
-        )}
-      </>
-    ),
-  },
+  { title: 'State', cell: ({ state }) => STATES[state] },
   { title: 'Deliveries', kind: 'number', cell: ({ deliveries }) => formatCount(deliveries) },
-  { title: 'Last activity', optional: true, cell: ({ last_active }) => last_active && <Ago time={last_active} /> },
+  {
+    title: 'Last activity',
+    optional: true,
+    cell: ({ last_active, due }) =>
+      last_active && (
+        <>
+          <Ago time={last_active} />
+          {due && `, due ${formatAgo(due)}`}
+        </>
+      ),
+  },
   { title: 'Subject', optional: true, cell: ({ message }) => <code>{message?.subject}</code> },
   {
     title: 'Payload',

@@ -18,10 +18,12 @@ function field(headers: string, name: string): string {
 
 function causeOf(headers: string) {
   const cause = field(headers, 'Cause');
+  const message = field(headers, 'Message');
   if (!cause) return <span className="muted">Not a dead letter</span>;
   return (
     <>
-      <strong>{CAUSES.get(cause) ?? cause}</strong> {field(headers, 'Message')}
+      <strong>{CAUSES.get(cause) ?? cause}</strong>
+      {message && `: ${message}`}
     </>
   );
 }

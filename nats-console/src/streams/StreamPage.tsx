@@ -3,6 +3,7 @@ import { useHistory } from '../nats';
 import { Loaded, Page, Tabs, useUrlState } from '../ui';
 import { useStreamInfo } from './api';
 import { STREAMS_LINK } from './links';
+import { isMissing, MissingPage } from './MissingPage';
 import { Messages } from './messages/Messages';
 import { ReplicaBadge } from './Replication';
 import { DeleteStreamButton, PublishButton, PurgeButton } from './StreamActions';
@@ -19,10 +20,11 @@ const TABS = {
 };
 
 export function StreamPage({ stream }: { stream: string }) {
-  const [{ tab }] = useUrlState({ tab: 'overview' });
+  const [{ tab, subject }] = useUrlState({ tab: 'overview', subject: '' });
   const query = useStreamInfo(stream);
   const history = useHistory(`stream ${stream}`, query, ({ state }) => state);
   const { data } = query;
+  if (isMissing(query.error)) return <MissingPage kind="stream" name={stream} list="/streams" />;
   return (
     <Page
       title={stream}
@@ -32,7 +34,7 @@ export function StreamPage({ stream }: { stream: string }) {
       actions={
         <>
           {data && <PublishButton info={data} />}
-          {data && <PurgeButton info={data} />}
+          {data && <PurgeButton info={data} filter={subject} />}
           <DeleteStreamButton stream={stream} />
         </>
       }

@@ -25,7 +25,7 @@ const COLUMNS: Column<MessageRow>[] = [
   { title: 'Sequence', cell: ({ seq }) => <SequenceLink seq={seq} /> },
   { title: 'Time', optional: true, cell: ({ time }) => formatTime(time) },
   { title: 'Subject', cell: ({ subject }) => <code>{subject}</code> },
-  { title: 'Payload', kind: 'fill', cell: ({ preview }) => <code className="muted">{preview}</code> },
+  { title: 'Payload', kind: 'fill', optional: true, cell: ({ preview }) => <code className="muted">{preview}</code> },
   { title: 'Size', kind: 'number', optional: true, cell: ({ size }) => formatBytes(size) },
 ];
 
