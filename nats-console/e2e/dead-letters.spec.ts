@@ -1,0 +1,48 @@
+import { act, button, link, sequences, test } from './jetstream';
+import { expect, hostile } from './support';
+
+test.beforeEach(async ({ stream, jsm, fill }) => {
+  const dead = `${stream}_DEAD`;
+  await fill(['a', 'b', 'c', 'd']);
+  await jsm.streams.add({ name: dead });
+  await jsm.consumers.add(stream, {
+    durable_name: 'worker',
+    ack_policy: 'explicit',
+    max_ack_pending: 2,
+    metadata: { 'broker.dead_letter': dead },
+  });
+  const worker = await jsm.jetstream().consumers.get(stream, 'worker');
+  for await (const message of await worker.fetch({ max_messages: 4 })) message.term(hostile);
+  await expect.poll(async () => (await worker.info()).num_ack_pending).toBe(0);
+});
+
+test('redrives some dead letters, cancels, and redrives the rest', async ({ page, signIn, stream, jsm }) => {
+  await signIn('app', `/dead-letters/${stream}_DEAD`);
+  await page.getByLabel('Select 1').check();
+  await page.getByLabel('Select 3').check();
+  await button(page, 'Redrive 2 selected').click();
+  await expect(page.getByText('is done: 2 redriven')).toBeVisible();
+  await expect(sequences(page)).toHaveText(['#4', '#2']);
+
+  // The consumer is at max_ack_pending now, so this redrive waits until it is cancelled.
+  await act(page, 'Redrive all');
+  await expect(page.getByText('is full or unavailable')).toBeVisible();
+  await button(page, 'Cancel the redrive').click();
+  await expect(page.getByText('cancelled: 0 redriven, 0 skipped, 2 remaining')).toBeVisible();
+
+  await jsm.consumers.update(stream, 'worker', { max_ack_pending: 10 });
+  await act(page, 'Redrive all');
+  await expect(page.getByText('No dead letters')).toBeVisible();
+  expect((await jsm.consumers.info(stream, 'worker')).num_pending).toBe(4);
+});
+
+test('a reader finds dead letters with their cause and origin', async ({ page, signIn, stream }) => {
+  await signIn('reader', '/dead-letters');
+  await link(page, `${stream}_DEAD`).click();
+  await expect(page.getByRole('row', { name: `Terminated: ${hostile} ${stream} / worker` })).toHaveCount(4);
+  await page.getByLabel('Select this page').check();
+  for (const name of ['Redrive all', 'Redrive 4 selected']) await expect(button(page, name)).toBeDisabled();
+  await link(page, 'Message 1').click();
+  await link(page, `#1 on ${stream}.odd.1`).click();
+  await expect(page.getByRole('dialog').locator('pre')).toHaveText(['a']);
+});

@@ -1,0 +1,112 @@
+import { act, button, fillIn, link, sequences, test } from './jetstream';
+import { expect, hostile } from './support';
+
+test('creates and edits a stream without losing fields, digits or the changes of others', async ({
+  page,
+  signIn,
+  stream,
+  jsm,
+}) => {
+  await signIn('app', '/streams');
+  await button(page, 'New stream').click();
+  await button(page, 'JSON').click();
+  const json = page.getByLabel('Configuration as JSON');
+  await json.fill('{"max_consumers":7}');
+  await button(page, 'Form').click();
+  await fillIn(page, {
+    Name: stream,
+    Description: hostile,
+    'Max age': 'soon',
+    'Dead letter subject': 'failed.{stream}',
+  });
+  await button(page, 'Create').click();
+  await expect(page.getByRole('alert')).toContainText('Max age');
+  await fillIn(page, { 'Max age': '7d' });
+  await page.keyboard.press('Enter');
+  await expect(page.getByText(hostile)).toBeVisible();
+
+  await link(page, 'Configuration').click();
+  await fillIn(page, { 'Max age': '8d' });
+  await jsm.streams.update(stream, { description: 'meanwhile' });
+  await act(page, 'Review changes');
+  await expect(page.getByRole('alert')).toContainText('Someone has changed');
+  await button(page, 'Cancel').click();
+  await expect(page.getByLabel('Description')).toHaveValue('meanwhile');
+  await fillIn(page, { 'Max age': '24h', 'Max messages': '9007199254740993' });
+  await act(page, 'Review changes', {}, stream);
+  await expect(page.getByLabel('Max age')).toHaveValue('1d');
+  await button(page, 'JSON').click();
+  await expect(json).toHaveValue(/"max_consumers": 7,\s+"max_msgs": 9007199254740993/);
+});
+
+test('follows, publishes, deletes and purges', async ({ page, signIn, stream, jsm, fill }) => {
+  await fill(['one', 'two']);
+  await signIn('app', `/streams/${stream}?tab=messages`);
+  await button(page, 'Live').click();
+  await act(page, 'Publish', { Subject: `${stream}.new`, Headers: `Note: ${hostile}`, Payload: hostile });
+  await expect(sequences(page)).toHaveText(['#3', '#2', '#1']);
+  await jsm.jetstream().publish(`${stream}.later`);
+  await expect(sequences(page)).toHaveText(['#4', '#3', '#2', '#1']);
+  await link(page, 'Message 3').click();
+  await expect(page.getByRole('dialog')).toContainText(`Note: ${hostile}`);
+  await act(page, 'Delete message', {}, stream);
+  await expect(sequences(page)).toHaveText(['#4', '#2', '#1']);
+  await act(page, 'Purge', { 'Only this subject': `${stream}.odd.>` }, stream);
+  await expect(sequences(page)).toHaveText(['#4', '#2']);
+  await act(page, 'Delete', {}, stream);
+  await expect(page).toHaveURL(/#\/streams$/);
+  await page.goBack();
+  await expect(page.getByText('There is no such stream')).toBeVisible();
+});
+
+test('a reader browses a work queue by sequence, time and subject', async ({ page, signIn, stream, jsm, fill }) => {
+  await fill(Array(120).fill(hostile), { retention: 'workqueue' });
+  await signIn('reader', `/streams/${stream}?tab=messages`);
+  const top = sequences(page).first();
+  await expect(page.getByText(hostile)).toHaveCount(25);
+  for (const name of ['Publish', 'Purge', 'Delete']) await expect(button(page, name)).toBeDisabled();
+  await button(page, 'Older').click();
+  await expect(top).toHaveText('#95');
+  await button(page, 'Newer').click();
+  await expect(top).toHaveText('#120');
+  await fillIn(page, { 'From sequence': '40' });
+  await button(page, 'Find').click();
+  await expect(top).toHaveText('#40');
+  await fillIn(page, { 'Or from time': '2200-01-01T00:00' });
+  await button(page, 'Find').click();
+  await expect(page.getByText('No message matches')).toBeVisible();
+  await fillIn(page, { 'Or from time': '2001-01-01T00:00', 'Subject filter': '*.even.*' });
+  await button(page, 'Find').click();
+  await expect(top).toHaveText('#2');
+
+  await link(page, 'Subjects').click();
+  await button(page, `Subjects below ${stream}.odd`).click();
+  await button(page, 'Show more').click();
+  await expect(page.getByRole('link', { name: /\.odd\.\d+$/ })).toHaveCount(60);
+  await link(page, `${stream}.odd.>`).click();
+  await expect(sequences(page).last()).toHaveText('#71');
+  expect((await jsm.streams.info(stream)).state).toMatchObject({ messages: 120, consumer_count: 0 });
+});
+
+test('a reader searches and pages streams, and sees mirrors and replicas', async ({
+  page,
+  signIn,
+  stream,
+  jsm,
+  fill,
+}) => {
+  await fill([], { num_replicas: 3 });
+  await Promise.all(
+    Array.from({ length: 24 }, (_, i) => jsm.streams.add({ name: `${stream}_${i}`, storage: 'memory' })),
+  );
+  await jsm.streams.add({ name: `${stream}_mirror`, mirror: { name: stream } });
+  await signIn('reader', '/streams');
+  await expect(button(page, 'New stream')).toBeDisabled();
+  await page.getByRole('searchbox').fill(`${stream}.any`);
+  await expect(page.getByText('1 stream', { exact: true })).toBeVisible();
+  await page.getByRole('searchbox').fill(stream.toLowerCase());
+  await button(page, 'Next page').click();
+  await link(page, `${stream}_mirror`).click();
+  await page.getByRole('region', { name: 'Mirror of' }).getByRole('link').click();
+  await expect(page.getByRole('table', { name: 'Replicas' }).getByText('Current')).toHaveCount(2);
+});
