@@ -312,7 +312,7 @@ final class ServerProcess {
             }
             InetSocketAddress console = view.consoleAddress();
             if (console != null) {
-                boolean secure = view.options().console().effectiveTls(view.options()) != null;
+                boolean secure = view.options().consoleTls() != null;
                 file.add("console", secure ? "https" : "http", console);
             }
             file.write();

@@ -62,7 +62,7 @@ public final class NatsBroker implements AutoCloseable {
         if (address == null) {
             return null;
         }
-        String scheme = options().console().effectiveTls(options()) == null ? "http" : "https";
+        String scheme = options().consoleTls() == null ? "http" : "https";
         return URI.create(scheme + "://" + reachableHost(address) + ":" + address.getPort());
     }
 

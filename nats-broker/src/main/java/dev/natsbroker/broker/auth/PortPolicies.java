@@ -61,7 +61,7 @@ final class PortPolicies {
      * of its own, the console admits nobody anonymously.
      */
     PortPolicy ofConsole() {
-        TlsOptions tls = options.console().effectiveTls(options);
+        TlsOptions tls = options.consoleTls();
         PortPolicy likeClients = ofClients(ConnectionType.WEBSOCKET, tls, server);
         AuthorizationOptions ofWeb = overriddenBy(options.webSocket().authorization());
         if (likeClients.admitsAnonymous() && options.webSocket().enabled() && !ofWeb.equals(server)) {
@@ -209,8 +209,7 @@ final class PortPolicies {
         if (maps(options.tls())) {
             types.add(ConnectionType.STANDARD);
         }
-        if (options.webSocket().enabled() && maps(options.webSocket().tls())
-                || maps(options.console().effectiveTls(options))) {
+        if (options.webSocket().enabled() && maps(options.webSocket().tls()) || maps(options.consoleTls())) {
             types.add(ConnectionType.WEBSOCKET);
         }
         if (options.mqtt().enabled() && maps(options.mqtt().tls())) {

@@ -224,6 +224,19 @@ public record BrokerOptions(
         return Objects.requireNonNullElse(monitor.host(), listen.host());
     }
 
+    /** The bind address of the console: the configured one, or else that of the client listener. */
+    public String consoleHost() {
+        return Objects.requireNonNullElse(console.host(), listen.host());
+    }
+
+    /**
+     * The TLS of the console; null for plaintext. Without its own, it has that of the client port, or else of the WebSocket port. One that
+     * verifies clients takes precedence.
+     */
+    public @Nullable TlsOptions consoleTls() {
+        return console.tlsBeside(tls, webSocket.enabled() ? webSocket.tls() : null);
+    }
+
     /** The users of all accounts, including the default account. */
     public Stream<UserOptions> allUsers() {
         return Stream.concat(

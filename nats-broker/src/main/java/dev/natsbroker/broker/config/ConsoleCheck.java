@@ -5,8 +5,11 @@ import dev.natsbroker.broker.config.conf.GoFormat;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the console's options, and that its port checks certificates as the other ports of the same users do. */
@@ -31,6 +34,7 @@ final class ConsoleCheck {
         requireChecksOf("client", server.tls());
         if (server.webSocket().enabled()) {
             requireChecksOf("websocket", server.webSocket().tls());
+            requireOneTrust(server.tls(), server.webSocket().tls());
         }
         options.allowedOrigins().forEach(origin -> requireUrl("allowed_origins", origin));
         ConsoleOptions.Oidc oidc = options.oidc();
@@ -41,11 +45,25 @@ final class ConsoleCheck {
 
     private void requireChecksOf(String port, @Nullable TlsOptions other) {
         List<String> missing = checksOf(other);
-        missing.removeAll(checksOf(options.effectiveTls(server)));
+        missing.removeAll(checksOf(server.consoleTls()));
         if (!missing.isEmpty()) {
             throw new ConfigException(
                     "console would admit clients that the " + port + " port rejects: set " + String.join(", ", missing)
                             + " in its tls block, or remove its tls and no_tls to use the server's TLS");
+        }
+    }
+
+    /** Otherwise a certificate for the client port could name a user who may only use the WebSocket port. */
+    private void requireOneTrust(@Nullable TlsOptions ofClients, @Nullable TlsOptions ofWebSocket) {
+        long kinds = Stream.of(ofClients, ofWebSocket)
+                .filter(Objects::nonNull)
+                .filter(ConsoleOptions::verifies)
+                .map(tls -> Arrays.asList(tls.caFile(), tls.keyMaterial(), tls.pinnedCerts()))
+                .distinct()
+                .count();
+        if (options.tls() == null && kinds > 1) {
+            throw new ConfigException(
+                    "console cannot inherit TLS, because the client and websocket ports trust different certificates: give it a tls block");
         }
     }
 

@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.config;
 
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param host address to bind to; null for that of the client listener
  * @param port TCP port; 0 for off, -1 for a random free port
- * @param tls TLS of the port; null to {@linkplain #effectiveTls inherit it}
+ * @param tls TLS of the port; null to {@linkplain BrokerOptions#consoleTls inherit it}
  * @param noTls whether the port is plaintext although the server has TLS
  * @param allowedOrigins further origins under which browsers open the console, as {@code scheme://host[:port]}
  * @param oidc the OpenID Connect provider that the page offers for signing in; null for none
@@ -64,25 +63,14 @@ public record ConsoleOptions(
         return port != 0;
     }
 
-    /** The bind address on {@code server}. */
-    public String effectiveHost(BrokerOptions server) {
-        return Objects.requireNonNullElse(host, server.listen().host());
-    }
-
-    /**
-     * The TLS of the port on {@code server}; null for plaintext. Without its own, the console has that of the client port, or else of the
-     * WebSocket port. One that verifies clients takes precedence.
-     */
-    public @Nullable TlsOptions effectiveTls(BrokerOptions server) {
+    @Nullable
+    TlsOptions tlsBeside(@Nullable TlsOptions ofClients, @Nullable TlsOptions ofWebSocket) {
         if (!enabled() || noTls) {
             return null;
         }
         if (tls != null) {
             return tls;
         }
-        TlsOptions ofClients = server.tls();
-        TlsOptions ofWebSocket =
-                server.webSocket().enabled() ? server.webSocket().tls() : null;
         return ofClients == null || verifies(ofWebSocket) && !verifies(ofClients) ? ofWebSocket : ofClients;
     }
 

@@ -256,11 +256,11 @@ final class OptionsComparison {
     }
 
     private void console() {
-        fixed("ConsoleHost", options -> options.console().effectiveHost(running));
+        fixed("ConsoleHost", options -> text(options.console().host()));
         fixed("ConsolePort", options -> options.console().port());
         fixed(
                 "ConsoleTLSMap",
-                options -> Objects.requireNonNullElse(options.console().effectiveTls(options), TlsOptions.defaults())
+                options -> Objects.requireNonNullElse(options.consoleTls(), TlsOptions.defaults())
                         .verifyAndMap());
         shown("console no_tls", options -> options.console().noTls());
         shown("console allowed_origins", options -> options.console().allowedOrigins());

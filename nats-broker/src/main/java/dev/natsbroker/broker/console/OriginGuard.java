@@ -30,7 +30,7 @@ final class OriginGuard {
         this.allowed = options.console().allowedOrigins().stream()
                 .map(WebOrigin::parse)
                 .toList();
-        this.listenHost = options.console().effectiveHost(options);
+        this.listenHost = options.consoleHost();
         this.requiresSecret = requiresSecret;
     }
 

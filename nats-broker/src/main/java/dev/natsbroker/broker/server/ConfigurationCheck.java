@@ -61,7 +61,7 @@ final class ConfigurationCheck {
         TlsOptions webSocketTls =
                 options.webSocket().enabled() ? options.webSocket().tls() : null;
         TlsOptions mqttTls = options.mqtt().enabled() ? options.mqtt().tls() : null;
-        TlsOptions consoleTls = options.console().effectiveTls(options);
+        TlsOptions consoleTls = options.consoleTls();
         return new ServerConfiguration(
                 options,
                 new ConnectionAdmission(

@@ -55,6 +55,7 @@ class OptionsInUseTest {
             "MonitorOptions.statusPage",
             // Read by the checks of the options, or by a method that answers for several records.
             "AuthorizationOptions.timeout",
+            "ConsoleOptions.host",
             "ExportOptions.accountTokenPosition",
             "ExportOptions.accounts",
             "ServerUrl.path",

@@ -6,10 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.broker.console.ConsoleFiles;
 import dev.natsbroker.broker.transport.TlsClient;
 import dev.natsbroker.broker.transport.TlsFiles;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
 import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.zip.GZIPInputStream;
@@ -192,6 +197,27 @@ class ConsolePortTest {
         assertThat(statusOverTls(null, "localhost")).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"'CN=alice,O=NATS broker tests', PONG", "nobody, Authorization Violation"})
+    void shouldTakeTheUserFromTheCertificate(String user, String answer) throws IOException {
+        String users = "authorization { timeout: 60, users: [ {user: a, password: b}, {user: '" + user + "'} ] }";
+        server.close();
+        server = EmbeddedServer.startInRealTime(conf("", tls("verify_and_map: true, timeout: 60"), users));
+        String connect = "CONNECT {\"verbose\":false" + (user.equals("nobody") ? "," + LOGIN : "") + "}\r\nPING\r\n";
+
+        try (Socket socket = TlsFiles.client("client").getSocketFactory().createSocket("127.0.0.1", uri().getPort())) {
+            BufferedReader in =
+                    new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.ISO_8859_1));
+            OutputStream out = socket.getOutputStream();
+            out.write(WebSocketClient.upgrade(0).replace("GET / ", "GET /ws ").getBytes(StandardCharsets.UTF_8));
+            assertThat(in.lines().anyMatch(line -> line.contains("INFO {"))).isTrue();
+            out.write(WebSocketClient.frame(
+                    WebSocketClient.FINAL | WebSocketClient.BINARY, connect.getBytes(StandardCharsets.UTF_8)));
+
+            assertThat(in.readLine()).contains(answer);
+        }
+    }
+
     private String statusOverTls(@Nullable String certificate, String host) throws IOException {
         try (TlsClient client = TlsClient.dial(uri().getPort())) {
             return client.startTls(TlsFiles.client(certificate))
@@ -211,6 +237,9 @@ class ConsolePortTest {
         assertRejected(
                 conf(verifying, tls("verify: true, pinned_certs: ['" + "0".repeat(64) + "']")), "set pinned_certs ");
         assertRejected(conf(tls(""), WEBSOCKET.formatted(verifying)), "websocket port rejects");
+        assertRejected(
+                conf("", verifying, WEBSOCKET.formatted(verifying.replace("ca.pem", "other-ca.pem"))),
+                "trust different certificates");
     }
 
     @Test

@@ -107,14 +107,12 @@ public final class ClientService implements Service {
 
     /** INFO lists no other servers, because the page may only connect to its own origin. */
     private ClientSettings consoleSettings(BrokerOptions options, InetSocketAddress address) {
-        BrokerOptions applied = options.toBuilder()
-                .tls(options.console().effectiveTls(options))
-                .allowNonTls(false)
-                .build();
+        BrokerOptions applied =
+                options.toBuilder().tls(options.consoleTls()).allowNonTls(false).build();
         ServerInfo info = Settings.info(
                 applied,
                 view.serverId(),
-                options.console().effectiveHost(options),
+                options.consoleHost(),
                 address.getPort(),
                 admission.get().requirementsOfConsole(),
                 view.isLameDuck());

@@ -47,8 +47,7 @@ public final class ConsolePort implements Service {
         server.log()
                 .info("Serving the console on " + (tls == null ? "http" : "https") + "://"
                         + ClientAddresses.withPort(
-                                options.console().effectiveHost(options),
-                                port.address().getPort()));
+                                options.consoleHost(), port.address().getPort()));
         if (tls == null
                 && !options.console().noTls()
                 && !port.address().getAddress().isLoopbackAddress()) {
@@ -70,7 +69,7 @@ public final class ConsolePort implements Service {
     private static WebSocketListener bind(ServerContext server, @Nullable TlsSetup tls) {
         ConsoleOptions console = server.options().console();
         WebSocketOptions socket = WebSocketOptions.builder()
-                .host(console.effectiveHost(server.options()))
+                .host(server.options().consoleHost())
                 .port(console.port())
                 .handshakeTimeout(REQUEST_TIMEOUT)
                 .build();
