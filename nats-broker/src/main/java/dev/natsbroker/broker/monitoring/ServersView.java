@@ -40,6 +40,16 @@ public interface ServersView {
     List<RouteFigures> routes(boolean withSubscriptions);
 
     /**
+     * The names or addresses of the configured and the recently lost servers to which there is no route.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default List<String> missingServers() {
+        return List.of();
+    }
+
+    /**
      * Reconnects the configured routes that are down without waiting for their backoff, for tests with a stopped clock.
      *
      * @hidden

@@ -88,8 +88,35 @@ function jetStreamFigures(jetstream) {
   ];
 }
 
-async function showServer() {
-  const varz = await page('varz');
+async function showStatus() {
+  const [varz, routez, health] = await Promise.all(['varz', 'routez', 'healthz'].map(page));
+  const servers = serversOf(varz, routez);
+  showServer(varz);
+  showCluster(varz.cluster.name, servers);
+  showHealth(health, servers);
+}
+
+// A server has several routes. JetStream also knows members that this server has not seen since its start.
+function serversOf(varz, routez) {
+  const servers = new Map();
+  const note = server => servers.set(server.name, server);
+  note({name: varz.server_name, state: 'this server'});
+  routez.routes.forEach(route => note({name: route.remote_name, state: 'connected', rtt: route.rtt}));
+  (varz.jetstream.meta?.replicas ?? []).filter(peer => peer.offline).forEach(({name}) => note({name, state: 'offline', missing: true}));
+  (routez.missing ?? []).forEach(name => note({name, state: 'no route', missing: true}));
+  return [...servers.values()].sort((a, b) => a.name.localeCompare(b.name));
+}
+
+function showCluster(name, servers) {
+  element('cluster').querySelector('h2').textContent = 'Cluster ' + name;
+  showTable('cluster', [
+    ['Server', s => s.name, 'text'],
+    ['State', s => s.state, s => s.missing],
+    ['Round trip', s => s.rtt || ''],
+  ], name ? servers : []);
+}
+
+function showServer(varz) {
   const rate = rates(varz, performance.now());
   traffic.push([rate.messagesIn, rate.messagesOut]);
   if (traffic.length > POINTS) traffic.shift();
@@ -109,11 +136,13 @@ async function showServer() {
   ]);
 }
 
-async function showHealth() {
-  const health = await page('healthz');
+// /healthz is a probe of this server alone, so it stays ok while others are missing.
+function showHealth(health, servers) {
   const problem = health.error || (health.status === 'ok' ? '' : health.status);
-  element('health').textContent = problem ? 'not healthy: ' + problem : 'healthy';
-  element('health').className = problem ? 'bad' : '';
+  const missing = servers.filter(server => server.missing).map(server => server.name).join(', ');
+  const findings = [problem && 'not healthy: ' + problem, missing && 'degraded: cannot reach ' + missing].filter(Boolean);
+  element('health').textContent = findings.join('; ') || 'healthy';
+  element('health').className = findings.length > 0 ? 'bad' : '';
 }
 
 async function showConnections() {
@@ -168,5 +197,5 @@ function every(seconds, ...shows) {
   step();
 }
 
-every(SERVER_SECONDS, showServer, showHealth, showConnections);
+every(SERVER_SECONDS, showStatus, showConnections);
 every(STREAM_SECONDS, showStreams);

@@ -32,6 +32,7 @@ final class RouteDialers {
     private final Map<RouteRequest, List<InetAddress>> behindNames = new HashMap<>();
 
     private volatile int configuredServers;
+    private volatile Map<String, String> configuredAddresses = Map.of();
     private boolean isStopped;
 
     RouteDialers(Routes routes, Network network) {
@@ -110,10 +111,10 @@ final class RouteDialers {
     }
 
     private void countConfigured() {
-        int listed = (int) matching(dialer -> dialer.request().isConfigured()).stream()
-                .map(RouteDialer::server)
-                .distinct()
-                .count();
+        configuredAddresses = matching(dialer -> dialer.request().isConfigured()).stream()
+                .collect(Collectors.toMap(
+                        RouteDialer::server, dialer -> dialer.request().address(), (first, second) -> first));
+        int listed = configuredAddresses.size();
         // A server may have both an IPv4 and an IPv6 address.
         configuredServers =
                 Math.max(listed, Math.max(countBehindNames(Inet4Address.class), countBehindNames(Inet6Address.class)));
@@ -130,6 +131,11 @@ final class RouteDialers {
     /** The number of configured servers; a server that is listed twice counts once after it has responded. Any thread. */
     int configuredServers() {
         return configuredServers;
+    }
+
+    /** The address of each configured server, by {@link RouteDialer#server}. Any thread. */
+    Map<String, String> configuredAddresses() {
+        return configuredAddresses;
     }
 
     /** Stops connecting to servers that are no longer {@code configured}, and returns their dialers. */

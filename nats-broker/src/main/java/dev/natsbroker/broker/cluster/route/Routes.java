@@ -20,7 +20,9 @@ import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.transport.Network;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -59,6 +61,7 @@ public final class Routes {
     private final RouteEvents events;
     private volatile RouteSettings settings;
     private final ClusterPeers peers;
+    private final LostPeers lostPeers;
     private final RouteDialers dialers;
     private final AccountPins pins;
     private volatile ClusterName name;
@@ -89,6 +92,7 @@ public final class Routes {
         this.info = new AtomicReference<>(settings.info());
         this.events = events;
         this.peers = new ClusterPeers(events);
+        this.lostPeers = new LostPeers(owner.timers());
         this.pins = new AccountPins(accounts, peers, host.log());
         this.dialers = new RouteDialers(this, network);
     }
@@ -221,6 +225,7 @@ public final class Routes {
         }
         if (isNew) {
             host.log().info(route.connection().label() + "Route connection registered");
+            lostPeers.joined(peer, route);
             Gossip.spread(route, said, peers.all());
             peers.publishUrls();
         }
@@ -284,7 +289,8 @@ public final class Routes {
         boolean isWanted = reason != CloseReason.ROUTE_REMOVED;
         if (peer != null && wasInUse && !peer.isConnected()) {
             peers.remove(peer);
-            if (isWanted) {
+            if (isWanted && !isStopped && !peer.isLeaving()) {
+                lostPeers.lost(peer, route);
                 lookFor(peer, route);
             }
         } else if (wasInUse && isWanted) {
@@ -309,7 +315,7 @@ public final class Routes {
     /** Redials a lost server that is not configured, since the cause may have been the network. */
     private void lookFor(ClusterPeer lost, Route route) {
         boolean isKnown = !dialers.matching(dialer -> dialer.isFor(lost.id())).isEmpty();
-        if (!isStopped && !isKnown && !lost.isLeaving()) {
+        if (!isKnown) {
             RouteRequest request =
                     Gossip.requestBack(route, lost.info(), settings.options().login());
             dialers.add(request, lost.id(), settings.implicitAttempts())
@@ -425,6 +431,15 @@ public final class Routes {
     /** See {@link RouteDialers#configuredServers}. */
     public int configuredServers() {
         return dialers.configuredServers();
+    }
+
+    /** The servers without a route: the recently lost ones by name, and other configured ones by address. Any thread. */
+    public List<String> missingServers() {
+        Map<String, String> missing = new HashMap<>(dialers.configuredAddresses());
+        missing.putAll(lostPeers.names());
+        missing.remove(settings.info().serverId());
+        peers.infoValues("server_id").forEach(missing::remove);
+        return missing.values().stream().sorted().toList();
     }
 
     /** The name of the cluster. */

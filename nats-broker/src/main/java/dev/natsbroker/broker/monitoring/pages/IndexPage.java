@@ -35,6 +35,10 @@ public final class IndexPage {
                   <polyline class="out"/>
                 </svg>
                 <p>Messages per second, <span class="in">in</span> and <span class="out">out</span>, in the last two minutes</p>
+                <section id="cluster" hidden>
+                  <h2></h2>
+                  <div class="table"><table></table></div>
+                </section>
                 <section id="connections" hidden>
                   <h2>Connections that wait for most data</h2>
                   <div class="table"><table></table></div>

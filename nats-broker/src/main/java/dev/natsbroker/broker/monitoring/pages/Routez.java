@@ -23,7 +23,8 @@ record Routez(
         @JsonProperty("export") @OmitEmpty @Nullable Rules exported,
 
         int numRoutes,
-        List<Connection> routes) {
+        List<Connection> routes,
+        @OmitEmpty List<String> missing) {
 
     /** Allowed and denied subjects. */
     record Rules(@OmitEmpty List<String> allow, @OmitEmpty List<String> deny) {}

@@ -41,7 +41,8 @@ final class RoutezSource {
                 routes.size(),
                 routes.stream()
                         .map(route -> connection(route, subscriptions, now))
-                        .toList()));
+                        .toList(),
+                servers == null ? List.of() : servers.missingServers()));
     }
 
     private static Routez.@Nullable Rules rules(SubjectRules rules) {

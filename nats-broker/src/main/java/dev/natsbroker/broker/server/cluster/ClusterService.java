@@ -381,6 +381,11 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     }
 
     @Override
+    public List<String> missingServers() {
+        return routes == null ? List.of() : routes.routes().missingServers();
+    }
+
+    @Override
     public void connectRoutesNow() {
         if (routes != null) {
             routes.routes().connectNow();
