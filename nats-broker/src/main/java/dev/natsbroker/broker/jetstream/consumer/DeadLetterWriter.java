@@ -189,6 +189,7 @@ final class DeadLetterWriter {
                 .extended()
                 .receipt(attempt.digest, context.state.extended().isRedriven(attempt.digest));
         if (isCurrent(attempt.held)) {
+            context.stream.services().deadLetters().increment();
             acknowledge(attempt.held.sequence);
         }
         schedule.run();

@@ -241,7 +241,15 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         return directories;
     }
 
-    private long usableBytes() {
+    /** The dead letters that consumers on this server have written since the start. */
+    public long deadLettersWritten() {
+        return lanes.stream()
+                .mapToLong(lane -> lane.shared().deadLetters().sum())
+                .sum();
+    }
+
+    /** The free space on the disk of the store. */
+    public long usableBytes() {
         try {
             return root.usableBytes();
         } catch (IOException e) {

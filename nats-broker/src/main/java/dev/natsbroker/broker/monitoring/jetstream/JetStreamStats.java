@@ -64,10 +64,23 @@ public record JetStreamStats(
      *
      * @hidden
      */
-    public record ConsumerFigures(long pending, long ackPending, long redelivered, long waiting) {
+    public record ConsumerFigures(
+            long pending,
+            long ackPending,
+            long redelivered,
+            long waiting,
+            long ackFloor,
+            boolean paused,
+            long heldDeadLetters) {
         private static ConsumerFigures of(ConsumerInfo info) {
             return new ConsumerFigures(
-                    info.numPending(), info.numAckPending(), info.numRedelivered(), info.numWaiting());
+                    info.numPending(),
+                    info.numAckPending(),
+                    info.numRedelivered(),
+                    info.numWaiting(),
+                    info.ackFloor().streamSeq(),
+                    info.paused(),
+                    info.numDeadLettersHeld());
         }
 
         private long load() {

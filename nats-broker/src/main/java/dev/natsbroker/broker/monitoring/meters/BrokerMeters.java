@@ -34,6 +34,7 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
     public void bindTo(MeterRegistry registry) {
         bindConnections(registry);
         bindTraffic(registry);
+        new CertificateMeters(view, registry).bind();
         new ThrottleMeters(registry).bind(view);
         if (view.options().mqtt().enabled()) {
             new MqttMeters(view, registry).bind();

@@ -58,6 +58,17 @@ final class JetStreamAssetMeters {
                 "Unacknowledged messages that were redelivered",
                 ConsumerFigures::redelivered);
         add(ofConsumers, "consumer.waiting", "Waiting pull requests", ConsumerFigures::waiting);
+        add(
+                ofConsumers,
+                "consumer.ack.floor",
+                "Stream sequence up to which all is acknowledged",
+                ConsumerFigures::ackFloor);
+        add(ofConsumers, "consumer.paused", "1 while the consumer is paused", consumer -> consumer.paused() ? 1 : 0);
+        add(
+                ofConsumers,
+                "consumer.dead.letters.held",
+                "Dead letters that no stream has stored yet",
+                ConsumerFigures::heldDeadLetters);
     }
 
     private <V> void add(List<Figure<V>> figures, String name, String description, ToDoubleFunction<V> value) {

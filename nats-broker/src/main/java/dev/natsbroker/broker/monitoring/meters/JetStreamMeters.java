@@ -81,6 +81,15 @@ final class JetStreamMeters implements AutoCloseable {
                 "Problems that /healthz reports",
                 Tags.empty(),
                 each -> current().problems());
+        gauge(
+                "disk.free.bytes",
+                "Free space on the disk of the store",
+                Tags.empty(),
+                each -> view.engine().usableBytes());
+        counter(
+                "dead.letters",
+                "Dead letters that consumers have written",
+                each -> view.engine().deadLettersWritten());
         counter(
                 "api.requests",
                 "Requests that the API has answered",

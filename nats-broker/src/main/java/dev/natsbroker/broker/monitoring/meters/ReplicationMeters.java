@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * A server's state in its JetStream cluster as meters {@code nats.broker.jetstream.cluster.…}.
@@ -46,6 +47,21 @@ record ReplicationMeters(Supplier<ClusterFigures> figures) {
                         now -> now.meta() != null && now.meta().isLeader() ? 1 : 0),
                 gauge(
                         registry,
+                        "meta.leaderless",
+                        "1 while this server knows no meta leader",
+                        now -> now.meta() == null || now.meta().leader().isEmpty() ? 1 : 0),
+                gauge(
+                        registry,
+                        "peers.offline",
+                        "Offline servers that share a group with this one",
+                        ReplicationMeters::offlinePeers),
+                gauge(
+                        registry,
+                        "catching.up",
+                        "Replicas of this server in catch-up or repair",
+                        now -> now.catchingUp().size()),
+                gauge(
+                        registry,
                         "lag",
                         "Largest lag, in committed entries, of this server or one of its followers",
                         ReplicationMeters::lag),
@@ -75,6 +91,15 @@ record ReplicationMeters(Supplier<ClusterFigures> figures) {
 
     private static double count(ClusterFigures now, Predicate<ClusterFigures.Group> counted) {
         return (double) now.groups().stream().filter(counted).count();
+    }
+
+    private static double offlinePeers(ClusterFigures now) {
+        return (double) Stream.concat(Stream.ofNullable(now.meta()), now.groups().stream())
+                .flatMap(group -> group.replicas().stream())
+                .filter(PeerInfo::offline)
+                .map(PeerInfo::name)
+                .distinct()
+                .count();
     }
 
     private static double lag(ClusterFigures now) {

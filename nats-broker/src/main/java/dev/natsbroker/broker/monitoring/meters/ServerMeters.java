@@ -40,6 +40,11 @@ final class ServerMeters {
                 servers -> servers.leafNodes(false).stream()
                         .map(LeafFigures::connection)
                         .toList());
+        gauge(
+                "missing",
+                "Configured or recently lost servers without a route",
+                Tags.empty(),
+                servers -> servers.missingServers().size());
         counter("slow", "Servers disconnected as slow consumers", Tags.empty(), ServersView::slowPeers);
         counter("stale", "Servers disconnected for not answering PINGs", Tags.empty(), ServersView::stalePeers);
     }

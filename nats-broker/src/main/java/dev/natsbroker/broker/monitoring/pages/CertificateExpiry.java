@@ -12,14 +12,13 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** The expiry of the server's certificate. Reads the file once for each new set of options. Thread-safe. */
-final class CertificateExpiry {
+public final class CertificateExpiry {
     private record Known(TlsOptions tls, @Nullable Instant notAfter) {}
 
     private volatile @Nullable Known known;
 
     /** The expiry of the certificate in {@code tls}; null without a certificate file, or while it cannot be read. */
-    @Nullable
-    Instant of(@Nullable TlsOptions tls) {
+    public @Nullable Instant of(@Nullable TlsOptions tls) {
         if (tls == null) {
             return null;
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.config.JetStreamMeterOptions;
 import dev.natsbroker.broker.monitoring.MonitoredBroker;
 import dev.natsbroker.broker.monitoring.WireClient;
+import dev.natsbroker.broker.runtime.Await;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
@@ -93,6 +94,9 @@ class JetStreamMetersTest {
             assertThat(gauge("consumer.ack.pending", consumer)).isEqualTo(1);
             assertThat(gauge("consumer.redelivered", consumer)).isZero();
             assertThat(gauge("consumer.waiting", consumer)).isZero();
+            assertThat(gauge("consumer.ack.floor", consumer)).isZero();
+            assertThat(gauge("consumer.paused", consumer)).isZero();
+            assertThat(gauge("disk.free.bytes")).isPositive();
             assertThat(registry.get(PREFIX + "api.requests").functionCounter().count())
                     .isEqualTo(5);
             assertThat(registry.get(PREFIX + "journal.sync")
@@ -155,6 +159,36 @@ class JetStreamMetersTest {
 
             assertThat(registry.getMeters())
                     .noneMatch(meter -> meter.getId().getName().startsWith(PREFIX));
+        }
+    }
+
+    @Test
+    void shouldCountDeadLetters() {
+        try (MonitoredBroker broker = start(JetStreamMeterOptions.defaults());
+                BrokerMeters meters = new BrokerMeters(broker.view());
+                WireClient client = broker.connect()) {
+            // given
+            meters.bindTo(registry);
+            fill(broker);
+            client.request(
+                    "$JS.API.CONSUMER.CREATE.S3.D",
+                    "{\"stream_name\":\"S3\",\"config\":{\"durable_name\":\"D\",\"ack_policy\":\"explicit\","
+                            + "\"max_deliver\":1,\"metadata\":{\"broker.dead_letter\":\"S1\"}}}");
+            client.request("$JS.API.CONSUMER.MSG.NEXT.S3.D", "1");
+
+            // when
+            client.send("PUB $JS.ACK.S3.D.1.1.1.0.0 5\r\n+TERM\r\n");
+
+            // then
+            Await.until(
+                    "a dead letter",
+                    () -> registry.get(PREFIX + "dead.letters")
+                                    .functionCounter()
+                                    .count()
+                            == 1);
+            scrape(broker);
+            assertThat(gauge("consumer.ack.floor", "consumer", "D")).isEqualTo(1);
+            assertThat(gauge("consumer.dead.letters.held", "consumer", "D")).isZero();
         }
     }
 }

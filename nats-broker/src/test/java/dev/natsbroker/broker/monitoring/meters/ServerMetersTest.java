@@ -8,6 +8,7 @@ import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.conformance.RawClient;
 import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.transport.TlsFiles;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,5 +114,17 @@ class ServerMetersTest {
         new BrokerMeters(east.view()).bindTo(registry);
 
         Await.until("a connection each way", () -> gauge("connections", "gateway") == 2);
+    }
+
+    @Test
+    void shouldTellWhenCertificatesExpire() {
+        NatsBroker broker = start("tls { cert_file: '%s', key_file: '%s' }"
+                .formatted(TlsFiles.path("server-ec.pem"), TlsFiles.path("server-ec-key.pem")));
+
+        new BrokerMeters(broker.view()).bindTo(registry);
+
+        String name = "nats.broker.certificate.expiry.seconds";
+        assertThat(registry.get(name).tag("port", "client").gauge().value()).isPositive();
+        assertThat(registry.get(name).tag("port", "mqtt").gauge().value()).isNaN();
     }
 }

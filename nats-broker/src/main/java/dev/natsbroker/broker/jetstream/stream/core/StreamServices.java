@@ -4,6 +4,7 @@ import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ServerLog;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 
 /**
@@ -17,6 +18,7 @@ import java.util.random.RandomGenerator;
  * @param clock the broker's clock
  * @param random the source of random numbers
  * @param log the operational log
+ * @param deadLetters counts the dead letters that streams have acknowledged; any thread may read it
  */
 public record StreamServices(
         Lane lane,
@@ -25,7 +27,9 @@ public record StreamServices(
         IncrementalTasks work,
         BrokerClock clock,
         RandomGenerator random,
-        ServerLog log) {
+        ServerLog log,
+        LongAdder deadLetters) {
+
     /** Creates the services with a new, idle task runner. */
     public StreamServices(
             Lane lane,
@@ -34,11 +38,11 @@ public record StreamServices(
             BrokerClock clock,
             RandomGenerator random,
             ServerLog log) {
-        this(lane, intake, commits, new IncrementalTasks(lane), clock, random, log);
+        this(lane, intake, commits, new IncrementalTasks(lane), clock, random, log, new LongAdder());
     }
 
     /** Returns a copy for the streams of another log on this lane. */
     public StreamServices withCommits(CommitQueue others) {
-        return new StreamServices(lane, intake, others, work, clock, random, log);
+        return new StreamServices(lane, intake, others, work, clock, random, log, deadLetters);
     }
 }
