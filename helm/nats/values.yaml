@@ -178,6 +178,22 @@ config:
     merge: {}
     patch: []
 
+  # The web console. People sign in as NATS users. merge takes allowed_origins, oidc and no_tls.
+  console:
+    enabled: false
+    port: 8280
+    # Without its own TLS, the console has that of config.nats or config.websocket.
+    tls:
+      enabled: false
+      secretName:
+      dir: /etc/nats-certs/console
+      cert: tls.crt
+      key: tls.key
+      merge: {}
+      patch: []
+    merge: {}
+    patch: []
+
   # Probes, metrics and monitoring endpoints. The port has no authentication: see networkPolicy.
   monitor:
     enabled: true
@@ -228,6 +244,7 @@ container:
     leafnodes: {}
     websocket: {}
     mqtt: {}
+    console: {}
     cluster: {}
     gateway: {}
     monitor: {}
@@ -311,6 +328,8 @@ service:
       enabled: true
     mqtt:
       enabled: true
+    console:
+      enabled: true
     cluster:
       enabled: false
     gateway:
@@ -333,6 +352,8 @@ networkPolicy:
   enabled: false
   # NetworkPolicy peers that may reach the client, leaf node and gateway ports. Empty allows everyone.
   clients: []
+  # Peers that may reach the console. Empty allows only `kubectl port-forward`.
+  console: []
   # Peers that may read the monitoring endpoints and metrics. Empty allows only the node's probes.
   #   - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
   monitoring: []
@@ -350,6 +371,12 @@ metrics:
   annotations: true
   # For the Prometheus operator.
   podMonitor:
+    enabled: false
+    merge: {}
+    patch: []
+    name:
+  # The alerts of alerts/nats.yaml, for the Prometheus operator. They select the servers by the labels namespace and pod.
+  prometheusRule:
     enabled: false
     merge: {}
     patch: []

@@ -44,7 +44,7 @@
 - "config.monitor.tls.enabled needs the certificate of config.nats.tls: enable that, too"
 {{- end }}
 {{- if not .Values.config.monitor.enabled }}
-{{- range $name, $enabled := dict "promExporter" .Values.promExporter.enabled "metrics.podMonitor" .Values.metrics.podMonitor.enabled }}
+{{- range $name, $enabled := dict "promExporter" .Values.promExporter.enabled "metrics.podMonitor" .Values.metrics.podMonitor.enabled "metrics.prometheusRule" .Values.metrics.prometheusRule.enabled }}
 {{- if $enabled }}
 - {{ $name }}.enabled reads the monitoring port, which config.monitor.enabled switches off; change one of them
 {{- end }}

@@ -16,7 +16,7 @@ prof_port: {{ $config.profiling.port }}
 lame_duck_duration: 30s
 lame_duck_grace_period: 10s
 
-{{- range $part := list "jetstream" "cluster" "gateway" "leafnodes" "websocket" "mqtt" "resolver" }}
+{{- range $part := list "jetstream" "cluster" "gateway" "leafnodes" "websocket" "mqtt" "console" "resolver" }}
 {{- $values := get $config $part }}
 {{- if $values.enabled }}
 {{ $part }}:
@@ -100,6 +100,11 @@ no_tls: true
 {{- define "nats.config.mqtt" -}}
 port: {{ .Values.config.mqtt.port }}
 {{- include "nats.config.tls" (list . "mqtt") }}
+{{- end -}}
+
+{{- define "nats.config.console" -}}
+port: {{ .Values.config.console.port }}
+{{- include "nats.config.tls" (list . "console") }}
 {{- end -}}
 
 {{- define "nats.config.resolver" -}}

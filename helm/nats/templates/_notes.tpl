@@ -9,6 +9,9 @@ Clients in the cluster connect to nats://{{ .Values.headlessService.name }}.{{ $
 {{- if .Values.natsBox.enabled }}
 Try it:  kubectl -n {{ $namespace }} exec -it deploy/{{ .Values.natsBox.deployment.name }} -- nats rtt
 {{- end }}
+{{- if .Values.config.console.enabled }}
+Console: kubectl -n {{ $namespace }} port-forward {{ .Values.statefulSet.name }}-0 {{ .Values.config.console.port }}
+{{- end }}
 {{- range include "nats.hints" . | fromYamlArray }}
 
 Note: {{ . }}

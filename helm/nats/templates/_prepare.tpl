@@ -35,6 +35,7 @@ the listeners that are on, the configuration of the server and its container.
   (list .Values.config.websocket.ingress "-ws")
   (list .Values.metrics.podMonitor "-metrics")
   (list .Values.metrics.dashboard "-dashboard")
+  (list .Values.metrics.prometheusRule "-alerts")
   (list .Values.natsBox.deployment "-box")
   (list .Values.natsBox.serviceAccount "-box")
   (list .Values.natsBox.contextsSecret "-box-contexts")
@@ -50,15 +51,20 @@ the listeners that are on, the configuration of the server and its container.
 {{- /* The ports that the server listens on, as a list of name, port, tls and appProtocol. The order is that of the ports of all objects. */ -}}
 {{- define "nats.listeners" -}}
 {{- $root := . -}}
-{{- range $name := list "nats" "leafnodes" "websocket" "mqtt" "cluster" "gateway" "monitor" "profiling" }}
+{{- range $name := list "nats" "leafnodes" "websocket" "mqtt" "console" "cluster" "gateway" "monitor" "profiling" }}
 {{- $listener := get $root.Values.config $name }}
 {{- if or (eq $name "nats") $listener.enabled }}
 {{- $tls := dig "tls" "enabled" false $listener }}
-{{- $http := has $name (list "websocket" "monitor") }}
+{{- $http := has $name (list "websocket" "console" "monitor") }}
+{{- $https := $tls }}
+{{- if and (eq $name "console") (not (get ($listener.merge | default dict) "no_tls")) }}
+{{- $websocket := $root.Values.config.websocket }}
+{{- $https = or $tls $root.Values.config.nats.tls.enabled (and $websocket.enabled $websocket.tls.enabled) | empty | not }}
+{{- end }}
 - name: {{ $name }}
   port: {{ $listener.port }}
   tls: {{ $tls }}
-  appProtocol: {{ ternary (ternary "https" "http" $tls) (ternary "tls" "tcp" $tls) $http }}
+  appProtocol: {{ ternary (ternary "https" "http" $https) (ternary "tls" "tcp" $tls) $http }}
 {{- end }}
 {{- end }}
 {{- end -}}

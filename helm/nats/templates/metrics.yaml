@@ -10,6 +10,19 @@
 ---
 {{ include "nats.object" (dict "template" "nats.dashboard" "input" . "values" .Values.metrics.dashboard "path" "metrics.dashboard") }}
 {{- end }}
+{{- if .Values.metrics.prometheusRule.enabled }}
+---
+{{ include "nats.object" (dict "template" "nats.prometheusRule" "input" . "values" .Values.metrics.prometheusRule "path" "metrics.prometheusRule") }}
+{{- end }}
+
+{{- define "nats.prometheusRule" -}}
+{{- $pods := printf `namespace="%s",pod=~"%s-[0-9]+"` (include "nats.namespace" .) .Values.statefulSet.name -}}
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+{{ include "nats.metadata" (list . .Values.metrics.prometheusRule.name "nats") }}
+spec:
+  {{- .Files.Get "alerts/nats.yaml" | replace `job="nats"` $pods | nindent 2 }}
+{{- end }}
 
 {{- define "nats.podMonitor" -}}
 apiVersion: monitoring.coreos.com/v1

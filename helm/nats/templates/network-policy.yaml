@@ -24,6 +24,10 @@ spec:
         - podSelector:
             matchLabels: {{ toJson $own }}
     {{- end }}
+    {{- if and .Values.config.console.enabled .Values.networkPolicy.console }}
+    - ports: {{ include "nats.policyPorts" (list . "console") }}
+      from: {{ toJson .Values.networkPolicy.console }}
+    {{- end }}
     {{- with .Values.networkPolicy.monitoring }}
     - ports: {{ include "nats.policyPorts" (list $ "monitor" "profiling" "prom-metrics") }}
       from: {{ toJson . }}

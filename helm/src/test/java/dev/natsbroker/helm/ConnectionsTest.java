@@ -158,4 +158,27 @@ class ConnectionsTest {
     private static Map<String, Object> context(Release release, String name) {
         return new Yaml().load(String.valueOf(release.find("Secret/nats-box-contexts", "stringData", name + ".json")));
     }
+
+    @Test
+    void shouldOpenTheConsoleOnlyToItsPeers() {
+        String values = "config: {console: {enabled: true}, nats: {tls: {enabled: true, secretName: server}}}";
+
+        Release closed = Chart.render(values, "networkPolicy: {enabled: true}");
+        Release open = Chart.render(values, "networkPolicy: {enabled: true, console: [{podSelector: {}}]}");
+
+        assertThat(Release.list(closed.find("Service/nats", "spec", "ports")))
+                .contains(Map.of("name", "console", "port", 8280, "targetPort", "console", "appProtocol", "https"));
+        assertThat(closed.find("NetworkPolicy/nats", "spec")).asString().doesNotContain("console");
+        assertThat(open.find("NetworkPolicy/nats", "spec"))
+                .asString()
+                .contains("{from=[{podSelector={}}], ports=[{port=console}]}");
+    }
+
+    @Test
+    void shouldMountTheCertificateOfTheConsole() {
+        Release release = Chart.render("config: {console: {enabled: true, tls: {enabled: true, secretName: web}}}");
+
+        assertThat(release.conf()).contains("/etc/nats-certs/console/tls.crt");
+        assertThat(release.container("nats").get("volumeMounts")).asString().contains("/etc/nats-certs/console");
+    }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.ConfigLoader;
+import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.monitoring.meters.BrokerMeters;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
@@ -49,6 +51,40 @@ class MetricsTest {
         assertThat(Release.map(release.find("ConfigMap/nats-dashboard", "metadata", "labels")))
                 .containsEntry("grafana_dashboard", "1")
                 .containsEntry("team", "messaging");
+    }
+
+    @Test
+    void shouldAlertOnMetricsThatTheServerHas(@TempDir Path store, @TempDir Path clusterStore) throws Exception {
+        // when
+        Release release = Chart.render("metrics: {prometheusRule: {enabled: true}}");
+        String rules = String.valueOf(release.find("PrometheusRule/nats-alerts", "spec", "groups"));
+
+        // then
+        assertThat(rules)
+                .contains("pod=~\"nats-[0-9]+\"", "{{ $labels.consumer }}")
+                .doesNotContain("job=");
+        assertThat(metrics(rules))
+                .hasSizeGreaterThan(15)
+                .isSubsetOf(metrics(scrape(store) + scrapeClustered(clusterStore)));
+    }
+
+    /** What a server answers that still waits for the rest of its JetStream cluster. */
+    private static String scrapeClustered(Path store) {
+        String common = "listen: '127.0.0.1:-1', cluster { name: C, listen: '127.0.0.1:-1', routes: [%s] }\n";
+        try (NatsBroker seed = start(common.formatted(""));
+                NatsBroker broker = start(common.formatted("'" + seed.clusterUri() + "'")
+                        + "server_name: a, jetstream { store_dir: '" + store + "' }");
+                BrokerMeters meters = new BrokerMeters(broker.view())) {
+            PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+            meters.bindTo(registry);
+            return registry.scrape();
+        }
+    }
+
+    private static NatsBroker start(String conf) {
+        return NatsBroker.start(ConfigLoader.ofProcess(MappingCheck.NONE)
+                .loadText(conf, BrokerOptions.defaults())
+                .options());
     }
 
     private static Set<String> metrics(String text) {

@@ -291,4 +291,13 @@ class ServerConfigurationTest {
         assertThatThrownBy(() -> check("config: {profiling: {enabled: true}}"))
                 .hasMessageContaining("\"prof_port\" is not supported by this version");
     }
+
+    @Test
+    void shouldServeTheConsole() throws IOException {
+        BrokerOptions options =
+                check("config: {console: {enabled: true, merge: {allowed_origins: ['https://a.example']}}}");
+
+        assertThat(options.console().port()).isEqualTo(8280);
+        assertThat(options.console().allowedOrigins()).containsExactly("https://a.example");
+    }
 }
