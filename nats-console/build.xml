@@ -9,7 +9,14 @@
   </presetdef>
 
   <target name="find-node">
-    <exec executable="node" failifexecutionfails="false" outputproperty="node.version">
+    <property environment="env"/>
+    <condition property="node.installed">
+      <or>
+        <available file="node" filepath="${env.PATH}"/>
+        <available file="node.exe" filepath="${env.PATH};${env.Path}"/>
+      </or>
+    </condition>
+    <exec executable="node" failifexecutionfails="false" outputproperty="node.version" if:set="node.installed">
       <arg value="--version"/>
     </exec>
     <!-- What Vite runs on: 20.19, 22.12, and later major versions. -->
