@@ -68,7 +68,7 @@ test('finds what is wrong with a server, and admits what it may not check', asyn
     server_name: lonely
     write_deadline: 100ms
     cluster { name: core, listen: "127.0.0.1:-1", routes: ["nats://127.0.0.1:${await freePort()}"] }
-    websocket { listen: "127.0.0.1:-1", tls { cert_file: "${certificate}", key_file: "${key}" } }
+    leafnodes { listen: "127.0.0.1:-1", tls { cert_file: "${certificate}", key_file: "${key}" } }
     ${accounts.replace('password: empty', '$&, permissions: { publish: nothing }')}`);
   const app = await connectAs('app', { servers: server.natsUrl });
   const slow = connect(Number(new URL(server.natsUrl).port), '127.0.0.1').on('error', () => {});

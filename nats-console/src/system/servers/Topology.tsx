@@ -51,11 +51,15 @@ export function Topology({ system }: { system: System }) {
 }
 
 function EdgeLabel({ link, label }: Edge) {
+  const figures = [
+    link.messageRate !== undefined && formatRate(link.messageRate),
+    link.rttNanos && formatNanos(link.rttNanos),
+  ].filter(Boolean);
   return (
-    label && (
+    label &&
+    figures.length > 0 && (
       <span className="topology-label" style={{ left: label.x, top: label.y }} aria-hidden="true">
-        {link.messageRate === undefined ? '–' : formatRate(link.messageRate)} ·{' '}
-        {link.rttNanos ? formatNanos(link.rttNanos) : '–'}
+        {figures.join(' · ')}
       </span>
     )
   );
