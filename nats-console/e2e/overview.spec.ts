@@ -4,6 +4,9 @@ import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import type { Page } from '@playwright/test';
 import { accounts, expect, freePort, hostile, startCluster, test, unique } from './support';
 
+// One server has a self-signed certificate.
+test.use({ ignoreHTTPSErrors: true });
+
 const finding = (page: Page, title: string | RegExp) =>
   page.getByRole('list', { name: 'Findings' }).getByRole('link', { name: title });
 
@@ -68,7 +71,7 @@ test('finds what is wrong with a server, and admits what it may not check', asyn
     server_name: lonely
     write_deadline: 100ms
     cluster { name: core, listen: "127.0.0.1:-1", routes: ["nats://127.0.0.1:${await freePort()}"] }
-    leafnodes { listen: "127.0.0.1:-1", tls { cert_file: "${certificate}", key_file: "${key}" } }
+    console { listen: "127.0.0.1:-1", tls { cert_file: "${certificate}", key_file: "${key}" } }
     ${accounts.replace('password: empty', '$&, permissions: { publish: nothing }')}`);
   const app = await connectAs('app', { servers: server.natsUrl });
   const slow = connect(Number(new URL(server.natsUrl).port), '127.0.0.1').on('error', () => {});
@@ -81,7 +84,7 @@ test('finds what is wrong with a server, and admits what it may not check', asyn
 
   await signIn('observer', '/', server);
   await expect(finding(page, /Server 127.0.0.1:\d+ is unreachable/)).toBeVisible();
-  await expect(finding(page, 'certificate on lonely expires in 2 d')).toBeVisible();
+  await expect(finding(page, 'console port’s certificate on lonely expires in 2 d')).toBeVisible();
   await finding(page, `Client ${hostile} was disconnected as a slow consumer`).click();
   await expect(page.getByRole('dialog', { name: hostile })).toContainText('Slow Consumer');
 

@@ -41,7 +41,8 @@ export function SystemOverview() {
 }
 
 function Totals({ system: { servers, missing, links }, accounts }: { system: System; accounts?: AllAccounts }) {
-  const clusters = new Set(servers.flatMap(({ cluster }) => cluster ?? [])).size;
+  // A leaf node without a cluster reports its own name.
+  const clusters = new Set(servers.flatMap(({ name, cluster }) => (cluster && cluster !== name ? cluster : []))).size;
   const leaves = links.filter(({ kind }) => kind === 'leaf').length;
   const maxStorage = sum(servers, ({ varz }) => varz.jetstream?.config?.max_storage);
   return (

@@ -32,6 +32,7 @@ export interface Varz extends Port, Traffic {
   leaf?: Port & { remotes?: unknown[] };
   websocket?: Port;
   mqtt?: Port;
+  console_tls_cert_not_after?: string;
   jetstream?: {
     config?: { max_memory: number; max_storage: number; store_dir?: string; domain?: string };
     stats?: { memory: number; storage: number; reserved_storage: number; api: { total: number; errors: number } };
@@ -47,6 +48,7 @@ export function certificatesOf(varz: Varz): { port: string; expires: string }[] 
     'leaf node': varz.leaf,
     WebSocket: varz.websocket,
     MQTT: varz.mqtt,
+    console: { tls_cert_not_after: varz.console_tls_cert_not_after },
   };
   return Object.entries(ports)
     .map(([port, options]) => ({ port, expires: options?.tls_cert_not_after ?? '' }))

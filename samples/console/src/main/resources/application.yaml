@@ -5,7 +5,7 @@ spring:
     log-startup-info: false
     keep-alive: true # until somebody presses Ctrl-C
 
-console.port: 8080 # 0 selects a random port
+console.port: 8280 # 0 selects a random port
 
 logging:
   level:

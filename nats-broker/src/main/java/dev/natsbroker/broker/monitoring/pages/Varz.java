@@ -40,6 +40,7 @@ record Varz(
         DiskWaits diskIoWaitStats,
         @OmitEmpty ProxyKey.@Nullable Trusted proxies,
         @OmitEmpty @Nullable Instant tlsCertNotAfter,
+        @OmitEmpty @Nullable Instant consoleTlsCertNotAfter,
         String product) {
 
     /** The server's identity and client address. */

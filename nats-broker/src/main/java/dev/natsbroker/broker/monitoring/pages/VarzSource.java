@@ -38,6 +38,7 @@ public final class VarzSource {
     private final CertificateExpiry leafCertificate = new CertificateExpiry();
     private final CertificateExpiry webSocketCertificate = new CertificateExpiry();
     private final CertificateExpiry mqttCertificate = new CertificateExpiry();
+    private final CertificateExpiry consoleCertificate = new CertificateExpiry();
 
     public VarzSource(BrokerView view, RequestCounts requests, ProcessStats process) {
         this.view = view;
@@ -82,6 +83,7 @@ public final class VarzSource {
                 Varz.DiskWaits.NONE,
                 ProxyKey.Trusted.of(options.listen().trustedProxies()),
                 certificate.of(options.tls()),
+                consoleCertificate.of(options.console().tls()),
                 view.productVersion());
     }
 
