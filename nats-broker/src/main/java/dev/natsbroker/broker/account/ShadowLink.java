@@ -1,10 +1,15 @@
 package dev.natsbroker.broker.account;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.HeaderEdit;
+import dev.natsbroker.broker.message.HeaderLines;
 import dev.natsbroker.broker.message.LinkSink;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.QueueNames;
 
 /**
@@ -12,6 +17,11 @@ import dev.natsbroker.broker.message.QueueNames;
  * and import are equal, so that the remote server receives a message once. Thread-safe.
  */
 public record ShadowLink(LinkSink link, StreamImport imported) implements LinkSink {
+
+    private static final String MQTT_STORED = "Nmqtt-Stored";
+    private static final byte[] MQTT_STORED_NAME = (MQTT_STORED + ':').getBytes(UTF_8);
+    private static final HeaderEdit NOT_STORED = new HeaderEdit(MQTT_STORED, "");
+
     @Override
     public ConnectionKind kind() {
         return link.kind();
@@ -47,10 +57,20 @@ public record ShadowLink(LinkSink link, StreamImport imported) implements LinkSi
         int length = message.subjectLength();
         mapSubject(message, batch);
         try {
-            return link.forward(message, source, queues, batch);
+            return link.forward(asNotStored(message), source, queues, batch);
         } finally {
             message.reroute(subject, offset, length); // restored for the next receiver
         }
+    }
+
+    /** An MQTT message is stored only in its own account, and the remote server cannot tell that it was imported. The copy is no larger. */
+    private static Message asNotStored(Message message) {
+        String mark = message.headersLength() == 0 ? null : HeaderLines.value(message, MQTT_STORED_NAME);
+        if (mark == null) {
+            return message;
+        }
+        Message copy = NOT_STORED.copy(message, new OutboundMessage());
+        return copy.bodyLength() <= message.bodyLength() ? copy : message;
     }
 
     private void mapSubject(Message message, DeliveryBatch batch) {

@@ -137,6 +137,29 @@ class MqttLeafNodeTest {
         assertThat(take(device, 3)).containsExactly("1", "2", "3");
     }
 
+    @Test
+    void shouldPassAnImportedMessageToADeviceOfALeafNode() {
+        RestartableServer hub = RestartableServer.inRealTime("hub", folder)
+                .jetStream("domain: hub")
+                .with(LEAF_PORT + """
+
+                accounts {
+                  A { jetstream: enabled, users: [{user: a, password: a}], exports: [{stream: a}] }
+                  B { jetstream: enabled, users: [{user: b}], imports: [{stream: {account: A, subject: a}}] }
+                }
+                no_auth_user: b
+                """);
+        servers.push(hub.start());
+        RestartableServer leaf = leaf("leaf", hub.broker().leafNodeUri().getPort(), "domain: edge", "");
+        MqttTestClient device = leaf.subscriber("device", "a", 1);
+        awaitRoundTrip(leaf);
+
+        hub.newSession(clean("exporter").login("a", "a"))
+                .publish(message("a", "1").qos(1));
+
+        assertThat(take(device, 1)).containsExactly("1");
+    }
+
     private RestartableServer hub() {
         servers.push(RestartableServer.inRealTime("hub", folder));
         return servers.element().jetStream("domain: hub").with(LEAF_PORT).start();
