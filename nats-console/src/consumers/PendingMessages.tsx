@@ -2,7 +2,7 @@ import type { ConsumerInfo } from '@nats-io/jetstream';
 import { useQueryClient } from '@tanstack/react-query';
 import { ChevronRight, ChevronsLeft } from 'lucide-react';
 import { requestJson, type Session, useLive } from '../nats';
-import { apiSubject, brokerSubject } from '../streams/api';
+import { apiSubject, apiSubject } from '../streams/api';
 import { forEachLimited } from '../streams/concurrency';
 import { MessageDrawer } from '../streams/messages/MessageDrawer';
 import { SequenceLink } from '../streams/messages/MessageTable';
@@ -116,7 +116,7 @@ function usePendingPage({ stream_name: stream, name, created }: ConsumerInfo, re
   const queries = useQueryClient();
   const key = ['pending', stream, name, created, request];
   const load = async (session: Session, signal: AbortSignal) => {
-    const page = await requestJson<PendingPage>(session.nc, brokerSubject('LIST.PENDING', stream, name), request);
+    const page = await requestJson<PendingPage>(session.nc, apiSubject('CONSUMER.PENDING', stream, name), request);
     if (!session.mayPublish(apiSubject('STREAM.MSG.GET', stream))) return page;
     const known = new Map(queries.getQueryData<PendingPage>(key)?.messages.map(({ seq, message }) => [seq, message]));
     await forEachLimited(page.messages, signal, async (pending) => {

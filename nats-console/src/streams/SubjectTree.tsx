@@ -5,7 +5,7 @@ import { type ReactNode, useState } from 'react';
 import { Link } from 'react-router';
 import { requestJson, useLive } from '../nats';
 import { Button, Card, Empty, formatCount, IconButton, Loaded, path, SearchBox, useUrlState } from '../ui';
-import { brokerSubject } from './api';
+import { apiSubject } from './api';
 
 const TOKENS_PER_PAGE = 50;
 const SCAN_TIMEOUT_MILLIS = 30_000;
@@ -65,7 +65,7 @@ export function SubjectTree({ info }: { info: StreamInfo }) {
 function Level(props: LevelProps) {
   const { info, prefix, from } = props;
   const [showsMore, setShowsMore] = useState(false);
-  const subject = brokerSubject('LIST.SUBJECTS', info.config.name);
+  const subject = apiSubject('STREAM.SUBJECTS', info.config.name);
   const query = useLive(
     ['subjects', subject, prefix, from],
     ({ nc }) =>

@@ -38,15 +38,16 @@ class JnatsListingTest {
         client.answer(messages.get(2), "-NAK {'delay':3600000000000}");
         client.answer(messages.get(3), "-NAK");
 
-        JsonNode first = list("PENDING.S.c", "{'limit':2}");
-        JsonNode second = list("PENDING.S.c", "{'limit':2,'from':" + first.path("next") + "}");
+        JsonNode first = list("CONSUMER.PENDING.S.c", "{'limit':2}");
+        JsonNode second = list("CONSUMER.PENDING.S.c", "{'limit':2,'from':" + first.path("next") + "}");
 
         assertThat(pending(first)).containsExactly("1 exhausted 2", "3 delayed 1");
         assertThat(first.at("/messages/1").propertyNames()).contains("last_active", "due");
         assertThat(pending(second)).containsExactly("4 queued 1", "5 delivered 1");
         assertThat(second.path("total").asInt()).isEqualTo(4);
         assertThat(second.has("next")).isFalse();
-        assertThat(pending(list("PENDING.S.c", "{'redelivered':true}"))).containsExactly("1 exhausted 2");
+        assertThat(pending(list("CONSUMER.PENDING.S.c", "{'redelivered':true}")))
+                .containsExactly("1 exhausted 2");
     }
 
     @Test
@@ -59,17 +60,17 @@ class JnatsListingTest {
 
         client.answer(client.fetch("S", "c").get(0), "+TERM");
 
-        assertThat(pending(list("PENDING.S.c", ""))).containsExactly("1 held 1", "2 deferred 0");
+        assertThat(pending(list("CONSUMER.PENDING.S.c", ""))).containsExactly("1 held 1", "2 deferred 0");
     }
 
     @Test
     void shouldPageThroughOneLevelOfSubjectsWithTotals() {
         client.publish("s.d", "s.c.x", "s.b", "s.a.x", "s.a.x", "s.a", "s.c.y", "s.a.y.z");
 
-        JsonNode first = list("SUBJECTS.S", "{'prefix':'s','limit':2}");
-        JsonNode second = list("SUBJECTS.S", "{'prefix':'s','limit':2,'from':" + first.path("next") + "}");
+        JsonNode first = list("STREAM.SUBJECTS.S", "{'prefix':'s','limit':2}");
+        JsonNode second = list("STREAM.SUBJECTS.S", "{'prefix':'s','limit':2,'from':" + first.path("next") + "}");
 
-        assertThat(tokens(list("SUBJECTS.S", ""))).containsExactly("s 7 8 0");
+        assertThat(tokens(list("STREAM.SUBJECTS.S", ""))).containsExactly("s 7 8 0");
         assertThat(tokens(first)).containsExactly("a 3 4 1", "b 1 1 1");
         assertThat(tokens(second)).containsExactly("c 2 2 0", "d 1 1 1");
         assertThat(second.has("next")).isFalse();
@@ -77,16 +78,16 @@ class JnatsListingTest {
 
     @Test
     void shouldSayWhatIsWrongWithARequest() {
-        assertThat(errorOf(list("SUBJECTS.other", ""))).isEqualTo("stream not found");
-        assertThat(errorOf(list("PENDING.S.other", ""))).isEqualTo("consumer not found");
-        assertThat(errorOf(list("PENDING.S.c", "{'limit':257}"))).isEqualTo("limit 257 must be from 1 to 256");
-        assertThat(errorOf(list("PENDING.S.c", "{'from':-1}"))).contains("must not be negative");
-        assertThat(errorOf(list("SUBJECTS.S", "{'prefix':'s.*'}"))).contains("without wildcards");
-        assertThat(errorOf(list("SUBJECTS.S", "{'filter':'s'}"))).contains("unknown field");
+        assertThat(errorOf(list("STREAM.SUBJECTS.other", ""))).isEqualTo("stream not found");
+        assertThat(errorOf(list("CONSUMER.PENDING.S.other", ""))).isEqualTo("consumer not found");
+        assertThat(errorOf(list("CONSUMER.PENDING.S.c", "{'limit':257}"))).isEqualTo("limit 257 must be from 1 to 256");
+        assertThat(errorOf(list("CONSUMER.PENDING.S.c", "{'from':-1}"))).contains("must not be negative");
+        assertThat(errorOf(list("STREAM.SUBJECTS.S", "{'prefix':'s.*'}"))).contains("without wildcards");
+        assertThat(errorOf(list("STREAM.SUBJECTS.S", "{'filter':'s'}"))).contains("unknown field");
     }
 
     private JsonNode list(String what, String body) {
-        return client.ask("$BROKER.API.LIST." + what, body);
+        return client.ask("$JS.API." + what, body);
     }
 
     private static List<String> pending(JsonNode page) {

@@ -180,7 +180,7 @@ class LeafJetStreamTest {
 
             assertThat(ExtensionClient.errorOf(local)).isEqualTo("stream not found");
             assertThat(ExtensionClient.errorOf(ofHub)).contains("none was started");
-            assertThat(client.ask("$BROKER.hub.API.LIST.SUBJECTS.DEAD", "").has("tokens"))
+            assertThat(client.ask("$JS.hub.API.STREAM.SUBJECTS.DEAD", "").has("tokens"))
                     .isTrue();
         }
     }

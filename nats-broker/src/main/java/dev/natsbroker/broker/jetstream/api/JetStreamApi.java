@@ -92,7 +92,6 @@ public final class JetStreamApi {
         subjects.forEach(subject -> account.subscribe(ApiRequest.PREFIX + subject, sink));
         if (account.account() != null) {
             account.subscribe(RedriveApi.PREFIX + "*.*", sink);
-            account.subscribe(ListingApi.PREFIX + ">", sink);
         }
         if (cluster != null && account.isSystem()) {
             account.subscribe(ApiRequest.OWN_PREFIX + "STREAM.RESCUE.*.*", sink);

@@ -5,12 +5,14 @@ import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Lists what the JetStream API only counts: a consumer's pending messages, and one level of a stream's subjects. Called on the control lane. */
+/**
+ * Lists what nats-server only counts: a consumer's pending messages, and one level of a stream's subjects. The endpoints are below {@code $JS.API}, so
+ * that existing deny lists cover them. Called on the control lane.
+ */
 final class ListingApi {
-    static final String PREFIX = ApiRequest.OWN_PREFIX + "LIST.";
 
-    private static final int STREAM = 4;
-    private static final int CONSUMER = 5;
+    private static final int STREAM = 2;
+    private static final int CONSUMER = 3;
 
     private final ApiContext context;
 
@@ -20,9 +22,9 @@ final class ListingApi {
 
     List<ApiEndpoint> endpoints() {
         return List.of(
-                ApiEndpoint.of(PREFIX + "PENDING.*.*", PendingPage.RESPONSE, this::pending)
+                ApiEndpoint.of("CONSUMER.PENDING.*.*", PendingPage.RESPONSE, this::pending)
                         .weighing(ApiEndpoint.HEAVY),
-                ApiEndpoint.of(PREFIX + "SUBJECTS.*", SubjectLevel.RESPONSE, this::subjects)
+                ApiEndpoint.of("STREAM.SUBJECTS.*", SubjectLevel.RESPONSE, this::subjects)
                         .weighing(ApiEndpoint.HEAVY));
     }
 

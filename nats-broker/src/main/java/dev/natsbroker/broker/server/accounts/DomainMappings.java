@@ -14,7 +14,6 @@ public final class DomainMappings {
     private static final List<String> OF_API =
             List.of("INFO", "STREAM.>", "CONSUMER.>", "DIRECT.>", "META.>", "SERVER.>", "ACCOUNT.>");
     private static final List<String> OF_BUCKETS = List.of("$KV.>", "$OBJ.>");
-    private static final List<String> OF_EXTENSIONS = List.of("REDRIVE.>", "LIST.>");
 
     private DomainMappings() {}
 
@@ -42,7 +41,6 @@ public final class DomainMappings {
         String prefix = "$JS." + domain + ".API.";
         OF_API.forEach(subject -> prefixedAndPlain.accept(prefix + subject, API + subject));
         OF_BUCKETS.forEach(subject -> prefixedAndPlain.accept(prefix + subject, subject));
-        OF_EXTENSIONS.forEach(
-                subject -> prefixedAndPlain.accept("$BROKER." + domain + ".API." + subject, "$BROKER.API." + subject));
+        prefixedAndPlain.accept("$BROKER." + domain + ".API.REDRIVE.>", "$BROKER.API.REDRIVE.>");
     }
 }

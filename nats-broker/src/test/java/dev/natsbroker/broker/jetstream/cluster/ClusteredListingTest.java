@@ -23,23 +23,28 @@ class ClusteredListingTest {
             cluster.await(
                     "a delivery",
                     () -> client.pull("s", "c", "1").nextMessage(Await.LIMIT).isJetStream());
-            assertThat(list(client, "PENDING.s.c").path("total").asInt()).isOne();
+            assertThat(list(client, "CONSUMER.PENDING.s.c").path("total").asInt())
+                    .isOne();
 
             client.makeLeader("s", cluster.otherThan(client.leaderOf("s")));
 
             for (String server : cluster.names()) {
                 ClusterClient other = cluster.connect(server);
-                assertThat(list(other, "PENDING.s.c").at("/messages/0/seq").asInt())
+                assertThat(list(other, "CONSUMER.PENDING.s.c")
+                                .at("/messages/0/seq")
+                                .asInt())
                         .isOne();
-                assertThat(list(other, "SUBJECTS.s").at("/tokens/0/messages").asInt())
+                assertThat(list(other, "STREAM.SUBJECTS.s")
+                                .at("/tokens/0/messages")
+                                .asInt())
                         .isEqualTo(2);
-                assertThat(ClusterClient.codeOf(list(other, "PENDING.unknown.c")))
+                assertThat(ClusterClient.codeOf(list(other, "CONSUMER.PENDING.unknown.c")))
                         .isEqualTo(10059);
             }
         }
     }
 
     private static JsonNode list(ClusterClient client, String what) {
-        return client.ask("$BROKER.API.LIST." + what, new Headers(), "");
+        return client.ask("$JS.API." + what, new Headers(), "");
     }
 }
