@@ -2,7 +2,7 @@ import type { ConsumerInfo } from '@nats-io/jetstream';
 import { useQueryClient } from '@tanstack/react-query';
 import { ChevronRight, ChevronsLeft } from 'lucide-react';
 import { requestJson, type Session, useLive } from '../nats';
-import { apiSubject, apiSubject } from '../streams/api';
+import { apiSubject } from '../streams/api';
 import { forEachLimited } from '../streams/concurrency';
 import { MessageDrawer } from '../streams/messages/MessageDrawer';
 import { SequenceLink } from '../streams/messages/MessageTable';

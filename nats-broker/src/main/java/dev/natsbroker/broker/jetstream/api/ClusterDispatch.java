@@ -36,6 +36,7 @@ final class ClusterDispatch {
             "CONSUMER.NAMES.>",
             "CONSUMER.LIST.>",
             "CONSUMER.INFO.>",
+            "CONSUMER.PENDING.>",
             "CONSUMER.DELETE.>",
             "CONSUMER.PAUSE.>",
             "CONSUMER.UNPIN.>",
