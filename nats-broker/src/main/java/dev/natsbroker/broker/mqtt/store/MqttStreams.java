@@ -27,6 +27,9 @@ public final class MqttStreams {
     private final StoreDomain domain;
     private @Nullable CompletableFuture<Void> check;
 
+    /** A cluster takes seconds to reject a placement, so the streams of one check do not each try it. */
+    private int lastReplicas;
+
     MqttStreams(MqttLoop loop, StoreClient store, StoreDomain domain) {
         this.loop = loop;
         this.store = store;
@@ -36,6 +39,7 @@ public final class MqttStreams {
     /** Completes when the streams exist. */
     public CompletableFuture<Void> ready() {
         if (check == null || check.isCompletedExceptionally()) {
+            lastReplicas = REPLICAS_MAX;
             check = Stages.forEach(configurations(), this::ensure);
         }
         return check;
@@ -89,11 +93,12 @@ public final class MqttStreams {
         }
         return create(
                 config,
-                options.hasOtherServers() ? REPLICAS_MAX : 1,
+                options.hasOtherServers() ? lastReplicas : 1,
                 Math.max(1, options.cluster().routes().size()));
     }
 
     private CompletableFuture<Void> create(ObjectNode config, int replicas, int replicasMin) {
+        lastReplicas = replicas;
         CompletableFuture<Void> created = write("CREATE", config.put("num_replicas", replicas));
         return replicas <= replicasMin
                 ? created
