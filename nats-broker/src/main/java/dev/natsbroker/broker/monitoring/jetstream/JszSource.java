@@ -17,7 +17,6 @@ import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.Page;
 import dev.natsbroker.broker.monitoring.Paging;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -114,12 +113,8 @@ public final class JszSource {
     }
 
     private static Jsz.@Nullable DiskSpace diskSpace(JetStream engine) {
-        try {
-            return new Jsz.DiskSpace(
-                    engine.setup().disk().usableBytes(engine.options().dataDirectory()));
-        } catch (IOException e) {
-            return null; // not every file system reports it
-        }
+        long free = engine.usableBytes();
+        return free == Long.MAX_VALUE ? null : new Jsz.DiskSpace(free); // not every file system reports it
     }
 
     /** {@code always} or {@code lazy}. */
