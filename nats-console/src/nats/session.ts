@@ -8,7 +8,7 @@ import {
   wsconnect,
 } from '@nats-io/nats-core';
 import { createContext, use } from 'react';
-import { requestJson, TIMEOUT_MILLIS } from './requests';
+import { requestAll, TIMEOUT_MILLIS } from './requests';
 import { permits, type SubjectRules } from './subjects';
 
 /** A signed-in user. Its credentials exist only within the connection. */
@@ -36,6 +36,11 @@ interface UserInfo {
   permissions?: { publish?: SubjectRules };
 }
 
+interface UserInfoResponse {
+  server?: { id: string };
+  data?: UserInfo;
+}
+
 export const SessionContext = createContext<Session | undefined>(undefined);
 
 export function useSession(): Session {
@@ -60,24 +65,41 @@ export async function openSession(authenticator: Authenticator | undefined, inbo
   });
   const listeners = new Set<(status: Status) => void>();
   void notify(nc, listeners);
-  // A user may be denied this request, and still use the rest.
-  const user = (await requestJson<{ data: UserInfo }>(nc, '$SYS.REQ.USER.INFO').catch(() => undefined))?.data;
-  const info: (ServerInfo & { remote_account?: string; acc_is_sys?: boolean }) | undefined = nc.info;
-  const account = user?.account ?? info?.remote_account ?? '';
-  return {
+
+  const session: Session = {
     nc,
     js: jetstream(nc),
     jsm: await jetstreamManager(nc, { checkAPI: false }),
-    user: user ? user.user_name || user.user : 'Signed in',
-    account,
-    accountName: user?.account_name || account,
-    isSystem: info?.acc_is_sys ?? false,
-    mayPublish: (subject) => permits(user?.permissions?.publish, subject),
+    user: 'Signed in',
+    account: '',
+    accountName: '',
+    isSystem: false,
+    mayPublish: () => true,
     newInbox: () => createInbox(inboxPrefix),
     onStatus(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
+  };
+  return { ...session, ...(await identityOf(session)) };
+}
+
+/** A user may be denied this request, and still use the rest. A nats-server of the cluster responds too, without knowing the user. */
+async function identityOf(session: Session): Promise<Partial<Session>> {
+  const isOwn = ({ server }: UserInfoResponse) => server?.id === session.nc.info?.server_id;
+  const responses = await requestAll<UserInfoResponse>(session, '$SYS.REQ.USER.INFO', undefined, {
+    isComplete: (all) => all.some(isOwn),
+    waitMillis: TIMEOUT_MILLIS,
+  }).catch(() => []);
+  const user = responses.find(isOwn)?.data;
+  const info: (ServerInfo & { remote_account?: string; acc_is_sys?: boolean }) | undefined = session.nc.info;
+  const account = user?.account ?? info?.remote_account ?? '';
+  return {
+    user: user ? user.user_name || user.user : session.user,
+    account,
+    accountName: user?.account_name || account,
+    isSystem: info?.acc_is_sys ?? false,
+    mayPublish: (subject) => permits(user?.permissions?.publish, subject),
   };
 }
 
