@@ -61,6 +61,12 @@ final class PortPolicies {
      * of its own, the console admits nobody anonymously.
      */
     PortPolicy ofConsole() {
+        PortPolicy policy = consoleRules();
+        // The WebSocket port may be reachable only through a proxy that authenticates such users.
+        return policy.mapsCertificates() ? policy : policy.withUsers(users.withoutPasswordlessOfOtherPorts());
+    }
+
+    private PortPolicy consoleRules() {
         TlsOptions tls = options.consoleTls();
         PortPolicy likeClients = ofClients(ConnectionType.WEBSOCKET, tls, server);
         AuthorizationOptions ofWeb = overriddenBy(options.webSocket().authorization());

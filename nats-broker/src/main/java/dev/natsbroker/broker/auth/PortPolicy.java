@@ -40,4 +40,9 @@ record PortPolicy(
                 openAccount != null || anonymous != null && !anonymous.isNkey() && anonymous.allows(type),
                 null);
     }
+
+    PortPolicy withUsers(UserTable others) {
+        return new PortPolicy(
+                type, others, hasOwnUsers, mapsCertificates, pinned, singleUser, tokenHolder, noAuthUser, openAccount);
+    }
 }

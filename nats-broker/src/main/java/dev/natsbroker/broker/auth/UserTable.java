@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Configured users by name, by NKey and by certificate. Immutable. */
@@ -30,6 +31,13 @@ final class UserTable {
                         .add(new Subject(name, user));
             }
         }
+    }
+
+    /** A table without the users that have no password and that the client port rejects. */
+    UserTable withoutPasswordlessOfOtherPorts() {
+        Stream<ConfiguredUser> named = byName.values().stream()
+                .filter(user -> !user.password().isEmpty() || user.allows(ConnectionType.STANDARD));
+        return new UserTable(Stream.concat(named, byNkey.values().stream()).toList(), mappingTypes);
     }
 
     boolean hasNames() {

@@ -165,6 +165,20 @@ class ConsolePortTest {
     }
 
     @Test
+    void shouldRejectAUserWithoutPasswordWhomOnlyTheWebSocketPortAdmits() {
+        restart(
+                "",
+                "authorization { users: [ {user: a, allowed_connection_types: [WEBSOCKET]} ] }",
+                WEBSOCKET.formatted("no_auth_user: a"));
+
+        try (WebSocketClient anonymous = connect();
+                WebSocketClient named = connect("\"user\":\"a\"")) {
+            anonymous.expect(VIOLATION);
+            named.expect(VIOLATION);
+        }
+    }
+
+    @Test
     void shouldRequireTheLoginOfTheWebSocketBlockOnAnOpenServer() {
         restart("", WEBSOCKET.formatted("authorization { user: a, password: b }"));
 
