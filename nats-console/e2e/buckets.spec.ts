@@ -1,9 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { jetstream } from '@nats-io/jetstream';
 import { Kvm } from '@nats-io/kv';
 import { Objm } from '@nats-io/obj';
 import type { Page } from '@playwright/test';
 import { expect, hostile, test, unique } from './support';
+
+const PATIENT = { timeout: 30_000 };
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 
@@ -24,7 +27,7 @@ test('creates a bucket, edits a key with a revision check, and deletes both', as
   await page.getByLabel('Value').fill('red');
   await button(page, 'Create').click();
   await button(page, 'colour').click();
-  const kv = await new Kvm(await connectAs('app')).open(name);
+  const kv = await new Kvm(jetstream(await connectAs('app'), PATIENT)).open(name);
 
   await button(page, 'Edit').click();
   await kv.put('colour', 'green');
@@ -50,7 +53,7 @@ test('creates a bucket, edits a key with a revision check, and deletes both', as
 
 test('lets a reader page, search and watch keys, but not change them', async ({ page, signIn, connectAs }) => {
   const name = unique('users');
-  const kv = await new Kvm(await connectAs('app')).create(name, { replicas: 3 });
+  const kv = await new Kvm(jetstream(await connectAs('app'), PATIENT)).create(name, { replicas: 3 });
   await Promise.all(Array.from({ length: 30 }, (_, i) => kv.put(`user.${10 + i}`, hostile)));
   await signIn('reader', `/buckets/kv/${name}?page=2`);
   await expect(page.getByRole('cell', { name: hostile })).toHaveCount(5);
@@ -69,7 +72,7 @@ test('lets a reader page, search and watch keys, but not change them', async ({ 
 
 test('uploads, replaces, downloads and deletes an object', async ({ page, signIn, connectAs }) => {
   const name = unique('files');
-  const store = await new Objm(await connectAs('app')).create(name, { replicas: 3 });
+  const store = await new Objm(jetstream(await connectAs('app'), PATIENT)).create(name, { replicas: 3 });
   await store.putBlob({ name: hostile }, randomBytes(3));
   const content = randomBytes(4_500_000);
   await signIn('app', `/buckets/objects/${name}`);
@@ -91,5 +94,23 @@ test('uploads, replaces, downloads and deletes an object', async ({ page, signIn
   await button(page, `Delete ${hostile}`).click();
   await confirm(page, hostile, 'Delete');
   await expect(page.getByRole('table')).toContainText('deleted');
+  await store.destroy();
+});
+
+test('deletes no other objects for a forged description', async ({ page, signIn, connectAs }) => {
+  const name = unique('forged');
+  const js = jetstream(await connectAs('app'), PATIENT);
+  const store = await new Objm(js).create(name);
+  await store.putBlob({ name: 'kept' }, randomBytes(3));
+  await js.publish(
+    `$O.${name}.M.${btoa('bad')}`,
+    JSON.stringify({ name: 'bad', nuid: '>', options: { link: { bucket: '\ud800' } } }),
+  );
+  await signIn('app', `/buckets/objects/${name}`);
+  await button(page, 'Delete bad').click();
+  await confirm(page, 'bad', 'Delete');
+
+  await expect(page.getByRole('alert')).toContainText('refers to other objects');
+  expect(await store.getBlob('kept')).toHaveLength(3);
   await store.destroy();
 });

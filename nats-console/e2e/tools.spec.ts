@@ -70,7 +70,7 @@ test('traces a message to a stream and to a client of another server, without de
     servers: near.info?.connect_urls?.find((url) => !url.endsWith(`:${near.info?.port}`)),
   });
   const subscription = far.subscribe(name);
-  const { streams } = await jetstreamManager(far);
+  const { streams } = await jetstreamManager(far, { timeout: 30_000 });
   await streams.add({ name });
   await signIn('app', `/trace?subject=${name}`);
   await page.getByRole('button', { name: 'Trace' }).click();

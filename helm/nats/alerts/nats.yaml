@@ -85,7 +85,7 @@ groups:
         expr: >-
           nats_broker_jetstream_consumer_pending{job="nats"} + nats_broker_jetstream_consumer_ack_pending{job="nats"} > 0
           and changes(nats_broker_jetstream_consumer_ack_floor{job="nats"}[5m]) == 0
-          and nats_broker_jetstream_consumer_paused{job="nats"} == 0
+          and nats_broker_jetstream_consumer_paused{job="nats", stream!="$MQTT_msgs"} == 0
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -97,7 +97,7 @@ groups:
         expr: >-
           nats_broker_jetstream_consumer_pending{job="nats"} > 1000
           and deriv(nats_broker_jetstream_consumer_pending{job="nats"}[10m]) > 0
-          and nats_broker_jetstream_consumer_paused{job="nats"} == 0
+          and nats_broker_jetstream_consumer_paused{job="nats", stream!="$MQTT_msgs"} == 0
         for: 15m
         labels: {severity: warning}
         annotations:

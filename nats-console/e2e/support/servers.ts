@@ -12,7 +12,8 @@ const command = process.env.NATS_SERVER_COMMAND ?? `"${join(repository, 'nats-se
 const startup = { timeout: 180_000, intervals: [100] };
 
 /** The accounts and users of the sample, as configuration text. */
-export const accounts = readFileSync(join(repository, 'samples/console/src/main/resources/accounts.conf'), 'utf8');
+export const accounts = `${readFileSync(join(repository, 'samples/console/src/main/resources/accounts.conf'), 'utf8')}
+authorization { timeout: 60 }`;
 
 export interface Server {
   consoleUrl: string;

@@ -29,7 +29,7 @@ import {
 } from '../ui';
 import { BucketPage } from './BucketPage';
 import { useLastMessages, useSubjects } from './bucket';
-import { nameOf, objectOf, readObject, type StoredObject } from './objects';
+import { checkRemovable, nameOf, objectOf, readObject, type StoredObject } from './objects';
 
 export function ObjectsPage() {
   const { bucket = '' } = useParams();
@@ -142,7 +142,9 @@ function Objects({ bucket, info }: { bucket: string; info: StreamInfo }) {
           confirmName={deleting}
           onClose={() => setDeleting(undefined)}
           action={async ({ js }) => {
-            await (await new Objm(js).open(bucket)).delete(deleting);
+            const store = await new Objm(js).open(bucket);
+            await checkRemovable(store, deleting);
+            await store.delete(deleting);
             return `Deleted ${deleting}.`;
           }}
         >
@@ -159,8 +161,7 @@ function UploadDialog({ bucket, onClose }: { bucket: string; onClose: () => void
   async function upload({ js }: Session, form: FormData) {
     const file = form.get('file') as File;
     const store = await new Objm(js).open(bucket);
-    const existing = await store.info(file.name);
-    if (existing && !existing.deleted && replaced !== file.name) {
+    if ((await checkRemovable(store, file.name)) && replaced !== file.name) {
       setReplaced(file.name);
       throw new Error(`${file.name} exists already. Type its name to replace it.`);
     }

@@ -1,4 +1,5 @@
 import type { StoredMsg } from '@nats-io/jetstream';
+import type { ObjectStore } from '@nats-io/obj';
 import type { Session } from '../nats';
 import { messagesAfter, streamOf } from './bucket';
 
@@ -46,6 +47,15 @@ export function objectOf(message: StoredMsg): StoredObject[] {
   } catch {
     return [];
   }
+}
+
+/** Whether the object exists. Throws if removing it would remove others: the client purges the subject that its description names. */
+export async function checkRemovable(store: ObjectStore, name: string): Promise<boolean> {
+  const info = await store.info(name);
+  if (info && (info.name !== name || !/^[\w-]*$/.test(info.nuid ?? ''))) {
+    throw new Error(`The description of ${name} refers to other objects. Delete that message in the bucket’s stream.`);
+  }
+  return info !== null && !info.deleted;
 }
 
 export async function readObject(session: Session, bucket: string, object: StoredObject): Promise<Blob> {

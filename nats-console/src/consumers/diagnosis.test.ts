@@ -23,6 +23,12 @@ const info = (fields: object) =>
 test.each([
   ['paused', 'Paused', { ...silent, paused: true }],
   ['idle', 'nothing', { ...silent, num_pending: 0 }],
+  ['idle', 'MQTT client', { ...silent, stream_name: '$MQTT_msgs', config: { deliver_subject: '$MQTT.sub.a' } }],
+  [
+    'behind',
+    'none was acknowledged',
+    { ack_floor: old, num_ack_pending: 1, num_redelivered: 1, config: { max_deliver: 100 } },
+  ],
   ['stuck', 'No client asks', silent],
   ['stuck', 'subscribes to out', { ...silent, config: { deliver_subject: 'out' } }],
   ['stuck', 'max_ack_pending', { ...silent, num_ack_pending: 10 }],

@@ -24,11 +24,13 @@ export function diagnose(info: ConsumerInfo, earlier?: ConsumerInfo): Diagnosis 
     paused(info) ??
     holdsDeadLetters(info) ??
     caughtUp(info) ??
+    absentDevice(info) ??
     blockedByKey(info) ??
     atAckLimit(info) ??
     withoutClient(info) ??
     failing(info) ??
-    fallingBehind(info, earlier) ?? { state: 'ok', sentence: `Working on ${messages(backlog(info))}.`, advice: '' }
+    fallingBehind(info, earlier) ??
+    withoutAcks(info) ?? { state: 'ok', sentence: `Working on ${messages(backlog(info))}.`, advice: '' }
   );
 }
 
@@ -55,6 +57,17 @@ function caughtUp(info: ConsumerInfo): Diagnosis | undefined {
   return isSilent(info, 'delivered')
     ? { state: 'idle', sentence: 'There is nothing to deliver.', advice: '' }
     : { state: 'ok', sentence: 'Up to date.', advice: '' };
+}
+
+/** Collecting messages for a device that is offline is what an MQTT session is for. */
+function absentDevice(info: ConsumerInfo): Diagnosis | undefined {
+  if (info.stream_name !== '$MQTT_msgs' || !info.config.deliver_subject?.startsWith('$MQTT.') || info.push_bound)
+    return undefined;
+  return {
+    state: 'idle',
+    sentence: `Keeps ${messages(backlog(info))} for an MQTT client that is not connected.`,
+    advice: '',
+  };
 }
 
 function blockedByKey(info: ExtendedInfo): Diagnosis | undefined {
@@ -110,6 +123,17 @@ function fallingBehind(info: ConsumerInfo, earlier?: ConsumerInfo): Diagnosis | 
     advice: reachesLimit(info, info.num_ack_pending)
       ? 'Raise max_ack_pending, which limits it now, or make the clients faster.'
       : 'Add clients, or make them faster.',
+  };
+}
+
+/** With max_deliver, where `failing` cannot be sure. */
+function withoutAcks(info: ConsumerInfo): Diagnosis | undefined {
+  if (info.num_ack_pending === 0 || info.num_redelivered < info.num_ack_pending || !isSilent(info, 'ack_floor'))
+    return undefined;
+  return {
+    state: 'behind',
+    sentence: 'Messages were redelivered, and none was acknowledged lately.',
+    advice: 'Look at the redelivered messages before they reach max_deliver.',
   };
 }
 

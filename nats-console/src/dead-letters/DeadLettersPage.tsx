@@ -56,7 +56,7 @@ export function DeadLettersPage({ stream }: { stream: string }) {
   };
   const actions = info && (
     <>
-      <PurgeButton info={info} filter={subject} />
+      {selected.length === 0 && <PurgeButton info={info} filter={subject} />}
       <ActionButton
         title={`Redrive ${stream}`}
         verb="Redrive all"

@@ -62,7 +62,7 @@ export function PurgeButton({ info: { config, state }, filter }: { info: StreamI
       confirmName={config.name}
       action={purge}
     >
-      <p>This removes its {plural(state.messages, 'message')} for good, or only those that you select here.</p>
+      <p>This removes all of its {plural(state.messages, 'message')} for good, unless the fields below narrow it.</p>
       <Field label="Only this subject">
         <input name="filter" className="mono" defaultValue={filter} placeholder="All" autoCapitalize="none" />
       </Field>

@@ -71,7 +71,7 @@ export const STREAM_SETTINGS: Sections = {
 };
 
 const LIMITS = ['max_age', 'max_bytes', 'max_msgs', 'max_msgs_per_subject', 'num_replicas'];
-const PERMANENT = ['retention', 'sealed', 'deny_delete', 'deny_purge'];
+const PERMANENT = ['retention', 'sealed', 'deny_delete', 'deny_purge', 'allow_msg_ttl', 'allow_msg_schedules'];
 
 /** The fields whose update may remove messages or replicas, or cannot be undone. */
 export function destructiveChanges(before: JsonObject, after: JsonObject): string[] {
@@ -80,6 +80,8 @@ export function destructiveChanges(before: JsonObject, after: JsonObject): strin
     return key === 'num_replicas' ? 1 : Infinity;
   };
   return changedFields(before, after).filter((key) =>
-    LIMITS.includes(key) ? limit(after, key) < limit(before, key) : PERMANENT.includes(key) && after[key],
+    LIMITS.includes(key)
+      ? limit(after, key) < limit(before, key)
+      : key === 'mirror' || (PERMANENT.includes(key) && after[key]),
   );
 }

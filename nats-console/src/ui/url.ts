@@ -2,7 +2,7 @@ import { useSearchParams } from 'react-router';
 
 /** A path whose values are encoded: path`/streams/${name}`. */
 export function path(parts: TemplateStringsArray, ...values: (string | number)[]): string {
-  return String.raw(parts, ...values.map(encodeURIComponent));
+  return String.raw(parts, ...values.map((value) => encodeURIComponent(String(value).toWellFormed())));
 }
 
 /** State in the URL's query. A value that equals its default is left out. */

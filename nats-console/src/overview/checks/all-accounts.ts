@@ -101,6 +101,15 @@ function* gaps({ server, data }: Answer<Jsz>): Generator<Finding> {
 }
 
 function limits(account: AccountDetail): Finding[] {
+  if (!account.reserved_storage && !account.reserved_memory && account.storage + account.memory > 0) {
+    return [
+      unchecked(
+        'limits',
+        `the limits of account ${account.name}`,
+        'They are set by tier. Sign in to that account to check them.',
+      ),
+    ];
+  }
   const common = {
     owner: `Account ${account.name}`,
     advice: 'Raise its limit, or ask its users to remove data.',

@@ -36,6 +36,16 @@ async function check(session: Session, servers: ServerId[]): Promise<Finding[]> 
       results.flatMap(({ silent }) => silent),
     ),
   ];
+  if (leaves.rows.length >= ROWS && leaves.rows.every(isRecent)) {
+    findings.push(
+      unchecked(
+        'connections',
+        'all leaf nodes that have disconnected',
+        'There were too many disconnects. Look at the list.',
+        '/connections?state=closed&search=leafnode',
+      ),
+    );
+  }
   if (slow.withoutSearch.length > 0) {
     findings.push(
       unchecked(

@@ -95,6 +95,17 @@ function* limits({ name, varz }: Server): Generator<Finding> {
 }
 
 function* certificates({ name, varz, time }: Server): Generator<Finding> {
+  if (
+    [varz, varz.cluster, varz.gateway, varz.leaf].some(
+      (port) => port?.tls_required && !(Date.parse(port.tls_cert_not_after ?? '') > 0),
+    )
+  ) {
+    yield unchecked(
+      'certificates',
+      `a certificate of ${name}`,
+      'The server reports the expiry only of a cert_file. Check it where it is issued.',
+    );
+  }
   for (const { port, expires } of certificatesOf(varz)) {
     const days = (Date.parse(expires) - time) / DAY_MILLIS;
     if (days < 30) {

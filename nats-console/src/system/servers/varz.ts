@@ -2,6 +2,7 @@ import type { PeerInfo } from '@nats-io/jetstream';
 import type { Traffic } from '../traffic';
 
 interface Port {
+  tls_required?: boolean;
   tls_cert_not_after?: string;
 }
 
