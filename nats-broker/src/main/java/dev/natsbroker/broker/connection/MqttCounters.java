@@ -16,7 +16,7 @@ public final class MqttCounters {
         RECEIVED_QOS2,
         /** A message was sent with the DUP flag. */
         RESENT,
-        /** A message was not sent, because it had expired or exceeded the client's maximum packet size. */
+        /** A message was not sent, because it had expired, exceeded the client's maximum packet size, or was denied to a whole group. */
         DROPPED,
         /** A will was published. */
         WILL,

@@ -137,7 +137,7 @@ final class ConnectRequest {
         return new SessionRequest(
                 clientId,
                 header.isCleanSession(),
-                grantedExpiry(requestedExpiry(), options),
+                SessionRequest.grantedExpiry(requestedExpiry(), options),
                 header.isWillFlag() ? will(guard) : null,
                 (int) window,
                 !isV5);
@@ -148,12 +148,6 @@ final class ConnectRequest {
                 header.properties(),
                 MqttProperties.SESSION_EXPIRY_INTERVAL,
                 isV5 || header.isCleanSession() ? 0 : SessionRequest.NEVER_EXPIRES);
-    }
-
-    static long grantedExpiry(long requestedSeconds, MqttOptions options) {
-        return options.maxSessionExpiry().isZero()
-                ? requestedSeconds
-                : Math.min(requestedSeconds, options.maxSessionExpiry().toSeconds());
     }
 
     /** Version 3.1.1 cannot be told that its will is denied, and connects without it, as at nats-server. */
@@ -194,7 +188,7 @@ final class ConnectRequest {
         if (keepAliveSeconds() != header.keepAliveTimeSeconds()) {
             properties.add(new IntegerProperty(MqttProperties.SERVER_KEEP_ALIVE, keepAliveSeconds()));
         }
-        long expiry = grantedExpiry(requestedExpiry(), options);
+        long expiry = SessionRequest.grantedExpiry(requestedExpiry(), options);
         if (expiry != requestedExpiry()) {
             properties.add(new IntegerProperty(MqttProperties.SESSION_EXPIRY_INTERVAL, (int) expiry));
         }

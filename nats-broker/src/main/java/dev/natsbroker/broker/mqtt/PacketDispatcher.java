@@ -7,6 +7,7 @@ import dev.natsbroker.broker.mqtt.packet.PropertyValues;
 import dev.natsbroker.broker.mqtt.packet.PublishFlags;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.session.MqttSession;
+import dev.natsbroker.broker.mqtt.session.SessionRequest;
 import dev.natsbroker.broker.mqtt.session.Will;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -107,7 +108,7 @@ final class PacketDispatcher {
                     ReasonCode.PROTOCOL_ERROR,
                     "DISCONNECT must not set a session expiry if CONNECT had none");
             if (expiry >= 0) {
-                session.expireAfter(ConnectRequest.grantedExpiry(
+                session.expireAfter(SessionRequest.grantedExpiry(
                         expiry, device.loop().options().mqtt()));
             }
             isNormal = header.reasonCode() == 0;

@@ -39,6 +39,9 @@ public final class MqttHeaders {
     private static final byte[] LEAF_SENDER_END = ("\"Leafnode\"}" + LINE_END + LINE_END).getBytes(UTF_8);
     private static final byte[] PLAIN = block(line(QOS, 0));
 
+    /** Marks the copy in the stream, so that it does not pass as stored when a NATS client forwards it. */
+    public static final String COPY_IN_STREAM = line(STORED, "-");
+
     private MqttHeaders() {}
 
     /** One header. */

@@ -21,6 +21,7 @@ public final class Topics {
     public static final int LENGTH_MAX = 0xffff;
 
     private static final byte[] INTERNAL = "$MQTT.".getBytes(UTF_8);
+    private static final byte[] JETSTREAM = "$JS.".getBytes(UTF_8);
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private Topics() {}
@@ -126,9 +127,15 @@ public final class Topics {
                 : -1;
     }
 
-    /** Whether the subject carries the state of sessions, which no device may read or write. */
+    /** Whether the subject carries the state of sessions or names its streams, which no device may read or write. */
     public static boolean isInternal(byte[] subject, int offset, int length) {
-        return length >= INTERNAL.length && Subjects.equal(INTERNAL, 0, subject, offset, INTERNAL.length);
+        return startsWith(INTERNAL, subject, offset, length)
+                || (startsWith(JETSTREAM, subject, offset, length)
+                        && new String(subject, offset, length, UTF_8).contains(".$MQTT_"));
+    }
+
+    private static boolean startsWith(byte[] prefix, byte[] subject, int offset, int length) {
+        return length >= prefix.length && Subjects.equal(prefix, 0, subject, offset, prefix.length);
     }
 
     private static boolean isForbidden(byte b) {

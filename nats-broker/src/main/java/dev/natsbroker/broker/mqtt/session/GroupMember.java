@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.message.TopicFilter;
@@ -23,6 +24,11 @@ final class GroupMember implements OutboxEntry.EntrySource {
 
     /** A message that no member may receive would otherwise occupy the group's window for ever. */
     private static final int DENIED_DELIVERIES_MAX = 100;
+
+    /** After so many, the members that may receive it are probably offline. */
+    private static final int IMMEDIATE_DELIVERIES_MAX = 40;
+
+    private static final String NAK_FOR_ABSENT = "-NAK 1m";
 
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
 
@@ -77,7 +83,7 @@ final class GroupMember implements OutboxEntry.EntrySource {
         if (!filter.matches(message.subject())) {
             stores.client.publish(ack, "");
         } else if (!client.mayReceive(message.subject(), filter.group())) {
-            stores.client.publish(ack, consumed.deliveries() < DENIED_DELIVERIES_MAX ? NAK : "");
+            decline(consumed);
         } else if (isStopped || outbox.isFull()) {
             stores.client.publish(ack, isStopped ? NAK : NAK_WITH_DELAY);
         } else {
@@ -94,6 +100,16 @@ final class GroupMember implements OutboxEntry.EntrySource {
                             retain,
                             consumed.deliveries() > 1,
                             granted.ids())));
+        }
+    }
+
+    private void decline(ConsumedMessage denied) {
+        if (denied.deliveries() < DENIED_DELIVERIES_MAX) {
+            stores.client.publish(
+                    denied.ackSubject(), denied.deliveries() < IMMEDIATE_DELIVERIES_MAX ? NAK : NAK_FOR_ABSENT);
+        } else {
+            stores.client.publish(denied.ackSubject(), "");
+            stores.loop.count(MqttCounters.Event.DROPPED);
         }
     }
 

@@ -53,7 +53,7 @@ final class SessionLease {
                     found.id.equals(state.id),
                     ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
                     "another client id has the same hash; choose a different one");
-            state = found;
+            state = found.limitedBy(stores.loop.options().mqtt());
             revision = stored.revision();
             hasRecord = !stored.json().isEmpty();
             writing = Stages.done();
@@ -107,7 +107,7 @@ final class SessionLease {
         if (!needsRecord && !hasRecord) {
             return Stages.done();
         }
-        String json = needsRecord ? state.toJson() : "";
+        String json = needsRecord ? state.toJson(stores.records.bytesMax()) : "";
         return (hasRecord ? stores.records.write(key, revision, json) : stores.records.create(key, revision, json))
                 .thenAccept(written -> {
                     revision = written;

@@ -8,8 +8,10 @@ import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreException;
 import dev.natsbroker.broker.subject.Subjects;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /** The transitions of a session's record: a client connects, or it is absent and its will or its expiry may be due. */
 final class SessionLifecycle {
@@ -98,18 +100,30 @@ final class SessionLifecycle {
         if (!ends) {
             return isWillDue ? lease.save().thenCompose(saved -> publishWill()) : Stages.done();
         }
-        if (state.outlivesConnection() && hasExpired()) {
+        boolean isExpired = hasExpired();
+        if (state.outlivesConnection() && isExpired) {
             loop.count(MqttCounters.Event.SESSION_EXPIRED);
         }
         state.expirySeconds = 0;
         SessionState.ConsumerName consumer = state.consumer;
         return (state.needsCleanup() ? lease.save() : Stages.done())
+                .exceptionallyCompose(failure -> freeSpace(isExpired ? consumer : null, failure))
                 .thenCompose(saved -> publishWill())
                 .thenCompose(
                         published -> consumer == null ? Stages.done() : stores.messages.deleteConsumer(consumer.name()))
                 .thenCompose(deleted ->
                         Stages.forEach(state.groups, filter -> SharedGroups.leave(stores, filter, lease.key)))
                 .thenRun(() -> lease.state = SessionState.of(state.id));
+    }
+
+    /** The messages of an expired session may be what leaves no space for its record. The next sweep does the rest. */
+    private CompletableFuture<Void> freeSpace(SessionState.@Nullable ConsumerName expired, Throwable failure) {
+        boolean helps = expired != null && StoreException.is(failure, StoreException.Kind.QUOTA);
+        return (helps
+                        ? stores.messages.deleteConsumer(
+                                Objects.requireNonNull(expired).name())
+                        : Stages.done())
+                .thenCompose(deleted -> CompletableFuture.failedFuture(failure));
     }
 
     private CompletableFuture<Void> publishWill() {

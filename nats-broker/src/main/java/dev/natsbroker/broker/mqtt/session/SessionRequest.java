@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import dev.natsbroker.broker.config.MqttOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,4 +19,11 @@ public record SessionRequest(
 
     /** The expiry of a session that is kept for ever. */
     public static final long NEVER_EXPIRES = 0xffff_ffffL;
+
+    /** The expiry within {@code max_session_expiry}. */
+    public static long grantedExpiry(long requestedSeconds, MqttOptions options) {
+        return options.maxSessionExpiry().isZero()
+                ? requestedSeconds
+                : Math.min(requestedSeconds, options.maxSessionExpiry().toSeconds());
+    }
 }

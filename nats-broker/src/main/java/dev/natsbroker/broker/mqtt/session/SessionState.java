@@ -2,6 +2,8 @@ package dev.natsbroker.broker.mqtt.session;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.natsbroker.broker.config.MqttOptions;
+import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -13,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What is stored of a session: its fields are the JSON of its record. Owned by the event loop that holds its {@link SessionLease}. */
 @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
@@ -93,7 +96,7 @@ final class SessionState {
     }
 
     /** Of a session that ends with its connection, only what another server would have to clean up. */
-    String toJson() {
+    String toJson(int bytesMax) {
         SessionState stored = this;
         if (!outlivesConnection()) {
             stored = of(id);
@@ -103,7 +106,17 @@ final class SessionState {
             stored.groups = groups;
             stored.consumer = consumer;
         }
-        return JSON.writeValueAsString(stored);
+        String json = JSON.writeValueAsString(stored);
+        // The retained messages of thousands of new filters are then not resumed; a SUBSCRIBE sends them again.
+        return replays.isEmpty() || ByteBufUtil.utf8Bytes(json) <= bytesMax
+                ? json
+                : JSON.<ObjectNode>valueToTree(stored).without("replays").toString();
+    }
+
+    /** Applies {@code max_session_expiry}, which may be newer than the record. */
+    SessionState limitedBy(MqttOptions options) { // nats-server does not record when a client has left.
+        expirySeconds = legacy != null ? expirySeconds : SessionRequest.grantedExpiry(expirySeconds, options);
+        return this;
     }
 
     boolean outlivesConnection() {

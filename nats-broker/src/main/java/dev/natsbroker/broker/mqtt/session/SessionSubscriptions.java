@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import dev.natsbroker.broker.mqtt.packet.PacketException;
+import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes the subscriptions of a session: first its record, then the consumers, which a reconnect can derive from it. One change at a time. */
 final class SessionSubscriptions {
+
+    private static final int ENDED_MAX = 4096;
 
     private final SessionLease lease;
     private final SessionState state;
@@ -43,6 +47,10 @@ final class SessionSubscriptions {
         if (changed.isEmpty()) {
             return Stages.done();
         }
+        PacketException.require(
+                state.ended.size() < ENDED_MAX,
+                ReasonCode.QUOTA_EXCEEDED,
+                "too many replaced subscriptions await their messages; reconnect");
         if (state.consumer == null && changed.stream().allMatch(each -> each.qos() == 0)) {
             return change(() -> changed.forEach(each -> put(each, 0)));
         }

@@ -38,6 +38,7 @@ final class SessionSweeper {
     private final Map<SessionOwner, Integer> missedPings = new HashMap<>();
     private Timers.@Nullable Timer timer;
     private long timerMillis = Long.MAX_VALUE;
+    private Duration expiryMax = Duration.ZERO;
     private long revision;
     private boolean isSweeping;
     private boolean isRequested;
@@ -50,6 +51,10 @@ final class SessionSweeper {
 
     /** Called every {@link AccountSessions#SWEEP_INTERVAL}. */
     void tick() {
+        if (!expiryMax.equals(loop.options().mqtt().maxSessionExpiry()) && !isSweeping) {
+            expiryMax = loop.options().mqtt().maxSessionExpiry();
+            forget();
+        }
         SessionPeers peers = sessions.peers();
         Set<SessionOwner> owners = watched.values().stream()
                 .map(Watched::owner)
@@ -109,7 +114,9 @@ final class SessionSweeper {
         watched.remove(stored.key());
         SessionState state;
         try {
-            state = stored.json().isEmpty() ? null : SessionState.parse(stored.json());
+            state = stored.json().isEmpty()
+                    ? null
+                    : SessionState.parse(stored.json()).limitedBy(loop.options().mqtt());
         } catch (JacksonException | IllegalStateException unreadable) {
             sessions.report(loop, "read the session " + stored.key(), unreadable);
             return;

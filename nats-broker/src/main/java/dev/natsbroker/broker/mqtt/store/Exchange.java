@@ -20,6 +20,10 @@ abstract class Exchange<T> {
     int ticksLeft;
     int ticksToResend;
 
+    /** An error that counts unless a result follows before the timeout. */
+    @Nullable
+    RuntimeException rejection;
+
     Exchange(String subject, String headers, byte[] payload, boolean isIdempotent) {
         this.subject = subject;
         this.headers = headers;

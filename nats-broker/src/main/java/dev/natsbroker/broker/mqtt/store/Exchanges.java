@@ -2,11 +2,13 @@ package dev.natsbroker.broker.mqtt.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.natsbroker.broker.config.LeafNodeOptions;
 import dev.natsbroker.broker.message.Digits;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -19,6 +21,8 @@ final class Exchanges {
 
     /** A request to a leader that has failed gets no response. */
     private static final int RESEND_TICKS = 6;
+
+    private static final int OWN_ACK_TICKS = 5;
 
     private final MqttLoop loop;
     private final InternalClient client;
@@ -83,10 +87,21 @@ final class Exchanges {
                 && exchange.ticksLeft > 1
                 && StoreException.is(failure, StoreException.Kind.UNAVAILABLE)) {
             exchange.ticksToResend = 1;
+        } else if (exchange.ticksLeft > 0 && mayBeOfAnotherDomain(exchange, failure)) {
+            exchange.rejection = failure;
+            exchange.ticksLeft = Math.min(exchange.ticksLeft, OWN_ACK_TICKS);
         } else {
             open.remove(exchange.token);
-            exchange.result.completeExceptionally(failure);
+            exchange.result.completeExceptionally(Objects.requireNonNullElse(exchange.rejection, failure));
         }
+    }
+
+    /** A published message also reaches the streams behind leaf node connections, and an error does not name its domain. */
+    private boolean mayBeOfAnotherDomain(Exchange<?> exchange, RuntimeException failure) {
+        LeafNodeOptions leafNodes = loop.options().leafNodes();
+        return StoreException.is(failure, StoreException.Kind.QUOTA)
+                && exchange.subject.startsWith("$MQTT.")
+                && (leafNodes.port() != 0 || !leafNodes.remotes().isEmpty());
     }
 
     private void tick() {

@@ -24,8 +24,15 @@ public record MessageSnapshot(String subject, String reply, int status, String h
 
     /** Copies a message. */
     public static MessageSnapshot of(Message message) {
+        return of(message, InternalClient.EMPTY);
+    }
+
+    /** Copies a message, but shares the {@code earlier} payload if that is equal. */
+    static MessageSnapshot of(Message message, byte[] earlier) {
         byte[] bytes = message.buffer();
         int body = message.bodyOffset();
+        int from = body + message.headersLength();
+        int to = body + message.bodyLength();
         long status = message.headersLength() > STATUS_OFFSET + STATUS_LENGTH
                 ? Digits.parse(bytes, body + STATUS_OFFSET, STATUS_LENGTH)
                 : 0;
@@ -34,7 +41,9 @@ public record MessageSnapshot(String subject, String reply, int status, String h
                 message.hasReply() ? new String(bytes, message.replyOffset(), message.replyLength(), UTF_8) : "",
                 (int) Math.max(0, status),
                 MqttHeaders.linesOf(message),
-                Arrays.copyOfRange(bytes, body + message.headersLength(), body + message.bodyLength()));
+                Arrays.equals(bytes, from, to, earlier, 0, earlier.length)
+                        ? earlier
+                        : Arrays.copyOfRange(bytes, from, to));
     }
 
     /** The payload as text. */

@@ -60,6 +60,7 @@ public final class MessageStore {
         }
         // A QoS 2 message that a client has received must stay until its exchange is complete.
         String headers = message.headers()
+                + MqttHeaders.COPY_IN_STREAM
                 + (message.qos() == 1 && message.expires() ? ttl(message.secondsLeft(loop.nowMillis())) : "")
                 + (id.isEmpty() ? "" : MqttHeaders.line("Nats-Msg-Id", id));
         CompletableFuture<StoreClient.Stored> stored =

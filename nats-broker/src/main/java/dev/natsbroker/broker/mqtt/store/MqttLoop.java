@@ -77,12 +77,14 @@ public final class MqttLoop {
         if (queued > bytesMax) {
             return false;
         }
-        MessageSnapshot copy = MessageSnapshot.of(message);
+        MessageSnapshot copy = MessageSnapshot.of(message, transfer.lastPayload);
         if (transfer.deliveries.isEmpty()) {
             batch.touch(transfer);
         }
         transfer.deliveries.add(() -> receiver.accept(copy));
-        transfer.bytes += TASK_BYTES + message.bodyLength();
+        transfer.bytes +=
+                TASK_BYTES + (copy.payload() == transfer.lastPayload ? message.headersLength() : message.bodyLength());
+        transfer.lastPayload = copy.payload();
         return true;
     }
 
@@ -191,12 +193,16 @@ public final class MqttLoop {
         private List<Runnable> deliveries = new ArrayList<>();
         private long bytes;
 
+        /** The receivers of one message share it. */
+        private byte[] lastPayload = InternalClient.EMPTY;
+
         @Override
         public void flush(DeliveryBatch batch) {
             List<Runnable> flushed = deliveries;
             long size = bytes;
             deliveries = new ArrayList<>();
             bytes = 0;
+            lastPayload = InternalClient.EMPTY;
             queuedBytes.addAndGet(size);
             execute(() -> {
                 queuedBytes.addAndGet(-size);

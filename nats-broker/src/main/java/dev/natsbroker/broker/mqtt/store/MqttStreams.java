@@ -108,12 +108,15 @@ public final class MqttStreams {
 
     private CompletableFuture<Void> ensure(ObjectNode wanted) {
         return store.call("STREAM.INFO." + wanted.path("name").asString(), null)
-                .thenCompose(info -> upgrade((ObjectNode) info.path("config"), wanted))
+                .thenCompose(info -> upgrade(
+                        (ObjectNode) info.path("config"),
+                        info.at("/state/messages").asLong(),
+                        wanted))
                 .exceptionallyCompose(StoreException.on(StoreException.Kind.NOT_FOUND, () -> create(wanted)))
                 .exceptionallyCompose(StoreException.on(StoreException.Kind.CONFLICT, Stages::done));
     }
 
-    private CompletableFuture<Void> upgrade(ObjectNode existing, ObjectNode wanted) {
+    private CompletableFuture<Void> upgrade(ObjectNode existing, long messages, ObjectNode wanted) {
         ObjectNode upgraded = withFeatures(existing.deepCopy());
         if (existing.path("name").asString().equals(RETAINED)
                 && existing.path("max_msgs_per_subject").asLong() <= 0) {
@@ -121,15 +124,30 @@ public final class MqttStreams {
             // complete.
             return write("UPDATE", upgraded.set("subjects", wanted.path("subjects")))
                     .thenCompose(updated -> new LegacyRetained(store).move())
-                    .thenCompose(moved -> write("UPDATE", upgraded.put("max_msgs_per_subject", 1)));
+                    .thenCompose(moved ->
+                            write("UPDATE", limit(upgraded, messages, wanted).put("max_msgs_per_subject", 1)));
         }
         if (upgraded.equals(existing)) {
             return Stages.done();
         }
+        limit(upgraded, messages, wanted);
         if (wanted.has("duplicate_window")) {
             upgraded.set("duplicate_window", wanted.path("duplicate_window"));
         }
         return write("UPDATE", upgraded);
+    }
+
+    /** Gives a stream without limits those of a new one, unless that would remove messages. */
+    private static ObjectNode limit(ObjectNode config, long messages, ObjectNode wanted) {
+        if (wanted.has("discard")
+                && config.path("max_msgs").asLong() <= 0
+                && config.path("max_bytes").asLong() <= 0) {
+            config.set("discard", wanted.path("discard"));
+            if (messages < wanted.path("max_msgs").asLong(0)) {
+                config.set("max_msgs", wanted.path("max_msgs"));
+            }
+        }
+        return config;
     }
 
     /** The server's limits or the stream's maximum age may not allow our duplicate window. */

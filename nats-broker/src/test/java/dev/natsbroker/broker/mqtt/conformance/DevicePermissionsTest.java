@@ -112,6 +112,14 @@ class DevicePermissionsTest extends MqttWire {
     }
 
     @Test
+    void shouldDenyDevicesTheApiOfTheirOwnStreams() {
+        MqttTestClient device = connect(V5);
+
+        assertThat(device.publish("$JS/API/STREAM/PURGE/$MQTT_msgs", "", 1)).isEqualTo(0x87);
+        assertThat(device.publish("$JS/API/STREAM/INFO/ORDERS", "", 1)).isZero();
+    }
+
+    @Test
     void shouldApplyThePermissionsOfTheUserWhoResumesASession() {
         start("", users("subscribe: [ok, \"$marker.*\"]"));
         subscribed(login(V5, "admin"), "secret", 1).disconnect();

@@ -45,6 +45,19 @@ class DeviceScaleTest extends MqttWire {
     }
 
     @Test
+    void shouldSendRetainedMessagesForMoreNewFiltersThanARecordHolds() {
+        publish(V3, message("home/floor/room/device/0", "x").qos(1).retain());
+        MqttTestClient client = connect(V5, kept("id"));
+        List<String> filters = IntStream.range(0, 3500)
+                .mapToObj(i -> "home/floor/room/device/" + i + "/#")
+                .toList();
+
+        assertThat(client.subscribe(filters, 1, new TestBytes()).codes()).containsOnly(1);
+
+        assertThat(drainTexts(client)).containsExactly("x");
+    }
+
+    @Test
     void shouldKeepMoreThan1000SessionsWithQos1() {
         IntStream.range(0, 1100)
                 .forEach(i -> subscribed(connect(V3, kept("id" + i)), "all", 1).disconnect());

@@ -160,6 +160,22 @@ class MqttLeafNodeTest {
         assertThat(take(device, 1)).containsExactly("1");
     }
 
+    @Test
+    void shouldNotTakeTheRejectionOfAnotherDomainAsItsOwn() {
+        RestartableServer hub = hub();
+        RestartableServer leaf =
+                leaf("leaf", hub.broker().leafNodeUri().getPort(), "domain: edge", "max_retained_messages: 1");
+        leaf.publish(message("first", "fills the leaf node").qos(1).retain());
+        awaitRoundTrip(leaf);
+
+        for (int i = 0; i < 10; i++) {
+            hub.publish(message("a/" + i, "kept").qos(1).retain());
+        }
+
+        assertThat(hub.messages("$MQTT_rmsgs")).isEqualTo(10);
+        assertThat(leaf.messages("$MQTT_rmsgs")).isOne();
+    }
+
     private RestartableServer hub() {
         servers.push(RestartableServer.inRealTime("hub", folder));
         return servers.element().jetStream("domain: hub").with(LEAF_PORT).start();

@@ -19,6 +19,7 @@ import dev.natsbroker.broker.mqtt.durability.RestartableServer.Ending;
 import dev.natsbroker.broker.runtime.Await;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -170,6 +171,21 @@ class MqttRestartTest {
         server.awaitEmpty("$MQTT_msgs");
         server.newSession(kept("short"));
         server.resumeSession("long");
+    }
+
+    @Test
+    void shouldApplyANewMaximumExpiryToAbsentDevicesAndFreeAFullStore() {
+        server.with("accounts { A { jetstream: {max_file: 64KB}, users: [{user: u}] } }, no_auth_user: u")
+                .restart(Ending.STOP);
+        server.subscriber("device", "a", 1).disconnect();
+        MqttTestClient publisher = server.newSession(clean(""));
+        assertThat(IntStream.range(0, 2000).anyMatch(i -> publisher.publish("a", "x".repeat(20), 1) == 0x97))
+                .isTrue();
+
+        server.mqtt("max_session_expiry: 10s").restart(Ending.STOP);
+
+        server.advanceUntil("the expiry", () -> server.sessions() == 0);
+        server.awaitEmpty("$MQTT_msgs");
     }
 
     @Test

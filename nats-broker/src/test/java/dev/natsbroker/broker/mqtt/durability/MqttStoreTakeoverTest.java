@@ -62,6 +62,10 @@ class MqttStoreTakeoverTest {
         assertThat(device.acknowledge(device.receive()))
                 .extracting(TestPacket::topic, TestPacket::text, TestPacket::qos, TestPacket::retain)
                 .containsExactly("r/v1", "new", 1, true);
+        assertThat(server.streamInfo("$MQTT_rmsgs").at("/config/max_msgs").asLong())
+                .isEqualTo(1_000_000);
+        assertThat(server.streamInfo("$MQTT_msgs").at("/config/discard").asString())
+                .isEqualTo("new");
         assertThat(take(device, 1)).containsExactly("end");
     }
 
