@@ -81,7 +81,7 @@ function Details({ connection }: { connection: Connection }) {
           TLS: connection.tls_version ? `${connection.tls_version}, ${connection.tls_cipher_suite}` : 'No',
           Connected: <Ago time={connection.start} />,
           'Last active': <Ago time={connection.last_activity} />,
-          'Round trip': formatNanos(nanosOf(connection.rtt)),
+          'Round trip': connection.rtt && formatNanos(nanosOf(connection.rtt)),
           Sent: `${plural(connection.in_msgs, 'message')}, ${formatBytes(connection.in_bytes)}`,
           Received: `${plural(connection.out_msgs, 'message')}, ${formatBytes(connection.out_bytes)}`,
           Pending: formatBytes(connection.pending_bytes),

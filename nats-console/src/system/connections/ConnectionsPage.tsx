@@ -58,7 +58,7 @@ const COLUMNS: Record<'open' | 'closed', Column<Connection>[]> = {
     { title: 'Subs', kind: 'number', optional: true, cell: (each) => formatCount(each.subscriptions) },
     ...traffic(false),
     { title: 'Pending', kind: 'number', optional: true, cell: (each) => formatBytes(each.pending_bytes) },
-    { title: 'Round trip', kind: 'number', optional: true, cell: (each) => formatNanos(nanosOf(each.rtt)) },
+    { title: 'Round trip', kind: 'number', optional: true, cell: (each) => each.rtt && formatNanos(nanosOf(each.rtt)) },
   ],
   closed: [
     ...COMMON,
