@@ -20,7 +20,7 @@ public record ShadowLink(LinkSink link, StreamImport imported) implements LinkSi
 
     private static final String MQTT_STORED = "Nmqtt-Stored";
     private static final byte[] MQTT_STORED_NAME = (MQTT_STORED + ':').getBytes(UTF_8);
-    private static final HeaderEdit NOT_STORED = new HeaderEdit(MQTT_STORED, "");
+    private static final HeaderEdit NOT_STORED = HeaderEdit.setting(MQTT_STORED, "");
 
     @Override
     public ConnectionKind kind() {

@@ -43,6 +43,11 @@ public final class HeaderLines {
                 : new String(bytes, start, lineEnd(bytes, start, end) - start, StandardCharsets.UTF_8).strip();
     }
 
+    /** A line with its CR LF. A value may come from a client, so its line breaks become blanks. */
+    public static String line(String name, String value) {
+        return name + ": " + value.replace('\r', ' ').replace('\n', ' ') + "\r\n";
+    }
+
     /** The end of the line that contains {@code from}: its CR, or {@code end}. */
     public static int lineEnd(byte[] bytes, int from, int end) {
         for (int i = from; i < end - 1; i++) {

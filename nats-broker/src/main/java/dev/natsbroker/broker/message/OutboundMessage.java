@@ -97,6 +97,12 @@ public final class OutboundMessage {
         return put(source, 0, source.length);
     }
 
+    /** Appends what {@code guard} retains of a header block; {@link #openBody} has counted {@link HeaderGuard#linesLength} for it. */
+    public OutboundMessage putLines(HeaderGuard guard, byte[] block, int offset, int size) {
+        length = guard.copyLines(block, offset, size, bytes, length);
+        return this;
+    }
+
     /** Ends the message. */
     public OutboundMessage close() {
         if (length != bodyOffset + headersLength + payloadLength) {

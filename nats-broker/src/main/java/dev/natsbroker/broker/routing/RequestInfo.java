@@ -65,7 +65,7 @@ public final class RequestInfo {
                 || !known.account.equals(account)
                 || !Objects.equals(known.service, service)) {
             String value = origin == null ? ofAccount(account, service) : json(origin, service);
-            known = new Written(this, origin, account, roundTrip, service, new HeaderEdit(SenderHeader.NAME, value));
+            known = new Written(this, origin, account, roundTrip, service, SenderHeader.naming(value));
             recent.written[slot] = known;
         }
         return known.header;
@@ -78,7 +78,7 @@ public final class RequestInfo {
                 new StringBuilder(origin == null ? ofAccount(firstAccount, service) : json(origin, service));
         json.setLength(json.length() - 1);
         appendIfGiven(json, "reply", reply);
-        return new HeaderEdit(SenderHeader.NAME, json.append('}').toString());
+        return SenderHeader.naming(json.append('}').toString());
     }
 
     private static String ofAccount(String account, @Nullable String service) {

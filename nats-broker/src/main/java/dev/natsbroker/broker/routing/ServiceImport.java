@@ -104,7 +104,7 @@ public final class ServiceImport implements AccountBridge {
         }
         // Other servers publish trace events in the service's account; the events are routed back like responses.
         HeaderEdit wayBack =
-                new HeaderEdit(TraceHeaders.DESTINATION, responses.expectReports(destination, importer, router));
+                HeaderEdit.setting(TraceHeaders.DESTINATION, responses.expectReports(destination, importer, router));
         Message onward = wayBack.copy(request, new OutboundMessage());
         return send(trace.isOnly() ? onward : TraceHeaders.delivering(onward), subject, subject.length, router, trace);
     }

@@ -139,7 +139,7 @@ record TracedDelivery(Trace trace, String account, MessageSource source, Deliver
         // A route restores the hidden part of the reply subject, so the copy must include it.
         int hidden = source.hidesReply() ? MessageSource.HIDDEN_REPLY_LENGTH : 0;
         message.moveReply(-hidden);
-        Message copy = new HeaderEdit(TraceHeaders.HOP, hop).copy(message, new OutboundMessage());
+        Message copy = HeaderEdit.setting(TraceHeaders.HOP, hop).copy(message, new OutboundMessage());
         message.moveReply(hidden);
         copy.moveReply(hidden);
         return copy;

@@ -21,8 +21,7 @@ public final class VerifiedSender {
             json.append(",\"tags\":").append(GoJson.compactText(user.tags()));
         }
         this.account = account;
-        this.header = new HeaderEdit(
-                SenderHeader.NAME, ascii(json.append(furtherFields).append('}')));
+        this.header = SenderHeader.naming(ascii(json.append(furtherFields).append('}')));
     }
 
     /** A client. */
@@ -47,7 +46,8 @@ public final class VerifiedSender {
      * too, because a stream can move a message to a verified one.
      */
     public Message applyTo(Message message, Router router) {
-        Message cleaned = SenderHeader.removeFrom(message);
-        return account.verifiesSenderOf(cleaned) ? header.copy(cleaned, router.withSender()) : cleaned;
+        return account.verifiesSenderOf(message)
+                ? header.copy(message, router.withSender())
+                : SenderHeader.removeFrom(message);
     }
 }

@@ -29,7 +29,7 @@ public final class TraceHeaders {
     private static final String NOWHERE = "trace disabled";
 
     /** Disables further tracing of a message on all servers. */
-    public static final HeaderEdit DISABLE = new HeaderEdit(DESTINATION, NOWHERE);
+    public static final HeaderEdit DISABLE = HeaderEdit.setting(DESTINATION, NOWHERE);
 
     private static final byte[] NOWHERE_BYTES = ascii(NOWHERE);
     private static final byte[] DESTINATION_START = ascii("\r\n" + DESTINATION + ':');
@@ -75,7 +75,7 @@ public final class TraceHeaders {
     public static Message delivering(Message message) {
         return HeaderLines.value(message, ascii(ONLY + ':')) == null
                 ? message
-                : new HeaderEdit(ONLY, "false").copy(message, new OutboundMessage());
+                : HeaderEdit.setting(ONLY, "false").copy(message, new OutboundMessage());
     }
 
     /** The offset of the value, -1 if there is none. Uses Horspool's algorithm, which skips most bytes. */

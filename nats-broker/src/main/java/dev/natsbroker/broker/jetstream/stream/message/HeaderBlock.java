@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.message;
 
+import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.HeaderLines;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -11,14 +12,26 @@ import java.util.Arrays;
 public final class HeaderBlock {
     private static final byte[] EMPTY = "NATS/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] VERSION = "NATS/1.0".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] LINE_END = {'\r', '\n'};
+    private static final HeaderGuard NO_NAMES = HeaderGuard.of();
 
-    private byte[] bytes = new byte[256];
+    private byte[] bytes = new byte[0];
+    private byte[] spare = new byte[0];
     private int length;
 
-    /** Starts with a copy of a block, or with an empty block if {@code size} is 0. */
+    /** Starts with a strictly formed copy of a block, or with an empty block if {@code size} is 0. */
     public HeaderBlock copy(byte[] source, int offset, int size) {
-        length = 0;
-        return size == 0 ? append(EMPTY, 0, EMPTY.length) : append(source, offset, size);
+        return copy(source, offset, size, NO_NAMES);
+    }
+
+    /** Like {@link #copy(byte[], int, int)}, without the headers of {@code guard}. */
+    public HeaderBlock copy(byte[] source, int offset, int size, HeaderGuard guard) {
+        int needed = guard.linesLength(source, offset, size) + LINE_END.length;
+        byte[] target = spare.length < needed ? new byte[Math.max(needed, bytes.length)] : spare;
+        length = guard.copyLines(source, offset, size, target, 0);
+        spare = bytes;
+        bytes = target;
+        return append(LINE_END, 0, LINE_END.length);
     }
 
     private HeaderBlock append(byte[] source, int offset, int size) {
@@ -30,29 +43,19 @@ public final class HeaderBlock {
         return this;
     }
 
+    /** Removes the headers of {@code guard}. */
+    public HeaderBlock remove(HeaderGuard guard) {
+        return copy(bytes, 0, length, guard);
+    }
+
     /** Removes all lines with that name. */
     public HeaderBlock remove(String name) {
-        return removeLines(name.getBytes(StandardCharsets.UTF_8), false);
+        return remove(HeaderGuard.of(name));
     }
 
     /** Removes all lines whose name starts with {@code prefix}. */
     public HeaderBlock removePrefix(String prefix) {
-        return removeLines(prefix.getBytes(StandardCharsets.UTF_8), true);
-    }
-
-    private HeaderBlock removeLines(byte[] name, boolean prefix) {
-        int line = HeaderLines.lineEnd(bytes, 0, length) + 2;
-        while (line < length) {
-            int next = Math.min(length, HeaderLines.lineEnd(bytes, line, length) + 2);
-            if (startsWith(line, next, name)
-                    && (prefix || line + name.length < next && bytes[line + name.length] == ':')) {
-                System.arraycopy(bytes, next, bytes, line, length - next);
-                length -= next - line;
-            } else {
-                line = next;
-            }
-        }
-        return this;
+        return remove(NO_NAMES.andPrefixes(prefix));
     }
 
     private boolean startsWith(int line, int next, byte[] name) {
@@ -62,7 +65,7 @@ public final class HeaderBlock {
     /** Adds a line at the end. */
     public HeaderBlock add(String name, String value) {
         length -= 2;
-        byte[] line = (name + ": " + value + "\r\n\r\n").getBytes(StandardCharsets.UTF_8);
+        byte[] line = (HeaderLines.line(name, value) + "\r\n").getBytes(StandardCharsets.UTF_8);
         return append(line, 0, line.length);
     }
 
@@ -73,7 +76,7 @@ public final class HeaderBlock {
             int next = Math.min(length, HeaderLines.lineEnd(bytes, line, length) + 2);
             if (startsWith(line, next, key)) {
                 byte[] rest = Arrays.copyOfRange(bytes, next, length);
-                byte[] changed = (name + ": " + value + "\r\n").getBytes(StandardCharsets.UTF_8);
+                byte[] changed = HeaderLines.line(name, value).getBytes(StandardCharsets.UTF_8);
                 length = line;
                 return append(changed, 0, changed.length).append(rest, 0, rest.length);
             }
@@ -112,9 +115,7 @@ public final class HeaderBlock {
 
     /** Starts with a copy of a block, without its status. */
     HeaderBlock copyWithoutStatus(byte[] source, int offset, int size) {
-        int end = offset + size;
-        int line = HeaderLines.lineEnd(source, offset, end);
-        length = 0;
-        return append(VERSION, 0, VERSION.length).append(source, line, end - line);
+        int line = HeaderLines.lineEnd(source, offset, offset + size);
+        return copy(source, line, offset + size - line);
     }
 }
