@@ -25,6 +25,7 @@ public final class MessageSource {
     private byte @Nullable [] origin;
     private boolean hidesReply;
     private boolean isForGroupsOnly;
+    private boolean isImportedElsewhere;
 
     private MessageSource(
             ConnectionKind kind, @Nullable MessageSink skipped, @Nullable QueueNames queues, boolean isHub) {
@@ -32,6 +33,7 @@ public final class MessageSource {
         this.skipped = skipped;
         this.queues = queues;
         this.isHub = isHub;
+        this.isImportedElsewhere = kind == ConnectionKind.ROUTE || kind == ConnectionKind.GATEWAY;
     }
 
     /**
@@ -96,6 +98,16 @@ public final class MessageSource {
     /** Sets whether the next message is only for queue groups, because plain subscriptions receive it by another path. */
     public void forGroupsOnly(boolean only) {
         this.isForGroupsOnly = only;
+    }
+
+    /** Whether another server takes the current message through the service imports: behind routes and gateways, the publisher's. */
+    public boolean isImportedElsewhere() {
+        return isImportedElsewhere;
+    }
+
+    /** Sets whether another server takes the next message through the service imports. */
+    public void importedElsewhere(boolean elsewhere) {
+        this.isImportedElsewhere = elsewhere;
     }
 
     /** The receiver that gets none of its messages, or null. */

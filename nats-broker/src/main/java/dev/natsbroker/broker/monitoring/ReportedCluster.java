@@ -10,16 +10,13 @@ public final class ReportedCluster {
     /** The name of its cluster or gateway. A leaf node that belongs to neither is a cluster by itself; any other server has null. */
     public static @Nullable String of(BrokerView view) {
         ServersView servers = view.servers();
-        String ofRoutes = servers == null ? null : servers.clusterName();
-        if (ofRoutes != null) {
-            return ofRoutes;
-        }
         BrokerOptions options = view.options();
+        String name = servers == null ? options.cluster().name() : servers.clusterName();
+        if (name != null) {
+            return name;
+        }
         if (options.gateway().enabled()) {
             return options.gateway().name();
-        }
-        if (options.cluster().name() != null) {
-            return options.cluster().name();
         }
         return options.leafNodes().remotes().isEmpty() ? null : view.serverName();
     }

@@ -11,6 +11,7 @@ import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.subject.SystemQueue;
 import dev.natsbroker.broker.trace.Trace;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -99,8 +100,10 @@ final class RemoteDelivery {
     /** Forwards the message to other accounts. Must come last, because publishing there may reenter this object. */
     private int cross(Message message, Matches<Subscription> matches, MessageSource source, @Nullable Trace trace) {
         int takenThere = 0;
-        for (int i = 0, n = source.isForGroupsOnly() ? 0 : matches.plainCount(); i < n; i++) {
-            if (matches.plain(i).sink() instanceof AccountBridge bridge) {
+        for (int i = 0, n = matches.plainCount(); i < n; i++) {
+            // The service imports of a leaf node cluster are a queue group to its hub.
+            if (matches.plain(i).sink() instanceof AccountBridge bridge
+                    && (!source.isForGroupsOnly() || bridge.isServiceImport())) {
                 takenThere += bridge.cross(message, source, router, trace);
             }
         }
@@ -149,7 +152,7 @@ final class RemoteDelivery {
         }
         boolean isServed = SystemQueue.isNamedBy(matches.queue(group)) && offerHere(message, matches, group, source);
         for (int distance = 0; distance < OUT_OF_REACH && !isServed; distance++) {
-            int weight = weightAt(distance, matches, group, source);
+            int weight = weightAt(distance, message, matches, group, source);
             isServed = weight > 0 && offerAt(distance, weight, message, matches, group, source);
         }
     }
@@ -167,11 +170,12 @@ final class RemoteDelivery {
         return false;
     }
 
-    private static int weightAt(int distance, Matches<Subscription> matches, int group, MessageSource source) {
+    private static int weightAt(
+            int distance, Message message, Matches<Subscription> matches, int group, MessageSource source) {
         int weight = 0;
         for (int i = 0, n = matches.groupSize(group); i < n; i++) {
             Subscription member = matches.member(group, i);
-            if (distance(member, source) == distance) {
+            if (isCandidate(member, distance, message, source)) {
                 weight += member.weight();
             }
         }
@@ -185,16 +189,14 @@ final class RemoteDelivery {
         int first = 0;
         for (int i = 0; i < size && drawn >= 0; i++) {
             Subscription member = matches.member(group, i);
-            if (distance(member, source) == distance) {
+            if (isCandidate(member, distance, message, source)) {
                 drawn -= member.weight();
                 first = i;
             }
         }
         for (int i = 0; i < size; i++) {
             Subscription member = matches.member(group, (first + i) % size);
-            if (distance(member, source) == distance
-                    && isReachable(member, message)
-                    && offerMember(message, member, matches.queue(group))) {
+            if (isCandidate(member, distance, message, source) && offerMember(message, member, matches.queue(group))) {
                 return true;
             }
         }
@@ -202,8 +204,9 @@ final class RemoteDelivery {
     }
 
     /** Choosing a server that is not permitted to receive the message would lose it for the whole group. */
-    private static boolean isReachable(Subscription member, Message message) {
-        return !(member.sink() instanceof LinkSink link) || link.denialOf(message) == null;
+    private static boolean isCandidate(Subscription member, int distance, Message message, MessageSource source) {
+        return distance(member, source) == distance
+                && (!(member.sink() instanceof LinkSink link) || link.denialOf(message) == null);
     }
 
     private boolean offerMember(Message message, Subscription member, byte[] queue) {
@@ -231,7 +234,9 @@ final class RemoteDelivery {
             return 0;
         }
         boolean directed = source.queues() != null;
-        if (!link.takesFrom(source, directed)) {
+        // No server sends a message back to the leaf node cluster that it came from.
+        boolean isOfOrigin = member.origin() != null && Arrays.equals(member.origin(), source.origin());
+        if (isOfOrigin || !link.takesFrom(source, directed)) {
             return OUT_OF_REACH;
         }
         return switch (link.kind()) {

@@ -70,9 +70,8 @@ public final class ServiceImport implements AccountBridge {
     @Override
     public int cross(Message request, MessageSource source, Router router, @Nullable Trace trace) {
         AccountHops hops = router.hops();
-        boolean isOfOtherServer = source.kind() == ConnectionKind.ROUTE || source.kind() == ConnectionKind.GATEWAY;
-        if (isOfOtherServer || !hops.mayBegin()) {
-            return 0; // the requester's server has already imported it
+        if (source.isImportedElsewhere() || !hops.mayBegin()) {
+            return 0;
         }
         // Must come first, since publishing reuses the batch's subject buffer. Skips the server's own messages: one
         // metric would trigger the next.

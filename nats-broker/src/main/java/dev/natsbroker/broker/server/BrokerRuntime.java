@@ -264,6 +264,6 @@ public final class BrokerRuntime {
 
     private @Nullable String clusterName() {
         ClusterService others = cluster;
-        return others == null ? null : others.clusterName();
+        return others == null ? state.options().cluster().name() : others.clusterName();
     }
 }

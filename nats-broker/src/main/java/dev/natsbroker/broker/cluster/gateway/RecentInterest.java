@@ -20,8 +20,9 @@ final class RecentInterest implements InterestListener {
     /** The number of entries at which expired ones are evicted. */
     private static final int CROWDED = 1_024;
 
-    /** Leaf nodes send their requests through this server, too. */
+    /** Leaf nodes and service imports send their requests through this server, too. */
     private static final Predicate<Subscription> OF_CLIENTS = subscription -> subscription.isOfReceiver()
+            || subscription.sink().isAnnounced()
             || subscription.sink() instanceof LinkSink link && link.kind() == ConnectionKind.LEAF;
 
     private final BrokerClock clock;
@@ -64,10 +65,11 @@ final class RecentInterest implements InterestListener {
             return false;
         }
         String reply = text(message.buffer(), message.replyOffset(), message.replyLength());
-        int dot = reply.lastIndexOf('.') + 1;
-        return isRecent(reply, now)
-                || isRecent(reply.substring(0, dot) + '*', now)
-                || isRecent(reply.substring(0, dot) + '>', now);
+        boolean isRecent = isRecent(reply, now) || isRecent(reply.substring(0, reply.lastIndexOf('.') + 1) + '*', now);
+        for (int dot = reply.indexOf('.'); dot >= 0 && !isRecent; dot = reply.indexOf('.', dot + 1)) {
+            isRecent = isRecent(reply.substring(0, dot + 1) + '>', now);
+        }
+        return isRecent;
     }
 
     private boolean isRecent(String subject, long now) {

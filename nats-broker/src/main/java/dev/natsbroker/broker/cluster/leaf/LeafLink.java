@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.cluster.leaf;
 
 import dev.natsbroker.broker.account.InterestKey;
-import dev.natsbroker.broker.account.InterestListener;
 import dev.natsbroker.broker.account.ShadowLink;
 import dev.natsbroker.broker.cluster.GatewayReplies;
 import dev.natsbroker.broker.cluster.InterestAnnouncer;
@@ -25,22 +24,17 @@ import dev.natsbroker.broker.protocol.PeerMessage;
 import dev.natsbroker.broker.routing.MatchCache;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.Tracing;
-import dev.natsbroker.broker.subject.MappingTable;
 import dev.natsbroker.broker.trace.Trace;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The account of a leaf node connection: forwards messages to remote subscribers, delivers inbound messages to local receivers, and announces
  * local interest. Owned by the connection's event loop, except for {@link #forward}.
  */
-final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
+final class LeafLink implements LinkedSink {
     private static final PeerMessages MESSAGES = PeerMessages.ofLeafNode();
-    private static final String LOOP_DETECTION = "$LDS.";
 
     private final LeafNode node;
     private final LeafPeer peer;
@@ -59,9 +53,10 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
     private final @Nullable MappedReplies replies;
 
     private final boolean takesHeaders;
-    private @Nullable InterestListener listener;
-    /** The sources of the account's mappings that were announced to the remote server. */
-    private Set<String> mapped = Set.of();
+    /** See {@link ImportGroup}; null unless this server belongs to a cluster of leaf nodes, and the remote server is its hub. */
+    private final byte @Nullable [] importGroup;
+
+    private final LeafInterest announced;
 
     /** @param queues the decoder's queue names of the current message */
     LeafLink(LeafNode node, LeafPeer peer, OutboundLink link, QueueNames queues) {
@@ -76,6 +71,9 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
         this.receivers = link.loop().router().cacheOf(peer.account());
         this.replies = peer.isHub() ? new MappedReplies(this, link.loop()) : null;
         this.takesHeaders = peer.info().is("headers");
+        this.importGroup =
+                peer.isHub() && node.nodes().hasRoutes() ? ImportGroup.of(node.cluster(), peer.account()) : null;
+        this.announced = new LeafInterest(peer, link, this::counts, importGroup);
     }
 
     private MessageSource source(@Nullable QueueNames queues) {
@@ -218,7 +216,11 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
         if (!peer.rules().mayAnswer(message)) {
             return;
         }
-        source.forGroupsOnly(QueueRetry.isMarked(arrivedQueues) && QueueRetry.isKnownTo(peer.info()));
+        boolean isRetry = QueueRetry.isMarked(arrivedQueues) && QueueRetry.isKnownTo(peer.info());
+        boolean isImportedElsewhere = importGroup == null ? isRetry : !arrivedQueues.contains(importGroup);
+        source.forGroupsOnly(isRetry);
+        source.importedElsewhere(isImportedElsewhere);
+        mappedSource.importedElsewhere(isImportedElsewhere);
         Trace trace =
                 Tracing.isAskedFor(message, receivers) ? router.tracing().begin(message, receivers, traced()) : null;
         if (trace == null) {
@@ -270,32 +272,11 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
     // ---- local interest ----
 
     void announceTo(InterestAnnouncer announcer) {
-        InterestListener added = announcer.listener(this);
-        listener = added;
-        peer.account().interest().followAlike(this::counts, added);
-        announceMappings();
+        announced.begin(announcer);
     }
 
-    /** Messages are mapped on arrival, so interest in a mapping's destination is also interest in its source. */
     void announceMappings() {
-        MappingTable mappings = peer.account().mappings();
-        Set<String> before = mapped;
-        mapped = mappings == null ? Set.of() : new LinkedHashSet<>(mappings.sources());
-        mapped.stream().filter(subject -> !before.contains(subject)).forEach(subject -> announce(subject, 1));
-        Set<String> gone = new HashSet<>(before);
-        gone.removeAll(mapped);
-        if (!gone.isEmpty()) {
-            peer.account().interest().forEach(subscription -> {
-                if (subscription.queue() == null && counts(subscription)) {
-                    gone.remove(new String(subscription.subject(), StandardCharsets.UTF_8));
-                }
-            });
-            gone.forEach(subject -> announce(subject, 0));
-        }
-    }
-
-    private void announce(String subject, int count) {
-        write(new InterestKey(subject.getBytes(StandardCharsets.UTF_8), null, null), count, link.staged());
+        announced.updateMappings();
     }
 
     /** Whether a subscription is announced to the remote server. */
@@ -322,28 +303,8 @@ final class LeafLink implements LinkedSink, InterestAnnouncer.Writer {
                 || (subscription.sink() instanceof LinkSink other && other.kind() == ConnectionKind.LEAF);
     }
 
-    @Override
-    public void write(InterestKey key, int count, Staging target) {
-        String subject = new String(key.subject(), StandardCharsets.UTF_8);
-        boolean isFree = subject.startsWith(LOOP_DETECTION);
-        if (peer.isHub() && !isFree && !peer.rules().mayAsk(subject)) {
-            return;
-        }
-        byte[] queue = key.queue();
-        if (count == 0 && queue == null && mapped.contains(subject)) {
-            return;
-        }
-        String group = queue == null ? "" : " " + new String(queue, StandardCharsets.UTF_8);
-        String members = queue == null || count == 0 ? "" : " " + count;
-        target.append(("LS" + (count > 0 ? "+ " : "- ") + subject + group + members + "\r\n")
-                .getBytes(StandardCharsets.UTF_8));
-    }
-
     void end() {
-        InterestListener following = listener;
-        if (following != null) {
-            peer.account().interest().unfollow(following);
-        }
+        announced.end();
         remote.clear();
     }
 }

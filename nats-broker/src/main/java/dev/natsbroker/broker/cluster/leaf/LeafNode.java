@@ -28,12 +28,14 @@ abstract class LeafNode implements PeerSession {
 
     private final PeerConnection connection;
     private final LeafNodes nodes;
+    private final String cluster;
     private volatile @Nullable LeafLink link;
     private boolean isDeciding;
 
     LeafNode(PeerConnection connection, LeafNodes nodes) {
         this.connection = connection;
         this.nodes = nodes;
+        this.cluster = nodes.clusterOrServer();
     }
 
     @Override
@@ -43,6 +45,11 @@ abstract class LeafNode implements PeerSession {
 
     LeafNodes nodes() {
         return nodes;
+    }
+
+    /** The name of this server's cluster when the connection was opened. */
+    String cluster() {
+        return cluster;
     }
 
     /** Whether this server initiated the connection. */
@@ -72,10 +79,16 @@ abstract class LeafNode implements PeerSession {
         connection.flush();
     }
 
-    /** Applies a change of the configuration or of an account. */
+    /** Applies a change of the configuration, of an account or of the cluster's name. */
     void refresh() {
         LeafLink established = link;
-        if (established != null && !isClosing()) {
+        if (established == null || isClosing()) {
+            return;
+        }
+        // Under two names, the hub would send what one server of a cluster publishes to the others a second time.
+        if (established.peer().isHub() && !cluster.equals(nodes.clusterOrServer())) {
+            connection.close(CloseReason.CLUSTER_NAME_CONFLICT);
+        } else {
             established.announceMappings();
         }
     }

@@ -112,8 +112,8 @@ public final class LeafNodes {
         watcher = newWatcher;
     }
 
-    /** Applies a change of the configuration or of an account: reauthenticates the leaf nodes, and announces changed mappings. */
-    void refresh() {
+    /** Applies a change of the configuration, of an account or of the cluster's name to the open connections. */
+    public void refresh() {
         open.forEach(node -> node.connection().loop().run(() -> {
             node.refresh();
             node.connection().flush();
@@ -169,9 +169,14 @@ public final class LeafNodes {
     }
 
     /** The cluster name that this server reports; its own name if it is standalone. */
-    private String clusterOrServer() {
+    String clusterOrServer() {
         return Objects.requireNonNullElse(
                 settings.cluster().get(), settings.info().serverName());
+    }
+
+    /** Whether other servers may be connected to this one by routes. */
+    boolean hasRoutes() {
+        return settings.hasRoutes();
     }
 
     @Nullable
@@ -216,6 +221,7 @@ public final class LeafNodes {
     /** The INFO for inbound connections. */
     PeerHandshake introduction() {
         return settings.info()
+                .with("cluster", Objects.requireNonNullElse(settings.cluster().get(), ""))
                 .with("auth_required", true)
                 .with("tls_required", tls != null)
                 .with("info_on_connect", true)

@@ -82,6 +82,7 @@ public final class LeafService implements AutoCloseable {
                         info,
                         admission,
                         cluster,
+                        options.cluster().enabled(),
                         extension,
                         limits(options),
                         options.limits().maxControlLineBytes(),

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param info the INFO fields that this server sends to all other servers
  * @param admission supplies the current admission, which is replaced on each change
  * @param cluster the name of this server's cluster; null for a standalone server
+ * @param hasRoutes whether that cluster has a port; leaf nodes that only share its name are kept apart
  * @param extension negotiates whether the leaf node extends the hub's JetStream
  * @param limits the timeouts and limits of a connection
  * @param maxControlLine the limit for control lines of clients, in bytes
@@ -25,6 +26,7 @@ record LeafSettings(
         PeerHandshake info,
         Supplier<ConnectionAdmission> admission,
         Supplier<@Nullable String> cluster,
+        boolean hasRoutes,
         JetStreamExtension extension,
         PeerLimits limits,
         int maxControlLine,

@@ -174,6 +174,7 @@ final class SolicitedLeafNode extends LeafNode {
                 !options.hub(),
                 options.isolates() || nodes().options().isolates(),
                 new LeafRules(out, in, null, apart, remote.account().isSystem(), !options.hub())));
+        refresh(); // it missed any change made before it was registered as established
     }
 
     /** The subjects that cross are fixed at authentication, so a change of the extension request requires a new connection. */

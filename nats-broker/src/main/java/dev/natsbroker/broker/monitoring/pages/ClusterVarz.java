@@ -42,10 +42,10 @@ record ClusterVarz(
     static Object of(BrokerView view, CertificateExpiry certificate) {
         ServersView servers = view.servers();
         InetSocketAddress address = servers == null ? null : servers.clusterAddress();
-        String name = servers == null ? null : servers.clusterName();
+        String name = servers == null ? view.options().cluster().name() : servers.clusterName();
         if (name == null || address == null) {
-            String ofGateway = view.options().gateway().enabled() ? ReportedCluster.of(view) : null;
-            return ofGateway == null ? Map.of() : Map.of("name", ofGateway);
+            String reported = view.options().gateway().enabled() ? ReportedCluster.of(view) : name;
+            return reported == null ? Map.of() : Map.of("name", reported);
         }
         ClusterOptions options = view.options().cluster();
         TlsOptions tls = options.tls();

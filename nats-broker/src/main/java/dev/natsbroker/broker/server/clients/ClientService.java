@@ -131,7 +131,7 @@ public final class ClientService implements Service {
     }
 
     private ServerInfo inCluster(ServerInfo info, List<String> connectUrls) {
-        String cluster = view.servers() == null ? null : ReportedCluster.of(view);
+        String cluster = ReportedCluster.of(view);
         return cluster == null ? info : info.inCluster(cluster, connectUrls);
     }
 }

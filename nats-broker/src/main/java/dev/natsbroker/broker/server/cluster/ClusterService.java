@@ -358,6 +358,9 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     @Override
     public void clusterNamed(String name) {
         clients.announce();
+        if (leafNodes != null) {
+            leafNodes.nodes().refresh();
+        }
     }
 
     @Override
@@ -372,7 +375,9 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
 
     @Override
     public @Nullable String clusterName() {
-        return routes == null ? null : routes.routes().clusterName();
+        return routes == null
+                ? broker.options().cluster().name()
+                : routes.routes().clusterName();
     }
 
     @Override

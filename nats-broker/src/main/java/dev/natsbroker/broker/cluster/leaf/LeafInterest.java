@@ -1,0 +1,115 @@
+package dev.natsbroker.broker.cluster.leaf;
+
+import dev.natsbroker.broker.account.InterestKey;
+import dev.natsbroker.broker.account.InterestListener;
+import dev.natsbroker.broker.cluster.InterestAnnouncer;
+import dev.natsbroker.broker.link.OutboundLink;
+import dev.natsbroker.broker.link.Staging;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.subject.MappingTable;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Announces the interest of an account over a leaf node connection. Owned by the connection's event loop. */
+final class LeafInterest {
+    private static final String LOOP_DETECTION = "$LDS.";
+    private static final Predicate<Subscription> IMPORTS =
+            subscription -> subscription.sink().isServiceImport();
+
+    private final LeafPeer peer;
+    private final OutboundLink link;
+    private final Predicate<Subscription> announced;
+    private final byte @Nullable [] importGroup;
+    private final List<InterestListener> listeners = new ArrayList<>();
+    /** What was announced for the sources of the account's mappings. */
+    private Set<InterestKey> mapped = Set.of();
+
+    /**
+     * @param announced selects the subscriptions that the remote server learns of
+     * @param importGroup see {@link ImportGroup}; null to announce service imports like plain subscriptions
+     */
+    LeafInterest(LeafPeer peer, OutboundLink link, Predicate<Subscription> announced, byte @Nullable [] importGroup) {
+        this.peer = peer;
+        this.link = link;
+        this.announced = announced;
+        this.importGroup = importGroup;
+    }
+
+    /** Announces the present interest, and each change from now on. */
+    void begin(InterestAnnouncer announcer) {
+        if (importGroup == null) {
+            follow(announced, announcer.listener(this::write));
+        } else {
+            follow(announced.and(IMPORTS.negate()), announcer.listener(this::write));
+            follow(IMPORTS, announcer.listener((key, count, target) -> write(ofImport(key.subject()), count, target)));
+        }
+        updateMappings();
+    }
+
+    private void follow(Predicate<Subscription> selected, InterestListener listener) {
+        listeners.add(listener);
+        peer.account().interest().followAlike(selected, listener);
+    }
+
+    private InterestKey ofImport(byte[] subject) {
+        return new InterestKey(subject, importGroup, null);
+    }
+
+    /** Messages are mapped on arrival, so interest in a mapping's destination is also interest in its source. */
+    void updateMappings() {
+        Set<InterestKey> before = mapped;
+        mapped = keysOf(peer.account().mappings());
+        mapped.stream().filter(key -> !before.contains(key)).forEach(key -> write(key, 1, link.staged()));
+        Set<InterestKey> gone = new LinkedHashSet<>(before);
+        gone.removeAll(mapped);
+        if (!gone.isEmpty()) {
+            peer.account().interest().forEach(subscription -> {
+                if (announced.test(subscription)) {
+                    gone.remove(keyOf(subscription));
+                }
+            });
+            gone.forEach(key -> write(key, 0, link.staged()));
+        }
+    }
+
+    /** A destination may have both subscribers and a service import. */
+    private Set<InterestKey> keysOf(@Nullable MappingTable mappings) {
+        Set<InterestKey> keys = new LinkedHashSet<>();
+        for (String source : mappings == null ? List.<String>of() : mappings.sources()) {
+            byte[] subject = source.getBytes(StandardCharsets.UTF_8);
+            keys.add(new InterestKey(subject, null, null));
+            keys.add(ofImport(subject));
+        }
+        return keys;
+    }
+
+    private InterestKey keyOf(Subscription subscription) {
+        return IMPORTS.test(subscription)
+                ? ofImport(subscription.subject())
+                : new InterestKey(subscription.subject(), subscription.queue(), null);
+    }
+
+    private void write(InterestKey key, int count, Staging target) {
+        String subject = new String(key.subject(), StandardCharsets.UTF_8);
+        boolean isDenied = peer.isHub()
+                && !subject.startsWith(LOOP_DETECTION)
+                && !peer.rules().mayAsk(subject);
+        if (isDenied || count == 0 && mapped.contains(key)) {
+            return;
+        }
+        byte[] queue = key.queue();
+        String group = queue == null ? "" : " " + new String(queue, StandardCharsets.UTF_8);
+        String members = queue == null || count == 0 ? "" : " " + count;
+        target.append(("LS" + (count > 0 ? "+ " : "- ") + subject + group + members + "\r\n")
+                .getBytes(StandardCharsets.UTF_8));
+    }
+
+    void end() {
+        listeners.forEach(peer.account().interest()::unfollow);
+    }
+}
