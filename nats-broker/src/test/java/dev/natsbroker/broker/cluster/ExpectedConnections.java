@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.cluster.gateway.GatewayFigures;
+import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -35,7 +36,7 @@ final class ExpectedConnections {
 
     private boolean hasRoutes(SimulatedServer server) {
         int each = topology.routesOfAPair();
-        List<String> expected = servers.stream()
+        List<String> expected = topology.siteOf(server).servers().stream()
                 .filter(other -> other != server && other.cluster().equals(server.cluster()))
                 .flatMap(other -> Stream.generate(other::id).limit(each))
                 .sorted()
@@ -58,7 +59,8 @@ final class ExpectedConnections {
                 .sorted()
                 .toList();
         return isOutboundAlive
-                && figures.outbound().size() == topology.gatewaysOf(server)
+                && figures.outbound().size()
+                        == topology.siteOf(server).clusters().size() - 1
                 && figures.inbound().values().stream()
                         .flatMap(List::stream)
                         .map(each -> each.serverId())
@@ -79,7 +81,10 @@ final class ExpectedConnections {
                         .map(each -> other.id() + each.account()))
                 .sorted()
                 .toList();
-        return (!server.isLeafNode() || expected.size() == Topology.ACCOUNTS.size())
+        long toHub = server.others().leafNodes(false).stream()
+                .filter(LeafFigures::isSpoke)
+                .count();
+        return toHub == topology.siteOf(server).linked().size()
                 && server.others().leafNodes(false).stream()
                         .map(each -> each.connection().serverId() + each.account())
                         .sorted()

@@ -49,7 +49,8 @@ final class SimulatedNetwork implements AutoCloseable {
         return whole(Topology::ofTwoClusters);
     }
 
-    private static SimulatedNetwork whole(Function<Wires, Topology> shape) {
+    /** A running network. */
+    static SimulatedNetwork whole(Function<Wires, Topology> shape) {
         SimulatedNetwork network = planned(1, shape);
         network.heal();
         return network;
@@ -57,6 +58,10 @@ final class SimulatedNetwork implements AutoCloseable {
 
     Scheduler scheduler() {
         return scheduler;
+    }
+
+    Topology topology() {
+        return topology;
     }
 
     List<SimulatedServer> servers() {

@@ -49,10 +49,6 @@ final class SimulatedServer {
         return cluster;
     }
 
-    boolean isLeafNode() {
-        return cluster.startsWith("L");
-    }
-
     String address() {
         return address;
     }

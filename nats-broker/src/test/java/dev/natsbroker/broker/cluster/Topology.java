@@ -2,29 +2,25 @@ package dev.natsbroker.broker.cluster;
 
 import dev.natsbroker.broker.transport.simulation.Wires;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Which servers a {@link SimulatedNetwork} has, and their configurations. */
 final class Topology {
-    static final List<String> ACCOUNTS = List.of("A", "B");
-
-    private static final String COMMON = """
-            accounts {
-              A { users: [{user: A, password: A}] }
-              B { users: [{user: B, password: B}] }
-              SYS { users: [{user: S, password: S}] }
-            }
-            system_account: SYS
-            ping_interval: "30s"
-            """;
-
     private final Wires wires;
     private final RandomGenerator random;
     private final List<SimulatedServer> servers = new ArrayList<>();
+    private final List<Site> sites = new ArrayList<>();
+    /** The configuration of each server without its accounts, which are complete only when all sites are. */
+    private final Map<SimulatedServer, String> connections = new HashMap<>();
+
     private final int poolSize;
     private final boolean hasOwnRoute;
     private final StringBuilder shape = new StringBuilder();
@@ -39,50 +35,39 @@ final class Topology {
     /** @param known so many of the servers are in the configuration of all */
     static Topology ofCluster(Wires wires, int size, int known) {
         Topology made = new Topology(wires, 3, false);
-        made.configure(made.add("C1", size), List.of(), known);
-        return made;
+        made.addHub(List.of(made.addServers("C1", size)), any -> known);
+        return made.configure();
     }
 
     /** A cluster of three servers, and a leaf node of the last one. */
     static Topology ofClusterWithLeafNode(Wires wires) {
         Topology made = ofCluster(wires, 3, 1);
-        made.extend(List.of(made.servers.get(2)), made.add("L1", 1));
-        return made;
+        made.addLeaf(made.addServers("L1", 1), List.of(made.servers.get(2)), Site.ACCOUNTS);
+        return made.configure();
     }
 
     static Topology ofTwoClusters(Wires wires) {
         Topology made = new Topology(wires, 1, false);
-        List<List<SimulatedServer>> clusters = List.of(made.add("C1", 2), made.add("C2", 1));
-        clusters.forEach(members -> made.configure(members, clusters, 1));
-        return made;
+        made.addHub(List.of(made.addServers("C1", 2), made.addServers("C2", 1)), any -> 1);
+        return made.configure();
     }
 
-    /** Up to three clusters, perhaps with leaf nodes, perhaps with a cluster of these. */
+    /** The sites that {@code plan} adds. */
+    static Topology of(Wires wires, Consumer<Topology> plan) {
+        Topology made = new Topology(wires, 1, false);
+        plan.accept(made);
+        return made.configure();
+    }
+
+    /** See {@link RandomSites}. */
     static Topology ofAnyKind(Wires wires) {
         RandomGenerator random = wires.scheduler().random();
         Topology made = new Topology(wires, 1 + random.nextInt(3), random.nextInt(3) == 0);
-        made.build();
-        return made;
+        new RandomSites(made, random).draw();
+        return made.configure();
     }
 
-    private void build() {
-        int count = random.nextInt(5) < 3 ? 1 : 2 + random.nextInt(3) / 2;
-        List<List<SimulatedServer>> clusters = new ArrayList<>();
-        clusters.add(add("C1", (count == 1 ? 2 : 1) + random.nextInt(3)));
-        for (int i = 2; i <= count; i++) {
-            clusters.add(add("C" + i, 1 + random.nextInt(2)));
-        }
-        clusters.forEach(members -> configure(members, clusters, 1 + random.nextInt(members.size())));
-        List<SimulatedServer> hubs = List.copyOf(servers);
-        for (int i = random.nextInt(5) - 2; i > 0; i--) {
-            extend(hubs, add("L" + i, 1));
-        }
-        if (random.nextInt(6) == 0) {
-            extend(clusters.get(0), add("LC", 2));
-        }
-    }
-
-    private List<SimulatedServer> add(String cluster, int count) {
+    List<SimulatedServer> addServers(String cluster, int count) {
         List<SimulatedServer> added = IntStream.rangeClosed(1, count)
                 .mapToObj(
                         i -> new SimulatedServer(cluster + "-" + i, cluster, "192.0.2." + (servers.size() + i), wires))
@@ -91,15 +76,48 @@ final class Topology {
         return added;
     }
 
-    /** Makes {@code members} a cluster, which is connected to the others of {@code clusters}. */
-    private void configure(List<SimulatedServer> members, List<List<SimulatedServer>> clusters, int known) {
-        shape.append(members).append(" knowing ").append(known).append(", ");
-        for (SimulatedServer server : members) {
-            server.configure(COMMON
-                    + cluster(server, members.subList(0, known))
-                    + (clusters.size() > 1 ? gateway(server, clusters) : "")
-                    + "leafnodes { " + port(server.leafNodeAddress()) + " }\n");
+    /** @param known gives for the size of a cluster how many of its servers are in the configuration of all */
+    Site addHub(List<List<SimulatedServer>> clusters, IntUnaryOperator known) {
+        for (List<SimulatedServer> members : clusters) {
+            List<SimulatedServer> seeds = members.subList(0, known.applyAsInt(members.size()));
+            shape.append(members).append(" knowing ").append(seeds.size()).append(", ");
+            for (SimulatedServer server : members) {
+                connections.put(
+                        server,
+                        cluster(server, seeds)
+                                + (clusters.size() > 1 ? gateway(server, clusters) : "")
+                                + "leafnodes { " + port(server.leafNodeAddress()) + " }\n");
+            }
         }
+        return add(new Site(clusters));
+    }
+
+    /** Connects each of {@code members} to one of {@code hubs}, in these accounts. */
+    Site addLeaf(List<SimulatedServer> members, List<SimulatedServer> hubs, List<String> accounts) {
+        for (SimulatedServer leaf : members) {
+            SimulatedServer hub = hubs.get(random.nextInt(hubs.size()));
+            shape.append("%s%s at %s in %s, ".formatted(leaf, members.size() > 1 ? "" : " alone", hub, accounts));
+            connections.put(
+                    leaf,
+                    (members.size() > 1 ? cluster(leaf, members) : nameOfFleet(leaf))
+                            + "leafnodes { %s, remotes: [%s] }\n"
+                                    .formatted(port(leaf.leafNodeAddress()), remotes(hub, accounts)));
+        }
+        Site added = add(new Site(List.of(members)));
+        added.extend(siteOf(hubs.get(0)), accounts);
+        return added;
+    }
+
+    private Site add(Site site) {
+        sites.add(site);
+        return site;
+    }
+
+    private Topology configure() {
+        for (SimulatedServer server : servers) {
+            server.configure(siteOf(server).accountsConf() + "ping_interval: \"30s\"\n" + connections.get(server));
+        }
+        return this;
     }
 
     /** Others learn the address in one of two ways. */
@@ -130,18 +148,27 @@ final class Topology {
                 .formatted(server.cluster(), port(server.gatewayAddress()), all);
     }
 
-    private void extend(List<SimulatedServer> hubs, List<SimulatedServer> leafNodes) {
-        for (SimulatedServer leaf : leafNodes) {
-            SimulatedServer hub = hubs.get(random.nextInt(hubs.size()));
-            shape.append(leaf).append(" at ").append(hub).append(", ");
-            String remotes = ACCOUNTS.stream()
-                    .map(each -> "{ url: \"nats://%s:%s@%s\", account: %s }"
-                            .formatted(each, each, hub.leafNodeAddress(), each))
-                    .collect(Collectors.joining(", "));
-            leaf.configure(COMMON
-                    + (leafNodes.size() > 1 ? cluster(leaf, leafNodes) : "")
-                    + "leafnodes { remotes: [" + remotes + "] }\n");
-        }
+    private String nameOfFleet(SimulatedServer leaf) {
+        boolean isOfFleet =
+                servers.stream().anyMatch(each -> each != leaf && each.cluster().equals(leaf.cluster()));
+        return isOfFleet ? "cluster { name: " + leaf.cluster() + " }\n" : "";
+    }
+
+    private static String remotes(SimulatedServer hub, List<String> accounts) {
+        return accounts.stream()
+                .map(each -> "{ url: \"nats://%1$s:%1$s@%2$s\", account: %1$s }".formatted(each, hub.leafNodeAddress()))
+                .collect(Collectors.joining(", "));
+    }
+
+    Site siteOf(SimulatedServer server) {
+        return sites.stream()
+                .filter(site -> site.servers().contains(server))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    List<Import> imports() {
+        return sites.stream().flatMap(site -> site.imports().stream()).toList();
     }
 
     List<SimulatedServer> servers() {
@@ -153,20 +180,11 @@ final class Topology {
         return poolSize + (hasOwnRoute ? 2 : 1);
     }
 
-    /** To how many other clusters {@code server} is connected. */
-    long gatewaysOf(SimulatedServer server) {
-        return server.isLeafNode()
-                ? 0
-                : servers.stream()
-                                .filter(each -> !each.isLeafNode())
-                                .map(SimulatedServer::cluster)
-                                .distinct()
-                                .count()
-                        - 1;
-    }
-
     @Override
     public String toString() {
-        return shape + "pool " + poolSize + (hasOwnRoute ? " and A" : "");
+        return sites.stream()
+                .filter(site -> !site.imports().isEmpty())
+                .map(site -> ", " + site + " with " + site.imports())
+                .collect(Collectors.joining("", shape + "pool " + poolSize + (hasOwnRoute ? " and A" : ""), ""));
     }
 }
