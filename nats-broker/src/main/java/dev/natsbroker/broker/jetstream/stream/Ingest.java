@@ -12,8 +12,11 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListeners;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
+import dev.natsbroker.broker.jetstream.stream.message.StagedMessage;
 import dev.natsbroker.broker.subject.SubjectTransform;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -157,8 +160,16 @@ final class Ingest implements Intake {
     }
 
     @Override
-    public void applyEffects(long sequence, IncomingMessage message) {
-        applyEffects(sequence, message, isRetained(message));
+    public void applyEffects(List<StagedMessage> batch, Function<StagedMessage, IncomingMessage> view) {
+        for (StagedMessage staged : batch) {
+            IncomingMessage message = view.apply(staged);
+            if (isRetained(message)) {
+                effects.storedInBatch(message.message().sequence, message);
+            } else {
+                effects.skipped(message.message().sequence, message);
+            }
+        }
+        effects.storedBatch(batch.size());
     }
 
     private void applyEffects(long sequence, IncomingMessage message, boolean isRetained) {

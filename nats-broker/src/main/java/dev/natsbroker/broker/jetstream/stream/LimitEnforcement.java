@@ -44,14 +44,31 @@ final class LimitEnforcement {
 
     /** Enforces the per-subject limit, then the stream's limits, after a message was stored. */
     void stored(NewMessage message) {
+        boolean isWithinSubjectLimit = replaceInSubject(message);
+        enforceAfter(1, isWithinSubjectLimit);
+    }
+
+    /** Enforces the per-subject limit after a message was stored; returns whether its subject is within the limit now. */
+    boolean replaceInSubject(NewMessage message) {
         long max = context.config().maxMsgsPerSubject();
-        int most = enforced.isDone() ? AT_ONCE : TAKEN_ALONG * listeners.removalCost();
-        boolean isDone = max <= 0
-                || enforceSubject(max, message.subject, message.subjectOffset, message.subjectLength, most) > 0;
-        isDone &= enforceTotals(most) > 0;
-        if (!isDone && enforced.isDone()) {
-            begin(new Enforcement(max > 0));
+        return max <= 0
+                || enforceSubject(max, message.subject, message.subjectOffset, message.subjectLength, budget()) > 0;
+    }
+
+    /** Enforces the stream's limits after a batch, whose messages have all {@linkplain #replaceInSubject replaced} their predecessors. */
+    void storedBatch(int messages) {
+        enforceAfter(messages, true);
+    }
+
+    private void enforceAfter(int messages, boolean areWithinSubjectLimit) {
+        boolean isDone = enforceTotals((int) Math.min(Integer.MAX_VALUE, (long) messages * budget())) > 0;
+        if (!(isDone && areWithinSubjectLimit) && enforced.isDone()) {
+            begin(new Enforcement(context.config().maxMsgsPerSubject() > 0));
         }
+    }
+
+    private int budget() {
+        return enforced.isDone() ? AT_ONCE : TAKEN_ALONG * listeners.removalCost();
     }
 
     /** Completes when the stream is within its current limits. */

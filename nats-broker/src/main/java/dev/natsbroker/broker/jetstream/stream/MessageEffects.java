@@ -63,9 +63,37 @@ final class MessageEffects {
 
     /** A published message was appended. */
     void stored(long sequence, IncomingMessage message) {
+        republisher.stored(message.message(), message.lastOfSubject());
+        limits.stored(message.message());
+        register(sequence, message);
+    }
+
+    /** A message of an atomic batch was appended, and so were all the others. {@link #storedBatch} follows the last. */
+    void storedInBatch(long sequence, IncomingMessage message) {
+        republisher.stored(message.message(), message.lastOfSubject());
+        limits.replaceInSubject(message.message());
+        register(sequence, message);
+    }
+
+    /** The stream's limits apply to what a batch leaves: they must not evict for the space that its replacements and roll-ups free. */
+    void storedBatch(int messages) {
+        if (isRollingUp()) {
+            rollingUp = rollingUp.thenApply(purged -> {
+                enforceLimits(messages);
+                return purged;
+            });
+        } else {
+            enforceLimits(messages);
+        }
+    }
+
+    private void enforceLimits(int messages) {
+        limits.storedBatch(messages);
+        usage.flush();
+    }
+
+    private void register(long sequence, IncomingMessage message) {
         NewMessage target = message.message();
-        republisher.stored(target, message.lastOfSubject());
-        limits.stored(target);
         ids.stored(message.headers(), sequence, target.timeNanos);
         if (message.rollup() != IncomingMessage.Rollup.NONE) {
             rollUp(message, sequence);

@@ -133,15 +133,17 @@ final class BatchCommit {
                 }
                 return 0;
             }
-            for (StagedMessage staged : batch.messages) {
-                staged.showStored(current);
-                takeOptions(current);
-                ingest.applyEffects(current.message().sequence, current);
-            }
+            ingest.applyEffects(batch.messages, this::showStored);
         } finally {
             store.endGroup();
         }
         return store.lastSequence();
+    }
+
+    private IncomingMessage showStored(StagedMessage staged) {
+        staged.showStored(current);
+        takeOptions(current);
+        return current;
     }
 
     private boolean append(AtomicBatch batch) {

@@ -1,6 +1,9 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
+import dev.natsbroker.broker.jetstream.stream.message.StagedMessage;
+import java.util.List;
+import java.util.function.Function;
 
 /** Writes messages into a stream for batches, mirrors and sources. Called on the lane. */
 public interface Intake {
@@ -15,7 +18,7 @@ public interface Intake {
     long publish(IncomingMessage message);
 
     /**
-     * {@link #append} and {@link #applyEffects} in one step.
+     * Appends a checked message and applies its side effects.
      *
      * @return the sequence, or 0 if the message was rejected
      */
@@ -29,8 +32,13 @@ public interface Intake {
      */
     long append(IncomingMessage message);
 
-    /** Applies the irreversible side effects of an appended message: republishing, limits, its id, roll-up, schedule and TTL. */
-    void applyEffects(long sequence, IncomingMessage message);
+    /**
+     * Applies the irreversible side effects of an appended batch: republishing, ids, roll-ups, schedules, TTLs and, to the batch as a whole,
+     * the limits.
+     *
+     * @param view shows a message as it was stored, until its next call
+     */
+    void applyEffects(List<StagedMessage> batch, Function<StagedMessage, IncomingMessage> view);
 
     /**
      * Acknowledges a message once it is durable and its roll-up is complete.
