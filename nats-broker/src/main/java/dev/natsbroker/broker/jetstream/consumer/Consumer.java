@@ -324,6 +324,7 @@ public final class Consumer implements StreamListener {
         if (state.pending().pendingCount() < before) {
             acks.removed();
         }
+        context.cursor.forgetPurged(fromSequence, toSequence);
         context.cursor.raise(next);
         pendingCount.recount();
         schedule();

@@ -141,14 +141,18 @@ final class Cursor {
     /** Advances past {@code sequence}. */
     void pass(long sequence) {
         if (hasList()) {
-            listAt++;
-            position = hasList() ? list[listAt] : resume;
-            if (!hasList()) {
-                list = NO_LIST;
-                listAt = 0;
-            }
+            passListed(1);
         } else {
             position = sequence + 1;
+        }
+    }
+
+    private void passListed(int count) {
+        listAt += count;
+        position = hasList() ? list[listAt] : resume;
+        if (!hasList()) {
+            list = NO_LIST;
+            listAt = 0;
         }
     }
 
@@ -159,6 +163,27 @@ final class Cursor {
             System.arraycopy(list, listAt, list, listAt + 1, at - listAt);
             pass(sequence);
         }
+    }
+
+    /** Drops the listed messages between two sequences (inclusive) that a purge has removed. */
+    void forgetPurged(long from, long to) {
+        int start = indexAtOrAfter(from);
+        int kept = indexAtOrAfter(to + 1);
+        for (int at = kept - 1; at >= start; at--) {
+            if (store.has(list[at])) {
+                list[--kept] = list[at];
+            }
+        }
+        int dropped = kept - start;
+        if (dropped > 0) {
+            System.arraycopy(list, listAt, list, listAt + dropped, start - listAt);
+            passListed(dropped);
+        }
+    }
+
+    private int indexAtOrAfter(long sequence) {
+        int at = Arrays.binarySearch(list, listAt, list.length, sequence);
+        return at < 0 ? -at - 1 : at;
     }
 
     /** Skips to {@code first}, the new first sequence of the stream. */

@@ -27,7 +27,7 @@ final class StartPosition {
             ReadyFilter ready = context.stream.filters().withLasts();
             long last = ready == null ? store.lastSequence() : ready.end();
             long[] list = ready == null ? lastOfSubjects(last) : ready.lasts();
-            long first = list.length > 0 ? list[0] : last; // as nats-server reports it
+            long first = list.length > 0 ? list[0] : Math.max(last, store.firstSequence()); // as nats-server reports it
             state.start(Math.max(1, first), last);
             context.cursor.moveTo(list, last + 1);
         } else {
@@ -77,10 +77,17 @@ final class StartPosition {
             case LAST -> lastMatching();
             case NEW -> afterLast;
             case BY_START_SEQUENCE -> config.optStartSeq() < 0 ? Long.MAX_VALUE : config.optStartSeq();
-            case BY_START_TIME -> time == null ? first : store.firstAtOrAfter(nanos(time));
+            case BY_START_TIME -> time == null ? first : firstMatchingAfter(time);
         };
         boolean mayWait = config.optStartSeq() != 0;
         return Math.max(mayWait ? wanted : Math.min(wanted, afterLast), first);
+    }
+
+    /** nats-server skips the messages of other subjects, unless the first match is the stream's last message. */
+    private long firstMatchingAfter(Instant time) {
+        long from = store.firstAtOrAfter(nanos(time));
+        long match = store.nextMatching(context.filter(), from);
+        return match > 0 && match < store.lastSequence() ? match : from;
     }
 
     private long lastMatching() {

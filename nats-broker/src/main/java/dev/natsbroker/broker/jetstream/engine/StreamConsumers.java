@@ -259,9 +259,11 @@ public final class StreamConsumers {
     }
 
     private ConsumerEntry update(ConsumerEntry consumer, ConsumerConfig requested) {
+        if (!requested.equals(consumer.config())) {
+            WorkQueueRules.checkUpdate(requested, stream.config(), configsBut(consumer));
+        }
         ConsumerConfig config = ConsumerUpdateRules.forUpdate(consumer.config(), requested, this::hasInterest);
         if (!config.equals(consumer.config())) {
-            WorkQueueRules.checkUpdate(config, stream.config(), configsBut(consumer));
             boolean wasDirect = consumer.config().direct();
             consumer.update(config);
             visible += Boolean.compare(wasDirect, consumer.config().direct());
