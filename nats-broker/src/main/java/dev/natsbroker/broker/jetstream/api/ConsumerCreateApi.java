@@ -125,7 +125,9 @@ final class ConsumerCreateApi {
                     // Take the info immediately: clients treat num_pending of this response as the number of messages
                     // they will get.
                     ConsumerEntry consumer = consumers.create(config, wanted.action(), wanted.pedantic());
-                    return consumers.whenDurable(consumer.position(), made(consumers, consumer));
+                    var made = consumers.whenDurable(consumer.position(), made(consumers, consumer));
+                    // Another filter may have left messages without interest.
+                    return consumers.stream().swept().thenCompose(swept -> made);
                 })))
                 .thenCompose(CompletableFuture::toCompletableFuture)
                 .thenApplyAsync(ConsumerCreateApi::response, context.lane());

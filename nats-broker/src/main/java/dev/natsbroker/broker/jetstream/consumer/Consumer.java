@@ -138,7 +138,7 @@ public final class Consumer implements StreamListener {
         push.configured();
         pause.configured();
         inactivity.configured();
-        schedule();
+        context.stream.whenServing(this::schedule);
     }
 
     private void listen() {
@@ -252,7 +252,10 @@ public final class Consumer implements StreamListener {
     }
 
     private void work() {
-        if (!context.isOpen || consumerStore.hasFailed()) {
+        if (!context.isOpen || !context.stream.isServing()) {
+            return;
+        }
+        if (consumerStore.hasFailed()) {
             return; // a change that cannot be logged must not be applied
         }
         if (inbound.takeHasAcks()) {

@@ -301,11 +301,11 @@ public final class StreamConsumers {
         return failed.consumer().redrive(letter, others);
     }
 
-    /** Deletes a consumer; completed when that is durable. */
+    /** Deletes a consumer; completes when that is durable, and the messages that only it needed are gone. */
     public CompletableFuture<Boolean> delete(ConsumerEntry consumer) {
         consumer.delete();
         gone(consumer.name());
-        return whenDurable(changed, true);
+        return stream.swept().thenCompose(swept -> whenDurable(changed, true));
     }
 
     /** Called when a consumer has reached its inactive threshold. */

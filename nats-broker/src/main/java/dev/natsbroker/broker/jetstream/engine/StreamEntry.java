@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.subject.SubjectSet;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -102,7 +103,7 @@ public final class StreamEntry {
     }
 
     /**
-     * Runs a query on the stream's lane, after all earlier ones; the future completes on that lane. A deleted stream still reports its last
+     * Runs a query on the stream's lane, after all earlier ones and not before the stream serves; the future completes on that lane. A deleted stream still reports its last
      * state, but no messages.
      *
      * @param question gets the consumers of the stream, which know the stream
@@ -128,17 +129,14 @@ public final class StreamEntry {
             answer.completeExceptionally(JetStreamError.STREAM_NOT_FOUND.toException());
             return;
         }
-        now.stream()
-                .services()
-                .lane()
-                .ask(() -> question.apply(now.requireLed()))
-                .whenComplete((value, failure) -> {
-                    if (failure == null) {
-                        answer.complete(value);
-                    } else {
-                        answer.completeExceptionally(rejectionOf(failure, now.stream()));
-                    }
-                });
+        now.stream().askWhenServing(() -> question.apply(now.requireLed())).whenComplete((value, failure) -> {
+            if (failure == null) {
+                answer.complete(value);
+            } else {
+                answer.completeExceptionally(
+                        rejectionOf(Objects.requireNonNullElse(failure.getCause(), failure), now.stream()));
+            }
+        });
     }
 
     /** An operation that a failed store could not perform counts as a rejection, not as a server fault. */

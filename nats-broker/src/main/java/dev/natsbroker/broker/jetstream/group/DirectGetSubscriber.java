@@ -79,6 +79,7 @@ final class DirectGetSubscriber implements ReadBarrier.Waiting {
             phase = Phase.JOINED;
             reader.answerFor(target.name());
         }
+        reader.withholdExpired(reads.leaderlessConfigOf(target));
         while (phase == Phase.JOINED && taken < ticket) {
             reads.answer(takeOldest());
         }

@@ -129,6 +129,13 @@ public final class FollowerReads {
         }
     }
 
+    /** The current configuration of a stream while there is no leader, otherwise null. */
+    @Nullable
+    StreamConfig leaderlessConfigOf(ReadIndex.Target target) {
+        Offer offer = mode == Mode.ALONE ? offers.get(target.copy()) : null;
+        return offer == null ? null : offer.config();
+    }
+
     /** A store that throws has already notified its replica, and must not abort the other requests. */
     void answer(HeldGet request) {
         lane.runSafely(request::answer);

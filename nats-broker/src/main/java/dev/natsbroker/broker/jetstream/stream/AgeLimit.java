@@ -17,6 +17,7 @@ import dev.natsbroker.broker.runtime.Durations;
 import dev.natsbroker.broker.runtime.Timers;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +60,9 @@ final class AgeLimit {
     private final IncomingMessage marker = new IncomingMessage();
     private Timers.@Nullable Timer timer;
     private long timerNanos;
-    private boolean isExpiring;
+
+    /** The current or last run. */
+    private CompletableFuture<Void> expiring = CompletableFuture.completedFuture(null);
 
     /** Messages below this sequence are gone, never expire by age, or are {@link #ahead}. */
     private long ageFrom;
@@ -101,16 +104,10 @@ final class AgeLimit {
         }
     }
 
-    /** Finds the TTLs of stored messages and removes expired messages. */
-    void recover() {
-        StreamConfig config = context.config();
+    /** Finds the TTLs of stored messages; completes when the expired messages are removed. */
+    CompletableFuture<Void> recover() {
         restartAges();
-        if (config.allowMsgTtl()) {
-            recoverTtls();
-        } else {
-            ttls.clear();
-            run();
-        }
+        return context.config().allowMsgTtl() ? recoverTtls() : run();
     }
 
     private void restartAges() {
@@ -119,21 +116,19 @@ final class AgeLimit {
     }
 
     /** Finds the TTLs of the existing messages (those stored meanwhile are registered anyway), then removes expired messages. */
-    private void recoverTtls() {
+    private CompletableFuture<Void> recoverTtls() {
         ttls.clear();
         long last = store.lastSequence();
         long[] next = {1};
-        context.services().work().begin(work -> {
+        IncrementalTask search = work -> {
             int left = work;
             while (left > 0 && next[0] > 0 && !context.isClosed()) {
                 next[0] = recoverTtl(next[0], last);
                 left -= COST;
             }
-            if (left > 0) {
-                run();
-            }
             return Math.max(0, left);
-        });
+        };
+        return context.services().work().complete(search).thenCompose(found -> run());
     }
 
     /** Returns where to continue, 0 at the end. */
@@ -163,15 +158,11 @@ final class AgeLimit {
         return MessageTtl.of(headers);
     }
 
-    /** Applies a changed configuration. */
-    void updated(StreamConfig before) {
+    /** Applies a changed configuration; completes when the messages that have expired by it are removed. */
+    CompletableFuture<Void> updated(StreamConfig before) {
         StreamConfig config = context.config();
         restartAges();
-        if (config.allowMsgTtl() && !before.allowMsgTtl()) {
-            recoverTtls();
-        }
-        stop();
-        arm(next());
+        return config.allowMsgTtl() && !before.allowMsgTtl() ? recoverTtls() : run();
     }
 
     /** Cancels the timer. */
@@ -190,28 +181,24 @@ final class AgeLimit {
         timer = context.services().lane().timers().after(delay, this::run);
     }
 
-    private void run() {
+    private CompletableFuture<Void> run() {
         stop();
-        if (!isExpiring) {
-            isExpiring = true;
-            context.services().work().begin(this::expireSome);
+        if (expiring.isDone()) {
+            expiring = context.services().work().complete(this::expireSome);
         }
+        return expiring;
     }
 
     /** Removes some expired messages, see {@link IncrementalTask#step}. */
     private int expireSome(int work) {
-        int left = work;
-        try {
-            if (!context.isClosed()) {
-                long now = times.now();
-                left = expireByAge(now, left);
-                left = expireByDeadline(ahead, now, left);
-                left = expireByDeadline(ttls, now, left);
-                usage.flush();
-            }
-        } finally {
-            isExpiring = left == 0;
+        if (context.isClosed()) {
+            return work;
         }
+        long now = times.now();
+        int left = expireByAge(now, work);
+        left = expireByDeadline(ahead, now, left);
+        left = expireByDeadline(ttls, now, left);
+        usage.flush();
         if (left > 0 && !context.isClosed()) {
             arm(next());
         }

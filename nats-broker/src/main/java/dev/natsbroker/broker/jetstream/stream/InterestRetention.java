@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListeners;
 import dev.natsbroker.broker.jetstream.stream.core.StreamPurges;
 import dev.natsbroker.broker.jetstream.stream.core.UsageReport;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
@@ -19,6 +20,9 @@ final class InterestRetention {
     /** The cost of reading a message and querying a consumer, in the units of {@link IncrementalTask#step}. */
     private static final int COST = 4;
 
+    /** A request waits for a sweep of fewer sequences, as in nats-server. It would time out during a long one. */
+    private static final long AWAITED_MAX = 100_000;
+
     private final StreamContext context;
     private final WritableStore store;
     private final StreamListeners listeners;
@@ -26,6 +30,7 @@ final class InterestRetention {
     private final StreamCommit commit;
     private final UsageReport usage;
     private final StoredMessage message = new StoredMessage();
+    private CompletableFuture<Void> swept = CompletableFuture.completedFuture(null);
 
     InterestRetention(
             StreamContext context,
@@ -63,7 +68,7 @@ final class InterestRetention {
             return;
         }
         if (listeners.isEmpty()) {
-            purges.beginAll();
+            await(purges.beginAll());
         } else {
             beginSweep(filter, fromSequence, store.lastSequence(), stored -> !listeners.needs(stored));
         }
@@ -91,7 +96,8 @@ final class InterestRetention {
 
     private void beginSweep(SubjectFilter filter, long fromSequence, long last, Predicate<StoredMessage> isSpent) {
         long[] next = {Math.max(fromSequence, store.firstSequence())};
-        context.services().work().begin(work -> {
+        boolean isShort = last - next[0] < AWAITED_MAX;
+        CompletableFuture<Void> ended = context.services().work().complete(work -> {
             int left = work;
             while (left > 0 && next[0] > 0 && isOn()) {
                 next[0] = sweep(filter, next[0], last, isSpent);
@@ -101,6 +107,19 @@ final class InterestRetention {
             commit.removed();
             return Math.max(0, left);
         });
+        if (isShort) {
+            await(ended);
+        }
+    }
+
+    private void await(CompletableFuture<?> removal) {
+        CompletableFuture<Void> ended = removal.handle((result, failure) -> null);
+        swept = swept.isDone() ? ended : CompletableFuture.allOf(swept, ended);
+    }
+
+    /** Completes when the removals that have begun are over, except for very long ones. */
+    CompletableFuture<Void> swept() {
+        return swept;
     }
 
     private boolean isOn() {

@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ public final class Stream {
     private final StreamContext context;
     private final StreamListeners listeners = new StreamListeners();
     private final ReadyFilters filters = new ReadyFilters();
+    private final HeldWork held;
     private final MessageTimes times;
     private final MessageIds ids;
     private final UsageReport usage;
@@ -74,6 +76,7 @@ public final class Stream {
             BatchQuota quota) {
         this.created = created;
         this.context = new StreamContext(services, host, config, store);
+        this.held = new HeldWork(services.lane());
         this.times = new MessageTimes(context);
         this.ids = new MessageIds(context, times);
         this.usage = new UsageReport(context);
@@ -94,8 +97,7 @@ public final class Stream {
         this.receiver = new PublishReceiver(context, ingest, batches, checks, ids, commit);
         this.subscriptions = new StreamSubscriptions(context, receiver, commit);
         this.origins = new StreamOrigins(context, ingest, commit, usage, subscriptions::answerForOrigin);
-        this.operations =
-                new StreamOperations(context, commit, usage, purges, limits, subscriptions, filters, this::update);
+        this.operations = new StreamOperations(context, commit, usage, purges, subscriptions, filters, this::update);
         store.onRemoval(new Removals());
     }
 
@@ -111,7 +113,10 @@ public final class Stream {
 
     // ---- lifecycle ----
 
-    /** Starts to accept messages. Called after the recovery of the store and of the consumers. */
+    /**
+     * Starts the stream, after the recovery of the store and of the consumers. It {@linkplain #isServing serves} once the messages that have
+     * expired in the meantime are removed.
+     */
     public void start() {
         context.activate();
         long first = config().firstSeq();
@@ -122,16 +127,40 @@ public final class Stream {
         times.recover();
         ids.recover();
         limits.recover();
-        age.recover();
-        schedules.recover();
-        subscriptions.update();
-        batches.recover();
-        origins.start();
-        retention.recover();
+        long stored = store().position();
+        CompletableFuture<Void> expired = age.recover();
+        if (expired.isDone() && (!host().isReplicated() || store().position() == stored)) {
+            serve();
+        } else {
+            expired.thenRun(() -> services().lane().execute(this::serveWhenReplicated));
+        }
     }
 
-    /** Applies a configuration that was checked against the current one. */
-    private void update(StreamConfig next) {
+    /** Followers serve Direct Gets as soon as the leader does, from what is committed. */
+    private void serveWhenReplicated() {
+        if (host().isReplicated() && context.isActive()) {
+            commit.whenDurable(this::serve, deposed -> serve());
+        } else {
+            serve();
+        }
+    }
+
+    private void serve() {
+        try {
+            if (context.isActive()) {
+                schedules.recover();
+                subscriptions.update();
+                batches.recover();
+                origins.start();
+                retention.recover();
+            }
+        } finally {
+            held.release();
+        }
+    }
+
+    /** Applies a configuration that was checked against the current one; completes when the messages that it does not allow are removed. */
+    private CompletableFuture<Void> update(StreamConfig next) {
         StreamConfig before = config();
         context.config(next);
         migration = null;
@@ -139,7 +168,7 @@ public final class Stream {
         ingest.configure();
         batches.updated();
         limits.updated(before);
-        age.updated(before);
+        CompletableFuture<Void> expired = age.updated(before);
         schedules.recover();
         origins.updated(before);
         subscriptions.update();
@@ -147,6 +176,7 @@ public final class Stream {
         if (before.retention() != next.retention()) {
             retention.interestLost(SubjectFilter.ALL, store().firstSequence());
         }
+        return CompletableFuture.allOf(limits.enforced(), expired, retention.swept());
     }
 
     /** Records a step of the wall clock. The parts would detect it later by themselves, but recorded now it survives a crash. */
@@ -175,6 +205,7 @@ public final class Stream {
         if (deleted) {
             usage.release();
         }
+        services().lane().execute(held::release);
     }
 
     // ---- state and parts ----
@@ -275,7 +306,24 @@ public final class Stream {
 
     /** Completes on the lane when the stream has subscribed to exactly its configured subjects. */
     public CompletableFuture<Void> listening() {
-        return subscriptions.listening();
+        CompletableFuture<Void> serving = new CompletableFuture<>();
+        whenServing(() -> serving.complete(null));
+        return serving.thenCompose(done -> subscriptions.listening());
+    }
+
+    /** Whether clients may see the stream. Until then it may have expired messages, so it has no subscriptions and delivers nothing. */
+    public boolean isServing() {
+        return held.isReleased();
+    }
+
+    /** Runs {@code task} once the stream serves or has stopped, in the order of the calls. */
+    public void whenServing(Runnable task) {
+        held.run(task);
+    }
+
+    /** Runs {@code question} on the lane, like {@link #whenServing}. Any thread. */
+    public <T> CompletableFuture<T> askWhenServing(Supplier<T> question) {
+        return held.ask(question);
     }
 
     /** Whether it serves Direct Get for the stream with that name: itself, or its origin. */
@@ -331,6 +379,11 @@ public final class Stream {
      */
     public void interestLost(SubjectFilter filter, long fromSequence) {
         retention.interestLost(filter, fromSequence);
+    }
+
+    /** Completes when the messages whose {@linkplain #interestLost interest was lost} are removed. */
+    public CompletableFuture<Void> swept() {
+        return retention.swept();
     }
 
     private final class Removals implements RemovalListener {

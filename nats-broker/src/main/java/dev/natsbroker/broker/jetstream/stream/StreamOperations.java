@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,27 +42,25 @@ public final class StreamOperations {
     private final StreamCommit commit;
     private final UsageReport usage;
     private final StreamPurges purges;
-    private final LimitEnforcement limits;
     private final StreamSubscriptions subscriptions;
     private final ReadyFilters filters;
-    private final Consumer<StreamConfig> onUpdate;
+    private final Function<StreamConfig, CompletableFuture<Void>> onUpdate;
     private final StoredMessage message = new StoredMessage();
+    private CompletableFuture<Void> enforced = CompletableFuture.completedFuture(null);
 
     StreamOperations(
             StreamContext context,
             StreamCommit commit,
             UsageReport usage,
             StreamPurges purges,
-            LimitEnforcement limits,
             StreamSubscriptions subscriptions,
             ReadyFilters filters,
-            Consumer<StreamConfig> onUpdate) {
+            Function<StreamConfig, CompletableFuture<Void>> onUpdate) {
         this.context = context;
         this.store = context.store();
         this.commit = commit;
         this.usage = usage;
         this.purges = purges;
-        this.limits = limits;
         this.subscriptions = subscriptions;
         this.filters = filters;
         this.onUpdate = onUpdate;
@@ -266,13 +264,13 @@ public final class StreamOperations {
     public <T> CompletableFuture<T> whenInForce(T value) {
         return subscriptions
                 .listening()
-                .thenCombine(limits.enforced(), (listening, enforced) -> value)
+                .thenCombine(enforced, (listening, withinLimits) -> value)
                 .thenCompose(this::whenDurable);
     }
 
     /** Applies a checked configuration; limits are enforced at once, if necessary in steps: see {@link #whenInForce}. */
     public void update(StreamConfig config) {
-        onUpdate.accept(config.inForce());
+        enforced = onUpdate.apply(config.inForce());
     }
 
     /** Seals the stream, so that it can no longer be changed. */

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
+import dev.natsbroker.broker.jetstream.store.MissingMessageException;
+import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import java.util.function.Consumer;
 
 /** Determines which contents of a store a direct get may return, on a leader or on a follower. Called on the lane. */
@@ -16,6 +18,9 @@ public interface CommitState {
 
     /** Whether a read may return message {@code sequence}: a crash can undo neither it nor the removal of another message. */
     boolean isCommitted(long sequence);
+
+    /** Throws a {@link MissingMessageException} if this server may not return {@code message}, and another one has to respond. */
+    default void requireServable(StoredMessage message) {}
 
     /** Runs {@code answer} once every change so far is durable, or {@code onFailure} if that will not happen. */
     void whenDurable(Runnable answer, Consumer<ApiError> onFailure);

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.lane.Lane;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs the long-running tasks of a lane's streams. A short task completes immediately; the others continue in steps, round-robin, so that
@@ -35,6 +36,23 @@ public final class IncrementalTasks {
             waiting.add(work);
         }
         goOnLater();
+    }
+
+    /** Like {@link #begin}; the result completes when the task has ended, even if by an exception. */
+    public CompletableFuture<Void> complete(IncrementalTask task) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        begin(work -> {
+            int left = work;
+            try {
+                left = task.step(work);
+                return left;
+            } finally {
+                if (left > 0) {
+                    ended.complete(null);
+                }
+            }
+        });
+        return ended;
     }
 
     /** Whether there is something left to do in the next batch. */

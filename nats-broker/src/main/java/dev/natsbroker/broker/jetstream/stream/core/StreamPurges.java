@@ -86,8 +86,8 @@ public final class StreamPurges {
     }
 
     /** Begins a purge of all current messages. */
-    public void beginAll() {
-        begin(EVERYTHING, store.lastSequence() + 1, 0);
+    public CompletableFuture<Long> beginAll() {
+        return begin(EVERYTHING, store.lastSequence() + 1, 0);
     }
 
     /** Notifies the consumers of a completed purge, in steps: each recounts its pending messages. */

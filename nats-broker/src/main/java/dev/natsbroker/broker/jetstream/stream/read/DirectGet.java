@@ -217,7 +217,10 @@ public final class DirectGet {
     private void send(boolean found, boolean withoutHeaders, Message message) {
         if (!found) {
             notFound(message);
-        } else if (commits.isCommitted(stored.sequence())) {
+            return;
+        }
+        commits.requireServable(stored);
+        if (commits.isCommitted(stored.sequence())) {
             write(stored, withoutHeaders, message.buffer(), message.replyOffset(), message.replyLength());
         } else {
             byte[] reply = replyOf(message);

@@ -44,8 +44,8 @@ final class DirectGetBatch {
         }
         try {
             Answer answer = request.multiLast().isEmpty()
-                    ? new RangeAnswer(context, replies, request, end, reply)
-                    : new LastMessagesAnswer(context, replies, request, end, reply);
+                    ? new RangeAnswer(context, commits, replies, request, end, reply)
+                    : new LastMessagesAnswer(context, commits, replies, request, end, reply);
             answers.add(new Pending(answer, reply));
         } catch (MissingMessageException e) {
             reject(reply);

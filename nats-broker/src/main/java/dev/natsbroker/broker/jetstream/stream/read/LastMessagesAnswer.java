@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.SubjectListing;
+import dev.natsbroker.broker.jetstream.stream.core.CommitState;
 import dev.natsbroker.broker.jetstream.stream.core.IncrementalTasks;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import java.util.ArrayDeque;
@@ -20,6 +21,7 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
     private static final int RESULTS_MAX = 1024;
 
     private final ReadableStore store;
+    private final CommitState commits;
     private final DirectReply replies;
     private final MessageGetRequest request;
     private final byte[] reply;
@@ -46,8 +48,15 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
     private int next;
     private long last;
 
-    LastMessagesAnswer(StreamContext context, DirectReply replies, MessageGetRequest request, long end, byte[] reply) {
+    LastMessagesAnswer(
+            StreamContext context,
+            CommitState commits,
+            DirectReply replies,
+            MessageGetRequest request,
+            long end,
+            byte[] reply) {
         this.store = context.store();
+        this.commits = commits;
         this.replies = replies;
         this.request = request;
         this.reply = reply;
@@ -133,6 +142,7 @@ final class LastMessagesAnswer implements DirectGetBatch.Answer {
                     findAgain();
                     return false;
                 }
+                commits.requireServable(stored);
                 replies.message(stored, count - next, last, reply);
                 last = sequence;
                 batch.sent(stored);

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.stream.read;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.jetstream.stream.core.CommitState;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 
 /** The response to a batch request for the messages from a sequence or a time on. Owned by the lane. */
@@ -10,6 +11,7 @@ final class RangeAnswer implements DirectGetBatch.Answer {
     private static final byte[] NOT_FOUND = DirectReply.statusOf("404 Message Not Found");
 
     private final ReadableStore store;
+    private final CommitState commits;
     private final DirectReply replies;
     private final MessageGetRequest request;
     private final long end;
@@ -21,8 +23,15 @@ final class RangeAnswer implements DirectGetBatch.Answer {
     private long pending;
     private long last;
 
-    RangeAnswer(StreamContext context, DirectReply replies, MessageGetRequest request, long end, byte[] reply) {
+    RangeAnswer(
+            StreamContext context,
+            CommitState commits,
+            DirectReply replies,
+            MessageGetRequest request,
+            long end,
+            byte[] reply) {
         this.store = context.store();
+        this.commits = commits;
         this.replies = replies;
         this.request = request;
         this.end = end;
@@ -63,6 +72,7 @@ final class RangeAnswer implements DirectGetBatch.Answer {
     }
 
     private void send(long sequence) {
+        commits.requireServable(stored);
         if (request.isWithoutHeaders()) {
             // nats-server does not count this message, and we must match it.
             replies.payload(stored, reply, 0, reply.length);
