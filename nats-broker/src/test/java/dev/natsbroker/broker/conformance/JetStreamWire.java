@@ -15,7 +15,7 @@ import tools.jackson.databind.json.JsonMapper;
  * A client that knows JetStream's subjects and nothing else: each question has a subscription of its own, whose messages are
  * kept until they are asked for. In bodies of requests {@code '} stands for {@code "}. Used by one thread.
  */
-final class JetStreamWire implements AutoCloseable {
+public final class JetStreamWire implements AutoCloseable {
     private static final JsonMapper JSON = new JsonMapper();
 
     /**
@@ -26,9 +26,9 @@ final class JetStreamWire implements AutoCloseable {
      * @param headers its header block, or empty
      * @param payload its payload
      */
-    record Message(String subject, String reply, String headers, String payload) {
+    public record Message(String subject, String reply, String headers, String payload) {
         /** The first line of the headers after the version: {@code 404 No Messages}. */
-        String status() {
+        public String status() {
             return headers.isEmpty()
                     ? ""
                     : headers.substring("NATS/1.0".length(), headers.indexOf('\r'))
@@ -46,7 +46,7 @@ final class JetStreamWire implements AutoCloseable {
         }
 
         /** The payload as JSON. */
-        JsonNode json() {
+        public JsonNode json() {
             return JSON.readTree(payload);
         }
     }
@@ -64,13 +64,19 @@ final class JetStreamWire implements AutoCloseable {
         awaitsInfo = List.of(fields).contains("\"protocol\":1");
     }
 
+    /** A client that accepts headers, of the server at this port. */
+    public JetStreamWire(int port) {
+        client = RawClient.connect(port, "\"headers\":true", "\"no_responders\":true");
+        flush();
+    }
+
     /** Text with the quotes that JSON wants. */
     static String quoted(String text) {
         return text.replace('\'', '"');
     }
 
     /** Subscribes, and waits until the server knows it; returns the number by which the messages are asked for. */
-    int listen(String subject) {
+    public int listen(String subject) {
         int sid = subscribe(subject);
         flush();
         return sid;
@@ -100,7 +106,7 @@ final class JetStreamWire implements AutoCloseable {
     }
 
     /** Publishes with a reply subject; returns the subscription of the answers. */
-    int request(String subject, String payload, String... headers) {
+    public int request(String subject, String payload, String... headers) {
         String inbox = inbox(lastSid + 1);
         int sid = subscribe(inbox);
         send(subject, inbox, payload, headers);
@@ -196,7 +202,7 @@ final class JetStreamWire implements AutoCloseable {
     }
 
     /** The next message of a subscription. */
-    Message next(int sid) {
+    public Message next(int sid) {
         Queue<Message> messages = kept.getOrDefault(sid, new ArrayDeque<>());
         while (messages.isEmpty()) {
             take(client.readLine());
@@ -216,7 +222,7 @@ final class JetStreamWire implements AutoCloseable {
     }
 
     /** Whether a message has come for a subscription before the answer to a PING. */
-    boolean hasCome(int sid) {
+    public boolean hasCome(int sid) {
         flush();
         return !kept.getOrDefault(sid, new ArrayDeque<>()).isEmpty();
     }

@@ -15,4 +15,4 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
         named = ReferenceServer.PATH,
         matches = ".+",
         disabledReason = "name a nats-server with -D" + ReferenceServer.PATH + "=/path/to/nats-server")
-@interface WithNatsServer {}
+public @interface WithNatsServer {}

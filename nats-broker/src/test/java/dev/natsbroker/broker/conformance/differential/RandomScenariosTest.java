@@ -1,0 +1,90 @@
+package dev.natsbroker.broker.conformance.differential;
+
+import static dev.natsbroker.broker.conformance.differential.Operation.MIRROR;
+import static dev.natsbroker.broker.conformance.differential.Operation.STREAM;
+import static org.assertj.core.api.Assertions.fail;
+
+import dev.natsbroker.broker.conformance.ReferenceServer;
+import dev.natsbroker.broker.conformance.WithNatsServer;
+import dev.natsbroker.broker.jetstream.simulation.SimulatedReplicas;
+import dev.natsbroker.broker.runtime.Await;
+import dev.natsbroker.broker.runtime.Sweep;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Our broker, alone and replicated, answers random scenarios like a single nats-server, which is never restarted. */
+@WithNatsServer
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class RandomScenariosTest {
+    /** How long two states may differ. A search over many seeds can lower it, at the risk of false reports. */
+    private static final Duration PATIENCE =
+            Duration.ofMillis(Long.getLong("differential.patience-millis", Await.LIMIT_MILLIS));
+
+    private static final Duration PATIENCE_OF_SHRINKING = Duration.ofMillis(5);
+
+    private record Outcome(Optional<Difference> difference, int steps, int admitted) {}
+
+    @AutoClose
+    private ReferenceServer reference;
+
+    @AutoClose
+    private SingleBroker single;
+
+    @BeforeAll
+    void startServers(@TempDir Path theirs, @TempDir Path ours) {
+        reference = ReferenceServer.start("jetstream { store_dir: \"" + theirs + "\" }\n");
+        single = new SingleBroker(ours);
+    }
+
+    @Sweep(10)
+    void shouldAnswerAlikeOnOneServer(long seed) {
+        compare(seed, () -> single);
+    }
+
+    @Sweep(10)
+    void shouldAnswerAlikeOnReplicas(long seed) {
+        compare(seed, () -> new SimulatedReplicas(seed));
+    }
+
+    private void compare(long seed, Supplier<BrokerUnderTest> brokers) {
+        List<Operation> scenario = ScenarioGenerator.scenario(seed);
+        Outcome outcome = run(scenario, brokers, PATIENCE);
+        System.out.printf("seed %d: %d of %d operations%n", seed, outcome.admitted(), scenario.size());
+        outcome.difference().ifPresent(found -> {
+            List<Operation> shortest = Shrinker.shrink(
+                    scenario.subList(0, outcome.steps()),
+                    part -> run(part, brokers, PATIENCE_OF_SHRINKING)
+                            .difference()
+                            .filter(found::isLike)
+                            .isPresent());
+            Difference shown =
+                    run(shortest, brokers, PATIENCE_OF_SHRINKING).difference().orElse(found);
+            String steps = shortest.stream().map(Operation::toString).collect(Collectors.joining("\n  "));
+            String report =
+                    "With seed %d, after%n  %s%nthe servers differ:%n%s".formatted(seed, steps, shown.getMessage());
+            System.out.println(report); // a long search shows its failures only at its end
+            fail(report);
+        });
+    }
+
+    private Outcome run(List<Operation> scenario, Supplier<BrokerUnderTest> brokers, Duration patience) {
+        try (SocketEndpoint theirs = new SocketEndpoint(reference.port())) {
+            BrokerUnderTest ours = brokers.get();
+            for (Endpoint server : List.of(theirs, ours)) {
+                server.api("STREAM.DELETE." + MIRROR, "");
+                server.api("STREAM.DELETE." + STREAM, "");
+                server.takeRepublished();
+            }
+            ScenarioRun run = new ScenarioRun(theirs, ours, patience);
+            return new Outcome(run.run(scenario), run.steps(), run.admitted());
+        }
+    }
+}

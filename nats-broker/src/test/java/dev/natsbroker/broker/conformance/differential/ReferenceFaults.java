@@ -1,0 +1,196 @@
+package dev.natsbroker.broker.conformance.differential;
+
+import dev.natsbroker.broker.conformance.differential.Operation.Batch;
+import dev.natsbroker.broker.conformance.differential.Operation.ConfigureConsumer;
+import dev.natsbroker.broker.conformance.differential.Operation.ConfigureStream;
+import dev.natsbroker.broker.conformance.differential.Operation.DeleteMessage;
+import dev.natsbroker.broker.conformance.differential.Operation.GetMany;
+import dev.natsbroker.broker.conformance.differential.Operation.Publish;
+import dev.natsbroker.broker.conformance.differential.Operation.Purge;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Where nats-server is wrong, or our broker differs on purpose. An operation that would run into such a case is skipped, and a value that is
+ * unreliable is not compared. One instance follows one run.
+ */
+final class ReferenceFaults {
+    private static final List<BiPredicate<Operation, ServerState>> SKIPPED = List.of(
+            ReferenceFaults::evictsInMidBatch,
+            ReferenceFaults::keepsRemovedFilter,
+            ReferenceFaults::missesRemovalOutsideFilter,
+            ReferenceFaults::keepsPurgedMessagesPending,
+            ReferenceFaults::missesPurgeOfOneMessage,
+            ReferenceFaults::miscountsLastPerSubject,
+            ReferenceFaults::takesRemovalForAckOfAll,
+            ReferenceFaults::findsNothingUpToFutureSequence);
+
+    private static final Pattern POSITION =
+            Pattern.compile("(consumer/\\w+|response)/(ack_floor/.*|delivered/stream_seq)");
+    private static final Pattern GAPS = Pattern.compile("\\w/state/(deleted|num_deleted|first_seq)");
+
+    /** More than the subject, the batch headers and the store add to a message. */
+    private static final int OVERHEAD_BYTES = 150;
+
+    private boolean hasPurgedAPart;
+
+    /** Whether {@code operation} is to be run in {@code state}. */
+    boolean admit(Operation operation, ServerState state) {
+        if (SKIPPED.stream().anyMatch(fault -> fault.test(operation, state))) {
+            return false;
+        }
+        hasPurgedAPart |= purgesAPart(operation) && !state.consumers().isEmpty();
+        return true;
+    }
+
+    /**
+     * After a partial purge, nats-server moves ack floors even over messages that were not purged. A file stream that never had a message
+     * counts sequence 0 as deleted, and starts at 1 after a purge.
+     */
+    boolean isUnreliable(String path, ServerState state) {
+        return hasPurgedAPart && POSITION.matcher(path).matches()
+                || GAPS.matcher(path).matches()
+                        && state.info(path.substring(0, 1))
+                                        .at("/state/last_seq")
+                                        .asLong(0)
+                                == 0;
+    }
+
+    /** It applies the limits after each message of a batch, and so evicts for space that a later message frees. */
+    private static boolean evictsInMidBatch(Operation operation, ServerState state) {
+        JsonNode config = state.config();
+        if (!(operation instanceof Batch batch)
+                || !config.path("discard").asString().equals("old")) {
+            return false;
+        }
+        long bytes = batch.messages().stream()
+                .mapToLong(message -> OVERHEAD_BYTES
+                        + message.bytes()
+                        + String.join("\r\n", message.headers()).length())
+                .sum();
+        boolean exceedsBytes = exceeds(state, "bytes", bytes, "max_bytes");
+        return rollsUp(batch)
+                ? exceedsBytes || exceeds(state, "messages", batch.messages().size(), "max_msgs")
+                : exceedsBytes && config.path("max_msgs_per_subject").asLong() > 0;
+    }
+
+    private static boolean exceeds(ServerState state, String total, long more, String limit) {
+        long max = state.config().path(limit).asLong();
+        return max > 0 && state.stream().path("state").path(total).asLong() + more > max;
+    }
+
+    /** A consumer whose filter is removed is still notified only of what matched it. */
+    private static boolean keepsRemovedFilter(Operation operation, ServerState state) {
+        if (!(operation instanceof ConfigureConsumer update)) {
+            return false;
+        }
+        JsonNode config = state.consumer(update.name()).path("config");
+        return (config.has("filter_subject") || config.has("filter_subjects"))
+                && !has(update.fields(), "'filter_subject");
+    }
+
+    /** A pending message that no longer matches the consumer's filter stays pending when it is removed. */
+    private static boolean missesRemovalOutsideFilter(Operation operation, ServerState state) {
+        return operation instanceof ConfigureConsumer update
+                && !update.fields().contains("'filter_subject':'S.>'")
+                && has(update.fields(), "'filter_subject")
+                && state.consumer(update.name()).path("num_ack_pending").asInt(0) > 0;
+    }
+
+    /** A partial purge leaves some of its messages pending, and drops others that are still there. */
+    private static boolean keepsPurgedMessagesPending(Operation operation, ServerState state) {
+        return purgesAPart(operation)
+                && anyConsumer(state, info -> info.path("num_ack_pending").asInt() > 0);
+    }
+
+    /** {@code num_pending} still counts the message if a purge without a filter removes exactly one. */
+    private static boolean missesPurgeOfOneMessage(Operation operation, ServerState state) {
+        if (!(operation instanceof Purge purge) || state.consumers().isEmpty()) {
+            return false;
+        }
+        JsonNode request = purge.request();
+        List<Long> sequences = state.sequences();
+        long purged = request.has("keep")
+                ? sequences.size() - request.path("keep").asLong()
+                : sequences.stream()
+                        .filter(sequence -> sequence < request.path("seq").asLong(0))
+                        .count();
+        return !request.has("filter") && purged == 1;
+    }
+
+    /**
+     * A last-per-subject consumer responds with 404 for each of its initial messages that was removed. A recount of its {@code num_pending}
+     * takes one message per subject, even of those that were stored after its creation.
+     */
+    private static boolean miscountsLastPerSubject(Operation operation, ServerState state) {
+        boolean recounts = operation instanceof Purge
+                || rollsUp(operation)
+                || removesFromTheMiddle(operation, state)
+                || evicts(operation, state)
+                || operation instanceof ConfigureConsumer update
+                        && !state.consumer(update.name()).isMissingNode();
+        return recounts
+                && anyConsumer(
+                        state,
+                        info -> is(info, "deliver_policy", "last_per_subject")
+                                && info.path("num_pending").asInt() > 0);
+    }
+
+    /** With ack policy {@code all}, the removal of a pending message acknowledges those before it. */
+    private static boolean takesRemovalForAckOfAll(Operation operation, ServerState state) {
+        return removesFromTheMiddle(operation, state)
+                && anyConsumer(
+                        state,
+                        info -> is(info, "ack_policy", "all")
+                                && info.path("num_ack_pending").asInt() > 1);
+    }
+
+    /** A file stream has no results for {@code multi_last} if {@code up_to_seq} is beyond its end. */
+    private static boolean findsNothingUpToFutureSequence(Operation operation, ServerState state) {
+        return operation instanceof GetMany get
+                && get.request().path("up_to_seq").asLong(0)
+                        > state.stream().at("/state/last_seq").asLong();
+    }
+
+    private static boolean removesFromTheMiddle(Operation operation, ServerState state) {
+        return operation instanceof DeleteMessage
+                || operation instanceof ConfigureStream update && has(update.fields(), "'max_msgs_per_subject")
+                || operation.publishes()
+                        && state.config().path("max_msgs_per_subject").asLong(0) > 0;
+    }
+
+    private static boolean evicts(Operation operation, ServerState state) {
+        JsonNode config = state.config();
+        return operation instanceof ConfigureStream
+                || operation.publishes()
+                        && Math.max(
+                                        config.path("max_msgs").asLong(),
+                                        config.path("max_bytes").asLong())
+                                > 0;
+    }
+
+    private static boolean purgesAPart(Operation operation) {
+        return rollsUp(operation)
+                || operation instanceof Purge purge && !purge.fields().isEmpty();
+    }
+
+    private static boolean rollsUp(Operation operation) {
+        return operation instanceof Publish message && has(message.headers(), "Nats-Rollup")
+                || operation instanceof Batch batch && batch.messages().stream().anyMatch(ReferenceFaults::rollsUp);
+    }
+
+    private static boolean anyConsumer(ServerState state, Predicate<JsonNode> condition) {
+        return state.consumers().stream().anyMatch(condition);
+    }
+
+    private static boolean is(JsonNode consumer, String setting, String value) {
+        return consumer.path("config").path(setting).asString().equals(value);
+    }
+
+    private static boolean has(List<String> items, String prefix) {
+        return items.stream().anyMatch(item -> item.startsWith(prefix));
+    }
+}
