@@ -129,6 +129,12 @@ final class PackageTable {
         streamRow("jetstream.stream", STREAM_PARTS);
         streamRow("jetstream.consumer", with(STREAM_PARTS, "jetstream.stream"));
         jetStreamRow("jetstream.engine.encryption", "jetstream.engine.disk", "jetstream.journal");
+        streamRow(
+                "jetstream.redrive",
+                "jetstream.consumer",
+                "jetstream.stream",
+                "jetstream.stream.core",
+                "jetstream.peer");
         streamRow("jetstream.engine.limits", "jetstream.stream.core");
         streamRow("jetstream.engine.disk", "jetstream.store.file", "jetstream.store.file.format");
         streamRow(
@@ -149,6 +155,7 @@ final class PackageTable {
                         STREAM_PARTS,
                         "jetstream.stream",
                         "jetstream.consumer",
+                        "jetstream.redrive",
                         "jetstream.store.file",
                         "jetstream.store.file.format",
                         "jetstream.store.file.metadata",
@@ -195,6 +202,7 @@ final class PackageTable {
                         STREAM_PARTS,
                         "jetstream.stream",
                         "jetstream.consumer",
+                        "jetstream.redrive",
                         "jetstream.engine",
                         "jetstream.api.archive",
                         "jetstream.takeover.format",

@@ -133,9 +133,13 @@ class JnatsDeadLettersTest {
         assertThat(again).map(Message::getSubject).containsExactly("s.b");
         assertThat(again.get(0).metaData().deliveredCount()).isOne();
         assertThat(client.fetch("S", "other")).isEmpty();
-        assertThat(client.count("DEAD")).isEqualTo(2);
         client.answer(again.get(0), "+TERM");
-        Await.until("it is a dead letter again", () -> client.count("DEAD") == 3);
+        Await.until(
+                "its new dead letter has replaced the old one",
+                () -> client.ask("$JS.API.STREAM.INFO.DEAD", "")
+                        .path("state")
+                        .toString()
+                        .matches(".*\"messages\":3,.*\"last_seq\":4,.*"));
     }
 
     @Test
@@ -156,11 +160,15 @@ class JnatsDeadLettersTest {
         forged.forEach((payload, headers) -> assertThat(
                         redriveAlone(headers, payload).path("skipped").asInt())
                 .isOne());
-        assertThat(client.count("S")).isZero();
+        assertThat(client.fetch("S", "c")).isEmpty();
 
         redriveAlone(genuine, "s.a");
         redriveAlone(genuine, "s.a");
-        assertThat(client.count("S")).isOne();
+        List<Message> again = client.fetch("S", "c");
+        again.forEach(message -> client.answer(message, "+ACK"));
+        redriveAlone(genuine, "s.a");
+        assertThat(again).hasSize(1);
+        assertThat(client.fetch("S", "c")).isEmpty();
     }
 
     /** In a new stream, which knows no message ids. */
@@ -236,6 +244,51 @@ class JnatsDeadLettersTest {
         failAll("+TERM");
 
         assertThat(client.count("DEAD")).isOne();
+        assertThat(client.info("c").path("num_exhausted").asInt()).isOne();
+    }
+
+    @Test
+    void shouldWriteAnotherDeadLetterOfOneThatAClientHasSentBack() throws InterruptedException {
+        create("workqueue");
+        client.publish("s.a");
+        failAll("-NAK");
+
+        client.request("s.a", client.fetch("DEAD", "reader").get(0).getHeaders(), "s.a");
+        failAll("-NAK");
+
+        assertThat(client.count("DEAD")).isEqualTo(2);
+        assertThat(client.count("S")).isZero();
+    }
+
+    @Test
+    void shouldStoreADeadLetterWhateverItsSize() throws InterruptedException {
+        create("workqueue");
+        client.stream("UPDATE", "DEAD", ",'max_msg_size':100");
+        client.request("s.a", new Headers().put("Baggage", "x".repeat(65_400)).put("Own", "kept"), "y".repeat(200));
+
+        failAll("+TERM");
+
+        Message letter = client.fetch("DEAD", "reader").get(0);
+        assertThat(List.of("Own", "Nats-Dead-Letter-Left-Out"))
+                .map(letter.getHeaders()::getFirst)
+                .containsExactly("kept", "Baggage");
+        assertThat(letter.getData()).hasSize(200);
+        assertThat(client.request("dead.S.c", letter.getHeaders(), "y").getData())
+                .asString()
+                .contains("exceeds maximum");
+    }
+
+    @Test
+    void shouldKeepTheDuplicateWindowForThePublishersOfADeadLetterStream() throws InterruptedException {
+        create("workqueue");
+        client.stream("UPDATE", "DEAD", ",'duplicate_window':100000000");
+        client.publish("s.a");
+        failAll("+TERM");
+
+        Await.until("an id is accepted again", () -> {
+            client.request("dead.own", new Headers().put("Nats-Msg-Id", "same"), "");
+            return client.count("DEAD") == 3;
+        });
     }
 
     @Test

@@ -17,7 +17,7 @@ final class ApiEndpoints {
                 new ConsumerApi(context).endpoints(),
                 new ConsumerCreateApi(context, guard).endpoints(),
                 new SnapshotApi(context).endpoints(),
-                new RedriveApi(context, admin).endpoints(),
+                new RedriveApi(context, guard).endpoints(),
                 new ListingApi(context).endpoints(),
                 new RestoreApi(context, guard, admin).endpoints(),
                 new PeerApi(context, admin).endpoints()));

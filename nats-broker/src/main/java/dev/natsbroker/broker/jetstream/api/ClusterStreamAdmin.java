@@ -3,8 +3,8 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.StreamQueries;
-import dev.natsbroker.broker.jetstream.consumer.DeadLetter;
-import dev.natsbroker.broker.jetstream.consumer.Redrive;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOffer;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOutcome;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
@@ -189,8 +189,8 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
     }
 
     @Override
-    public CompletableFuture<List<Redrive.Outcome>> redrive(
-            JetStreamAccount account, String stream, List<DeadLetter> letters) {
-        return member().redrives().send(new StreamKey(account.name(), stream), letters);
+    public CompletableFuture<List<RedriveOutcome>> offer(
+            JetStreamAccount account, String stream, List<RedriveOffer> offers) {
+        return member().redrives().send(new StreamKey(account.name(), stream), offers);
     }
 }

@@ -10,6 +10,8 @@ import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import dev.natsbroker.broker.jetstream.redrive.RedriveSelection;
+import dev.natsbroker.broker.jetstream.redrive.Redrives;
 import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.message.MessageSender;
@@ -52,9 +54,11 @@ final class ExtensionGuard {
     }
 
     private static boolean mayNeedRights(ApiRequest request) {
-        return request.name().startsWith("STREAM.RESTORE.")
-                ? request.header(MigrationStep.HEADER) == null
-                : new String(request.body(), StandardCharsets.ISO_8859_1).contains(Extensions.DEAD_LETTER);
+        if (request.name().startsWith("STREAM.RESTORE.")) {
+            return request.header(MigrationStep.HEADER) == null;
+        }
+        String key = request.name().startsWith(RedriveApi.PREFIX) ? RedriveRequest.UNVERIFIED : Extensions.DEAD_LETTER;
+        return new String(request.body(), StandardCharsets.ISO_8859_1).contains(key);
     }
 
     /** Completes on the control lane; at once if the client is connected to this server. */
@@ -99,6 +103,23 @@ final class ExtensionGuard {
                 () -> rightsOf(request));
     }
 
+    /** Whoever has consumers take unverified dead letters answers for their content, as if publishing them. */
+    CompletableFuture<Void> admit(ApiRequest request, RedriveSelection redrive) {
+        if (redrive.unverified().isEmpty()) {
+            return ADMITTED;
+        }
+        return rightsOf(request).thenAccept(known -> {
+            if (!known.cover(redrive.unverified())) {
+                throw Redrives.rejection(400, RedriveRequest.UNVERIFIED + ' ' + lacksPermission(redrive.unverified()));
+            }
+        });
+    }
+
+    private static String lacksPermission(String filter) {
+        return "needs the permission to publish to " + Subjects.quote(filter)
+                + ", as a client of this account on one of its JetStream servers";
+    }
+
     CompletableFuture<Void> admitArchived(
             ApiRequest request,
             StreamConfig stream,
@@ -131,10 +152,7 @@ final class ExtensionGuard {
                 filter, stream, admin.streams(request.account()).all());
         return rights.get().thenAccept(known -> {
             if (!known.cover(filter)) {
-                throw Extensions.rejection(
-                        Extensions.DEAD_LETTER,
-                        "needs the permission to publish to " + Subjects.quote(filter)
-                                + ", as a client of this account on one of its JetStream servers");
+                throw Extensions.rejection(Extensions.DEAD_LETTER, lacksPermission(filter));
             }
         });
     }

@@ -5,6 +5,8 @@ import dev.natsbroker.broker.events.ApiAudit;
 import dev.natsbroker.broker.events.ApiLimitReached;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.PublishRights;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOffer;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOutcome;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
@@ -37,6 +39,7 @@ public final class JetStreamApi {
     private final @Nullable ClusterDispatch cluster;
     private final RequestReports reports;
     private final ExtensionGuard guard;
+    private final StreamAdmin admin;
     private @Nullable ApiAccount systemAccount;
     private long dropped;
 
@@ -57,7 +60,7 @@ public final class JetStreamApi {
             Function<MessageSender, PublishRights> rights) {
         this.context = context;
         this.publishers = publishers;
-        StreamAdmin admin = node == null
+        this.admin = node == null
                 ? new LocalStreamAdmin(context, this::accountNamed)
                 : new ClusterStreamAdmin(context, node);
         this.guard = new ExtensionGuard(admin, node, rights);
@@ -72,7 +75,16 @@ public final class JetStreamApi {
 
     /** Serves an account with JetStream. */
     public void serve(Account core, JetStreamAccount account) {
+        account.redriveTo((stream, offers) -> CompletableFuture.completedFuture(offers)
+                .thenComposeAsync(same -> offer(account, stream, same), context.lane()));
         serve(new ApiAccount(context, core, account, publishers.apply(core), reports));
+    }
+
+    /** An account that loses JetStream loses its streams one by one, which must not look as if they were deleted. */
+    private CompletableFuture<List<RedriveOutcome>> offer(
+            JetStreamAccount account, String stream, List<RedriveOffer> offers) {
+        account.requireEnabled();
+        return admin.offer(account, stream, offers);
     }
 
     /** Serves an account without JetStream, whose requests get the corresponding error. */

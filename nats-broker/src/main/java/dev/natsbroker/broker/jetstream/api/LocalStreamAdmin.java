@@ -2,8 +2,8 @@ package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
-import dev.natsbroker.broker.jetstream.consumer.DeadLetter;
-import dev.natsbroker.broker.jetstream.consumer.Redrive;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOffer;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOutcome;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
@@ -164,10 +164,8 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
     }
 
     @Override
-    public CompletableFuture<List<Redrive.Outcome>> redrive(
-            JetStreamAccount account, String stream, List<DeadLetter> letters) {
-        return account.require(stream)
-                .ask(consumers -> consumers.redrive(letters))
-                .thenCompose(durable -> durable);
+    public CompletableFuture<List<RedriveOutcome>> offer(
+            JetStreamAccount account, String stream, List<RedriveOffer> offers) {
+        return account.require(stream).ask(consumers -> consumers.offer(offers)).thenCompose(durable -> durable);
     }
 }

@@ -96,7 +96,7 @@ final class MessageApi {
         DeleteRequest what = request.read(DeleteRequest.FIELDS, new DeleteRequest());
         return account.require(request.token(STREAM))
                 .ask(consumers -> {
-                    consumers.stream().operations().delete(what.sequence, !what.noErase);
+                    consumers.deleteMessage(what.sequence, !what.noErase);
                     return DurableReplies.after(consumers.stream(), true);
                 })
                 .thenCompose(durable -> durable)

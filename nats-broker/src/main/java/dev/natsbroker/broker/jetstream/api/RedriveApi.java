@@ -1,63 +1,58 @@
 package dev.natsbroker.broker.jetstream.api;
 
-import dev.natsbroker.broker.jetstream.engine.StreamEntry;
-import java.util.HashMap;
+import dev.natsbroker.broker.jetstream.redrive.RedriveSelection;
+import dev.natsbroker.broker.jetstream.redrive.RedriveStatus;
+import dev.natsbroker.broker.jetstream.redrive.Redrives;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
-/** Starts, reports and cancels redrives: one at a time for each stream of dead letters, on its leader. Owned by the control lane. */
+/** Starts, reports and cancels the redrive of a stream, on its leader. Called on the control lane. */
 final class RedriveApi {
     static final String PREFIX = ApiRequest.OWN_PREFIX + "REDRIVE.";
 
+    private static final String RESPONSE = "dev.natsbroker.api.v1.redrive_response";
     private static final int STREAM = 4;
 
-    private final Map<StreamEntry, RedriveTask> latest = new HashMap<>();
     private final ApiContext context;
-    private final StreamAdmin admin;
+    private final ExtensionGuard guard;
 
-    RedriveApi(ApiContext context, StreamAdmin admin) {
+    RedriveApi(ApiContext context, ExtensionGuard guard) {
         this.context = context;
-        this.admin = admin;
+        this.guard = guard;
     }
 
     List<ApiEndpoint> endpoints() {
         return List.of(
-                ApiEndpoint.of(PREFIX + "START.*", RedriveTask.RESPONSE, this::start),
-                ApiEndpoint.of(
-                        PREFIX + "STATUS.*",
-                        RedriveTask.RESPONSE,
-                        request -> CompletableFuture.completedFuture(
-                                taskOf(request).status())),
-                ApiEndpoint.of(
-                        PREFIX + "CANCEL.*",
-                        RedriveTask.RESPONSE,
-                        request -> taskOf(request).cancel()));
+                ApiEndpoint.of(PREFIX + "START.*", RESPONSE, this::start),
+                ApiEndpoint.of(PREFIX + "STATUS.*", RESPONSE, request -> ask(request, Redrives::status)),
+                ApiEndpoint.of(PREFIX + "CANCEL.*", RESPONSE, request -> ask(request, Redrives::cancel)));
     }
 
     private CompletionStage<ApiResponse> start(ApiRequest request) {
-        RedriveRequest wanted = RedriveRequest.of(request);
-        StreamEntry stream = request.account().require(request.token(STREAM));
-        RedriveTask before = latest.get(stream);
-        if (before != null && before.isRunning()) {
-            throw RedriveRequest.rejection(
-                    409, "one is running for stream " + stream.name() + "; wait for it, or cancel it");
-        }
-        RedriveTask task = new RedriveTask(context, admin, stream, wanted);
-        latest.keySet().removeIf(known -> known.account().find(known.name()) != known);
-        latest.put(stream, task);
-        return task.start();
+        RedriveSelection selection = RedriveRequest.read(request);
+        return guard.admit(request, selection)
+                .thenCompose(admitted -> ask(request, redrives -> redrives.start(selection)));
     }
 
-    private RedriveTask taskOf(ApiRequest request) {
-        RedriveTask task = latest.get(request.account().require(request.token(STREAM)));
-        if (task == null) {
-            throw RedriveRequest.rejection(
-                    404,
-                    "none was started for stream " + request.token(STREAM)
-                            + " since its last restart or change of leader");
-        }
-        return task;
+    private CompletableFuture<ApiResponse> ask(
+            ApiRequest request, Function<Redrives, CompletableFuture<RedriveStatus>> operation) {
+        return request.account()
+                .require(request.token(STREAM))
+                .ask(consumers -> operation.apply(consumers.redrives()))
+                .thenCompose(durable -> durable)
+                .thenApplyAsync(RedriveApi::responseOf, context.lane());
+    }
+
+    private static ApiResponse responseOf(RedriveStatus status) {
+        return ApiResponse.of(RESPONSE)
+                .member("state", status.state())
+                .member("redriven", status.redriven())
+                .member("skipped", status.skipped())
+                .member("remaining", status.remaining())
+                .member("unacknowledged", status.unacknowledged())
+                .optional("reason", status.reason().isEmpty() ? null : status.reason())
+                .build();
     }
 }

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
-import dev.natsbroker.broker.jetstream.consumer.DeadLetter;
-import dev.natsbroker.broker.jetstream.consumer.Redrive;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOffer;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOutcome;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
@@ -97,6 +97,6 @@ interface StreamAdmin {
     /** This server as a member of its cluster; a standalone server rejects the request that needs it. */
     ClusterMember member();
 
-    /** Gives dead letters back to the consumers of a stream; completes with the outcomes of those that did not have to wait. */
-    CompletableFuture<List<Redrive.Outcome>> redrive(JetStreamAccount account, String stream, List<DeadLetter> letters);
+    /** See {@link dev.natsbroker.broker.jetstream.redrive.DeadLetterOrigins#offer}. */
+    CompletableFuture<List<RedriveOutcome>> offer(JetStreamAccount account, String stream, List<RedriveOffer> offers);
 }

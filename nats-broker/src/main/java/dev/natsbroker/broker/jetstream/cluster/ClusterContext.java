@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
+import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -63,6 +64,18 @@ record ClusterContext(
 
     Retries attempts() {
         return new Retries(clusterClock(), control());
+    }
+
+    /** A server that was last known to run a release before 0.4.0, or null. Callable from any thread. */
+    @Nullable
+    String olderServer() {
+        return catalog.servers().values().stream()
+                .filter(server -> !server.removed() || livePeers.isOnline(server.name()))
+                .filter(server ->
+                        !livePeers.profileOf(server.name(), server.profile()).keepsMessages())
+                .map(ServerRecord::name)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Holds the directories of the groups. */

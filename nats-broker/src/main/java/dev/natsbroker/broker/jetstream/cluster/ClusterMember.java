@@ -92,6 +92,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     }
 
     void start() {
+        cluster.hosting().findOlderServerBy(cluster::olderServer);
         cluster.answer(STARTED, new MoveDecisions(meta)::serverStarted);
         cluster.answer(StreamAdoption.ADOPT, new StreamDecisions(meta)::adopt);
         cluster.answer(MoveTarget.ADVANCE, new MoveDecisions(meta)::advance);

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import dev.natsbroker.broker.jetstream.consumer.DeadLetter;
-import dev.natsbroker.broker.jetstream.consumer.Redrive;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOffer;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOutcome;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
@@ -10,13 +10,14 @@ import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Takes dead letters to the leader of the stream that they came from. Owned by the control lane. */
+/** Takes the offers of a redrive to the leader of the stream that the dead letters came from. Owned by the control lane. */
 public final class RedriveCalls {
-    private record Letters(StreamKey stream, List<DeadLetter> letters) {}
+    private record Offers(StreamKey stream, List<RedriveOffer> offers) {}
 
-    private record Outcomes(List<Redrive.Outcome> outcomes) {}
+    private record Outcomes(List<RedriveOutcome> outcomes) {}
 
-    private static final Call<Letters, Outcomes> REDRIVE = new Call<>("redrive", Letters.class, Outcomes.class);
+    /** Release 0.3.0 has a call named {@code redrive}. Either release finds the other unavailable, and waits for its upgrade. */
+    private static final Call<Offers, Outcomes> OFFER = new Call<>("redrive-offer", Offers.class, Outcomes.class);
 
     private final ClusterContext cluster;
 
@@ -25,22 +26,22 @@ public final class RedriveCalls {
     }
 
     void start() {
-        cluster.answer(REDRIVE, this::take);
+        cluster.answer(OFFER, this::take);
     }
 
-    private CompletableFuture<Outcomes> take(Letters asked) {
+    private CompletableFuture<Outcomes> take(Offers asked) {
         JetStreamAccount account = cluster.engine().account(asked.stream.account());
         StreamEntry stream = account == null ? null : account.find(asked.stream.name());
         return stream == null
                 ? Retries.unavailable()
-                : stream.ask(consumers -> consumers.redrive(asked.letters))
+                : stream.ask(consumers -> consumers.offer(asked.offers))
                         .thenCompose(durable -> durable)
                         .thenApply(Outcomes::new);
     }
 
-    /** See {@link dev.natsbroker.broker.jetstream.engine.StreamConsumers#redrive}. */
-    public CompletableFuture<List<Redrive.Outcome>> send(StreamKey stream, List<DeadLetter> letters) {
+    /** See {@link dev.natsbroker.broker.jetstream.redrive.DeadLetterOrigins#offer}. */
+    public CompletableFuture<List<RedriveOutcome>> send(StreamKey stream, List<RedriveOffer> offers) {
         String leader = cluster.catalog().require(stream).assignment().leaderIn(cluster.livePeers());
-        return cluster.ask(leader, REDRIVE, new Letters(stream, letters)).thenApply(Outcomes::outcomes);
+        return cluster.ask(leader, OFFER, new Offers(stream, offers)).thenApply(Outcomes::outcomes);
     }
 }

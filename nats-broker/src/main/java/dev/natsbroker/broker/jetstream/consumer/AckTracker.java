@@ -2,7 +2,9 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
+import dev.natsbroker.broker.jetstream.store.KeptMessage;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
+import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.json.GoJsonReader;
 import dev.natsbroker.broker.json.JsonFields;
@@ -138,7 +140,7 @@ final class AckTracker {
             if (mayBeSampled && pending.isPending(entry)) {
                 sample(entry);
             }
-            state.ack(entry);
+            context.settle(entry);
             hasAcked = true;
         }
         context.done(sequence);
@@ -218,11 +220,17 @@ final class AckTracker {
             return false;
         }
         String discarded = state.isExtended() ? TermReason.ofDiscard(reason) : null;
-        boolean answer = (discarded == null && becomesDeadLetter(reason))
-                || acknowledge(reply.streamSequence, reply.consumerSequence, false);
-        advisories.terminated(
-                reply.consumerSequence, reply.streamSequence, reply.deliveries, discarded == null ? reason : discarded);
+        String shown = discarded == null ? reason : discarded;
+        boolean answer = (discarded == null && becomesDeadLetter(reason)) || discard(shown);
+        advisories.terminated(reply.consumerSequence, reply.streamSequence, reply.deliveries, shown);
         return answer;
+    }
+
+    private boolean discard(String reason) {
+        if (TermReason.announcesDeadLetter(reason)) {
+            hasAcked |= extensions.terminatedWithDeadLetter(reply.streamSequence);
+        }
+        return acknowledge(reply.streamSequence, reply.consumerSequence, false);
     }
 
     private boolean becomesDeadLetter(String reason) {
@@ -252,15 +260,21 @@ final class AckTracker {
         return true;
     }
 
-    /** Acknowledges the pending messages up to {@code toSequence} that a purge has removed. */
-    void purged(long toSequence) {
+    /** Acknowledges the pending messages up to {@code toSequence} that a purge has removed, and the kept ones that it covers. */
+    void purged(byte[] filter, long toSequence) {
         for (int entry = pending.limit() - 1; entry >= 0; entry--) {
             if (entry < pending.limit()
                     && pending.isUsed(entry)
                     && pending.sequence(entry) <= toSequence
-                    && !context.store.has(pending.sequence(entry))) {
+                    && !context.store.has(pending.sequence(entry))
+                    && !isKeptOutside(filter, pending.sequence(entry))) {
                 state.ack(entry);
             }
         }
+    }
+
+    private boolean isKeptOutside(byte[] filter, long sequence) {
+        KeptMessage kept = state.kept(sequence);
+        return kept != null && !SubjectFilter.of(filter).matches(kept.bytes(), 0, kept.subjectLength());
     }
 }

@@ -12,8 +12,6 @@ import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListener;
 import dev.natsbroker.broker.message.Message;
 import java.time.Instant;
-import java.util.Collection;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -204,6 +202,7 @@ public final class Consumer implements StreamListener {
                 group.states(),
                 pending.deferredCount(),
                 extensions.heldCount(),
+                extensions.exhaustedCount(),
                 extensions.deadLetterError());
     }
 
@@ -212,25 +211,18 @@ public final class Consumer implements StreamListener {
         inbound.receiveAck(message);
     }
 
-    /** Delivers the original of one of its dead letters again; the stream's {@code others} do not. */
-    public Redrive.Outcome redrive(DeadLetter letter, Collection<Consumer> others) {
-        KeyOrder order = extensions.order();
-        if (order == null) {
-            return Redrive.Outcome.UNKNOWN;
+    /** Answers a redrive. The outcome is durable at the consumer's {@link #position}. */
+    public RedriveOutcome offer(RedriveOffer offer) {
+        RedriveOutcome outcome = new RedriveIntake(context, extensions, pendingCount).answer(offer);
+        if (offer.letter() != null) {
+            schedule();
         }
-        schedule();
-        LongConsumer excludeOthers = sequence -> others.forEach(other -> other.exclude(sequence, letter.subject()));
-        return new Redrive(context, order, excludeOthers).take(letter);
+        return outcome;
     }
 
-    private void exclude(long sequence, String subject) {
-        if (context.matches(subject)) {
-            state.exclude(sequence);
-            state.log(consumerStore);
-            if (extensions.order() == null) {
-                extensions.configured();
-            }
-        }
+    /** Called before a client's request deletes a message. */
+    public void beforeDelete(long sequence) {
+        extensions.beforeDelete(sequence);
     }
 
     /** Its configuration, with the extensions that are in force. */
@@ -308,7 +300,7 @@ public final class Consumer implements StreamListener {
             context.cursor.forget(sequence);
         }
         int entry = state.pending().find(sequence);
-        if (entry != PendingMessages.NONE) {
+        if (entry != PendingMessages.NONE && state.kept(sequence) == null) {
             redelivery.gone(entry);
             acks.removed();
             schedule();
@@ -321,7 +313,7 @@ public final class Consumer implements StreamListener {
             return;
         }
         int before = state.pending().pendingCount();
-        acks.purged(toSequence);
+        acks.purged(filter, toSequence);
         long next = new StartPosition(context).afterPurge(filter, first);
         state.raiseFloor(next);
         if (state.pending().pendingCount() < before) {

@@ -7,8 +7,10 @@ import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
+import dev.natsbroker.broker.jetstream.store.KeptMessage;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
+import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
@@ -114,6 +116,43 @@ final class ConsumerContext {
             return sequence > state.deliveredStream() && cursor.isAhead(sequence);
         }
         return sequence > state.floorStream();
+    }
+
+    /** Reads a pending message: the consumer's own copy if it has one. Returns whether it exists. */
+    boolean read(long sequence, StoredMessage into) {
+        return readKept(sequence, into) || store.read(sequence, into);
+    }
+
+    /** Like {@link #read}, for a caller that needs only the subject. */
+    boolean readSubject(long sequence, StoredMessage into) {
+        return readKept(sequence, into) || store.readSubject(sequence, into);
+    }
+
+    private boolean readKept(long sequence, StoredMessage into) {
+        KeptMessage kept = state.kept(sequence);
+        if (kept != null) {
+            kept.readInto(into);
+        }
+        return kept != null;
+    }
+
+    /** Records that a message was acknowledged, or has its dead letter. If it was redriven, its earlier dead letter may go. */
+    void settle(int entry) {
+        KeptMessage kept = state.kept(state.pending().sequence(entry));
+        if (kept != null && kept.deadLetter() != null) {
+            state.extended().receipt(kept.deadLetter(), true);
+        }
+        state.ack(entry);
+    }
+
+    /** Stops delivering a message that stays unacknowledged. If it was redriven, its dead letter stays too. */
+    void exhaust(int entry) {
+        long sequence = state.pending().sequence(entry);
+        if (state.kept(sequence) == null || store.has(sequence)) {
+            state.exhaust(entry);
+        } else {
+            state.ack(entry); // no removal from the stream would end it
+        }
     }
 
     /** Notifies the stream that this consumer no longer needs a message. */

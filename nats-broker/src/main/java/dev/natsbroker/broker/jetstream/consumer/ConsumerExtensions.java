@@ -1,7 +1,12 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.jetstream.model.AckPolicy;
+import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.rules.SubjectLimitRules;
+import dev.natsbroker.broker.jetstream.store.PendingMessages;
+import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.runtime.Timers;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -41,13 +46,66 @@ final class ConsumerExtensions {
         }
     }
 
-    private void activate() {
+    private KeyOrder activate() {
         context.state.extended();
-        order = order == null ? new KeyOrder(context, advisories, schedule) : order;
+        KeyOrder active = order == null ? new KeyOrder(context, advisories, schedule) : order;
+        order = active;
         deadLetters = deadLetters == null ? new DeadLetterWriter(context, schedule) : deadLetters;
-        order.rebuild();
+        active.rebuild();
         deadLetters.configured();
         schedule.run();
+        return active;
+    }
+
+    /** The order of deferred messages, for a caller that knows that every replica can read their state. */
+    KeyOrder activeOrder() {
+        return order == null ? activate() : order;
+    }
+
+    /**
+     * Ends a message whose dead letter a client has stored, with a receipt for that; returns whether it was pending. If it was redriven, its
+     * earlier dead letter stays, because the new one may have been taken for a duplicate.
+     */
+    boolean terminatedWithDeadLetter(long sequence) {
+        PendingMessages pending = context.state.pending();
+        int entry = pending.find(sequence);
+        if (entry == PendingMessages.NONE
+                || pending.isDeferred(entry)
+                || pending.isDead(entry)
+                || !expectDeadLetterOf(sequence)) {
+            return false;
+        }
+        context.state.ack(entry);
+        return true;
+    }
+
+    /** A client that has stored the dead letter of an exhausted message can only delete that from a work queue. */
+    void beforeDelete(long sequence) {
+        int entry = context.state.pending().find(sequence);
+        if (entry == PendingMessages.NONE) {
+            return;
+        }
+        if (context.state.kept(sequence) != null) {
+            context.state.ack(entry);
+            schedule.run();
+        } else if (!context.state.pending().isPending(entry)
+                && context.stream.config().retention() == RetentionPolicy.WORK_QUEUE
+                && expectDeadLetterOf(sequence)) {
+            context.state.log(context.consumerStore);
+        }
+    }
+
+    private boolean expectDeadLetterOf(long sequence) {
+        StoredMessage message = new StoredMessage();
+        if (context.config().ackPolicy() != AckPolicy.EXPLICIT
+                || !context.state.isExtended() && !context.consumerStore.allowsExtendedState()
+                || !context.read(sequence, message)) {
+            return false;
+        }
+        UUID digest = DeadLetter.digestByClient(message);
+        activeOrder();
+        context.state.extended().receipt(digest, false);
+        return true;
     }
 
     /** Whether nothing may be delivered, because a replica might misread the state that follows from it. */
@@ -67,6 +125,11 @@ final class ConsumerExtensions {
 
     int heldCount() {
         return deadLetters == null ? 0 : deadLetters.heldCount();
+    }
+
+    /** A consumer without dead letters shows none, like one of nats-server. */
+    int exhaustedCount() {
+        return context.deadLetterSubject() == null ? 0 : context.state.pending().exhaustedCount();
     }
 
     String deadLetterError() {

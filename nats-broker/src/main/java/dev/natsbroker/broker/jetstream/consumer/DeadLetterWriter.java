@@ -1,8 +1,10 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.store.DeadLetterState;
+import dev.natsbroker.broker.jetstream.store.KeptMessage;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
@@ -63,7 +65,7 @@ final class DeadLetterWriter {
         this.pending = context.state.pending();
         this.schedule = schedule;
         this.retry = new ResettableTimer(context.timers, context.clock, this::retry);
-        this.inbox = "_INBOX." + context.nuid.next() + '.';
+        this.inbox = IncomingMessage.DEAD_LETTER_REPLY + context.nuid.next() + '.';
         failures().forEach((sequence, failure) -> unlogged.add(new Held(sequence, failure)));
     }
 
@@ -75,7 +77,7 @@ final class DeadLetterWriter {
     void configured() {
         subject = context.deadLetterSubject();
         if (subject == null) {
-            List.copyOf(failures().keySet()).forEach(sequence -> context.state.exhaust(pending.find(sequence)));
+            List.copyOf(failures().keySet()).forEach(sequence -> context.exhaust(pending.find(sequence)));
         }
     }
 
@@ -92,10 +94,26 @@ final class DeadLetterWriter {
         if (subject == null) {
             return false;
         }
-        var failure = new DeadLetterState.Failure(context.nuid.next(), reason.cause(), reason.message());
-        context.state.extended().fail(entry, failure);
-        unlogged.add(new Held(pending.sequence(entry), failure));
+        long sequence = pending.sequence(entry);
+        keep(sequence);
+        if (pending.find(sequence) != PendingMessages.NONE) { // a read removes a damaged message
+            var failure = new DeadLetterState.Failure(context.nuid.next(), reason.cause(), reason.message());
+            context.state.extended().fail(entry, failure);
+            unlogged.add(new Held(sequence, failure));
+        }
         return true;
+    }
+
+    /** A failed message is among the oldest of its stream, which a limit removes next. */
+    private void keep(long sequence) {
+        DeadLetterState state = context.state.extended();
+        if (context.state.kept(sequence) == null
+                && context.host.olderServer() == null
+                && context.store.read(sequence, message)
+                && state.hasRoomFor((long) message.subjectLength() + message.headersLength() + message.payloadLength())
+                && KeptMessage.isValidSubject(DeadLetter.subjectOf(message))) {
+            state.keep(KeptMessage.of(message, null));
+        }
     }
 
     /** Called when all changes so far are logged. */
@@ -132,7 +150,7 @@ final class DeadLetterWriter {
     }
 
     private void publish(Held held, String target) {
-        boolean exists = context.store.read(held.sequence, message);
+        boolean exists = context.read(held.sequence, message);
         int entry = pending.find(held.sequence);
         if (entry == PendingMessages.NONE) {
             return; // it was damaged, and the read has removed it
@@ -143,12 +161,13 @@ final class DeadLetterWriter {
         } else if (DeadLetter.copyOf(message).hasPassed(context.streamName, context.name)) {
             context.warn("leaves message " + held.sequence + " in its stream: it is the consumer's own dead letter, so "
                     + target + " forms a loop");
-            context.state.exhaust(entry);
+            context.exhaust(entry);
             schedule.run();
         } else {
             send(
                     held,
-                    DeadLetter.of(message, context.streamName, context.name, pending.deliveries(entry), held.failure),
+                    DeadLetterHeaders.describe(
+                            message, context.streamName, context.name, pending.deliveries(entry), held.failure),
                     target);
         }
     }
@@ -185,9 +204,9 @@ final class DeadLetterWriter {
         attempts.remove(reply);
         window.remove(reply);
         error = attempts.isEmpty() ? "" : error;
-        context.state
-                .extended()
-                .receipt(attempt.digest, context.state.extended().isRedriven(attempt.digest));
+        if (context.state.receiptOf(attempt.digest) == DeadLetterState.Receipt.NONE) {
+            context.state.extended().receipt(attempt.digest, false);
+        }
         if (isCurrent(attempt.held)) {
             context.stream.services().deadLetters().increment();
             acknowledge(attempt.held.sequence);
@@ -197,7 +216,7 @@ final class DeadLetterWriter {
 
     /** A crash must neither leave the original in a work queue, nor remove it without the receipt. */
     private void acknowledge(long sequence) {
-        context.state.ack(pending.find(sequence));
+        context.settle(pending.find(sequence));
         context.state.ackedAt(context.clock.epochNanos());
         context.stream.store().beginGroup();
         try {

@@ -174,7 +174,7 @@ final class Delivery {
     /** Finds the next message without advancing. */
     private @Nullable End peek() {
         for (entry = pending.queueHead(); entry != PendingMessages.NONE; entry = pending.queueHead()) {
-            if (context.store.read(pending.sequence(entry), message)) {
+            if (context.read(pending.sequence(entry), message)) {
                 if (!redelivery.exhaustIfDone(entry)) {
                     return null;
                 }
@@ -196,7 +196,7 @@ final class Delivery {
 
     private boolean peekDeferred(KeyOrder order) {
         for (entry = order.nextReady(); entry != PendingMessages.NONE; entry = order.nextReady()) {
-            if (context.store.read(pending.sequence(entry), message)) {
+            if (context.read(pending.sequence(entry), message)) {
                 return true;
             }
             if (pending.isUsed(entry)) {

@@ -93,7 +93,7 @@ final class KeyOrder {
                 .toArray(SubjectKey[]::new);
         clear();
         for (int entry = pending.first(); entry != NONE; entry = pending.next(entry)) {
-            if (!pending.isDeferred(entry) && context.store.readSubject(pending.sequence(entry), stored)) {
+            if (!pending.isDeferred(entry) && context.readSubject(pending.sequence(entry), stored)) {
                 lookAt(stored);
                 delivered(entry);
             }
@@ -122,7 +122,7 @@ final class KeyOrder {
 
     /** Queues a deferred message, or drops it if the consumer's filter no longer matches it. */
     void enqueueIfWanted(int entry) {
-        if (context.store.readSubject(pending.sequence(entry), stored)
+        if (context.readSubject(pending.sequence(entry), stored)
                 && context.filter().matches(stored.buffer(), stored.subjectOffset(), stored.subjectLength())) {
             lookAt(stored);
             enqueue(entry);

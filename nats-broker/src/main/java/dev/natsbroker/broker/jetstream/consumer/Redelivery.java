@@ -139,7 +139,7 @@ final class Redelivery {
         }
         advisories.maxDeliveries(pending.sequence(entry), pending.deliveries(entry));
         if (!extensions.deadLetter(entry, TermReason.MAX_DELIVER)) {
-            state.exhaust(entry);
+            context.exhaust(entry);
         }
         return true;
     }
@@ -150,6 +150,10 @@ final class Redelivery {
         boolean wasPending = pending.isPending(entry) && !pending.isDeferred(entry);
         long consumerSequence = pending.consumerSequence(entry);
         int deliveries = pending.deliveries(entry);
+        if (pending.isDead(entry)) {
+            context.warn("writes no dead letter of message " + sequence
+                    + ": it was removed from the stream while it was held");
+        }
         state.ack(entry);
         if (wasPending) {
             advisories.terminated(consumerSequence, sequence, deliveries, GONE);
@@ -158,8 +162,14 @@ final class Redelivery {
 
     /** Called after a recovery, with the first sequence of the stream. */
     void goneBefore(long first) {
-        while (pending.first() != PendingMessages.NONE && pending.sequence(pending.first()) < first) {
-            gone(pending.first());
+        int next;
+        for (int entry = pending.first();
+                entry != PendingMessages.NONE && pending.sequence(entry) < first;
+                entry = next) {
+            next = pending.next(entry);
+            if (state.kept(pending.sequence(entry)) == null) {
+                gone(entry);
+            }
         }
     }
 

@@ -43,6 +43,11 @@ record TermReason(String cause, String message) {
                 : null;
     }
 
+    /** Whether a client says that it has stored a dead letter itself, as every release of the Spring starter does. */
+    static boolean announcesDeadLetter(String reason) {
+        return reason.startsWith("dead letter:");
+    }
+
     private static JsonNode objectIn(String text) {
         try {
             return text.startsWith("{")

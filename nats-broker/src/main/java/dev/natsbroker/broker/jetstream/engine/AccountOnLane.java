@@ -27,8 +27,13 @@ final class AccountOnLane implements StreamHost {
      * @param count the configured number of replicas, which selects the account's tier
      * @param storage the storage on this server
      * @param servers the servers that hold the stream
+     * @param olderServer see {@link StreamHost#olderServer}
      */
-    record Replicas(int count, StreamStorage storage, Supplier<@Nullable ClusterInfo> servers) {}
+    record Replicas(
+            int count,
+            StreamStorage storage,
+            Supplier<@Nullable ClusterInfo> servers,
+            Supplier<@Nullable String> olderServer) {}
 
     private static final byte[] SID = {'0'};
 
@@ -183,6 +188,11 @@ final class AccountOnLane implements StreamHost {
     @Override
     public @Nullable ClusterInfo cluster() {
         return replicas.servers.get();
+    }
+
+    @Override
+    public @Nullable String olderServer() {
+        return replicas.olderServer.get();
     }
 
     private static byte[] bytes(String text) {

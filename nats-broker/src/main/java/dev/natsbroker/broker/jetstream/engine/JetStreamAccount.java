@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.engine;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamLimitOptions;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOffer;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOutcome;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountResources;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
@@ -10,6 +12,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.Utf8Order;
+import dev.natsbroker.broker.jetstream.redrive.DeadLetterOrigins;
 import dev.natsbroker.broker.jetstream.rules.ServerLimits;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.stream.Stream;
@@ -45,6 +48,7 @@ public final class JetStreamAccount {
     private Runnable unsubscribeAcks = () -> {};
     private List<String> unreadable = List.of();
     private boolean isDisabled;
+    private volatile DeadLetterOrigins origins = DeadLetterOrigins.UNAVAILABLE;
 
     /** Creates an account without streams, with the given {@code limits}. */
     public JetStreamAccount(RegistryContext context, Account account, JetStreamAccountOptions limits) {
@@ -82,6 +86,16 @@ public final class JetStreamAccount {
     public Collection<StreamEntry> streams() {
         context.lane().requireCurrent();
         return streams.values();
+    }
+
+    /** Sets how redrives reach the account's streams. */
+    public void redriveTo(DeadLetterOrigins reachable) {
+        origins = reachable;
+    }
+
+    /** See {@link DeadLetterOrigins#offer}; callable from any thread. */
+    CompletableFuture<List<RedriveOutcome>> offer(String stream, List<RedriveOffer> offers) {
+        return origins.offer(stream, offers);
     }
 
     /** Receives acknowledgements of the second form until the account is disabled. */

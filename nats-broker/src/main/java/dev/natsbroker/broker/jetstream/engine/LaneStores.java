@@ -68,6 +68,7 @@ final class LaneStores implements StreamStores {
     private final BatchQuota batches = new BatchQuota(JetStreamBatchOptions.defaults());
     private final Map<Stream, StreamStorage> placed = new ConcurrentHashMap<>();
     private final Set<StreamReplica> stopped = ConcurrentHashMap.newKeySet();
+    private volatile Supplier<@Nullable String> olderServer = () -> null;
 
     LaneStores(
             List<LaneResources> lanes,
@@ -96,6 +97,10 @@ final class LaneStores implements StreamStores {
     /** Sets the limits for pending batches, across all streams. */
     void limitBatches(JetStreamBatchOptions limits) {
         batches.limit(limits);
+    }
+
+    void findOlderServerBy(Supplier<@Nullable String> finder) {
+        olderServer = finder;
     }
 
     /** The context for a file store that writes to {@code log}. */
@@ -192,7 +197,8 @@ final class LaneStores implements StreamStores {
             JetStreamAccount account,
             StreamConfig config,
             Supplier<@Nullable ClusterInfo> cluster) {
-        AccountOnLane.Replicas replicas = new AccountOnLane.Replicas(config.numReplicas(), storage, cluster);
+        AccountOnLane.Replicas replicas =
+                new AccountOnLane.Replicas(config.numReplicas(), storage, cluster, () -> olderServer.get());
         return new AccountOnLane(
                 account.core(), storage.lane(), server, limits, account.resources(), heap, replicas, systemAccount);
     }

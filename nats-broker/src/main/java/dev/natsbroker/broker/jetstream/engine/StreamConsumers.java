@@ -3,8 +3,8 @@ package dev.natsbroker.broker.jetstream.engine;
 import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.jetstream.consumer.Consumer;
-import dev.natsbroker.broker.jetstream.consumer.DeadLetter;
-import dev.natsbroker.broker.jetstream.consumer.Redrive;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOffer;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOutcome;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
 import dev.natsbroker.broker.jetstream.engine.storage.StoppedConsumer;
@@ -16,19 +16,28 @@ import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.Utf8Order;
+import dev.natsbroker.broker.jetstream.redrive.Redrives;
 import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
 import dev.natsbroker.broker.jetstream.rules.ConsumerUpdateRules;
 import dev.natsbroker.broker.jetstream.rules.ServerLimits;
 import dev.natsbroker.broker.jetstream.rules.WorkQueueRules;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
+import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractCollection;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +55,7 @@ public final class StreamConsumers {
     private final Nuid nuid;
     private final AdvisoryPublisher advisories;
     private final Map<String, ConsumerEntry> consumers = new ConcurrentSkipListMap<>(Utf8Order.INSTANCE);
+    private @Nullable Redrives redrives;
     private int visible;
     private boolean deleted;
     private boolean hasResigned;
@@ -279,26 +289,59 @@ public final class StreamConsumers {
         return stream.host().publisher().hasInterest(bytes, 0, bytes.length);
     }
 
-    /** Gives dead letters back to their consumers, up to the first that has to wait. Completes with their outcomes when these are durable. */
-    public CompletableFuture<List<Redrive.Outcome>> redrive(List<DeadLetter> letters) {
+    /** Passes the offers of a redrive to their consumers. Completes with the outcomes when these are durable. */
+    public CompletableFuture<List<RedriveOutcome>> offer(List<RedriveOffer> offers) {
         requireThere();
-        List<Redrive.Outcome> outcomes = letters.stream()
-                .map(this::redrive)
-                .takeWhile(outcome -> outcome != Redrive.Outcome.BUSY)
-                .toList();
-        return whenAllDurable(outcomes);
+        Map<String, RedriveOutcome> waiting = new HashMap<>();
+        Set<ConsumerEntry> asked = new LinkedHashSet<>();
+        List<RedriveOutcome> outcomes = new ArrayList<>();
+        for (RedriveOffer offer : offers) {
+            ConsumerEntry consumer = consumers.get(offer.consumer());
+            RedriveOutcome outcome = waiting.get(offer.consumer()); // later ones must not overtake
+            if (consumer == null) {
+                outcome = RedriveOutcome.skipped(
+                        "stream " + entry.name() + " has no consumer " + Subjects.quote(offer.consumer()));
+            } else if (outcome == null) {
+                asked.add(consumer);
+                outcome = consumer.consumer().offer(offer);
+            }
+            if (outcome.kind() == RedriveOutcome.Kind.WAITING) {
+                waiting.put(offer.consumer(), outcome);
+            }
+            outcomes.add(outcome);
+        }
+        return whenShown(asked, outcomes);
     }
 
-    private Redrive.Outcome redrive(DeadLetter letter) {
-        ConsumerEntry failed = consumers.get(letter.consumer());
-        if (failed == null) {
-            return Redrive.Outcome.UNKNOWN;
+    /** The redrives of the stream's dead letters. */
+    public Redrives redrives() {
+        requireThere();
+        if (redrives == null) {
+            redrives = Redrives.resume(stream, entry.account()::offer);
         }
-        List<Consumer> others = consumers.values().stream()
-                .filter(other -> other != failed)
-                .map(ConsumerEntry::consumer)
-                .toList();
-        return failed.consumer().redrive(letter, others);
+        return redrives;
+    }
+
+    /** Continues a redrive that a restart or a change of leader has interrupted. */
+    void resumeRedrive() {
+        if (stream.isActive() && Redrives.areNotedIn(stream)) {
+            redrives();
+        }
+    }
+
+    /** Deletes a message at a client's request, also from the consumers that keep a copy; {@code erase} overwrites its bytes. */
+    public void deleteMessage(long sequence, boolean erase) {
+        StoredMessage message = new StoredMessage();
+        StreamConfig config = stream.config();
+        if (!config.sealed()
+                && !config.denyDelete()
+                && !consumers.isEmpty()
+                && stream.store().readSubject(sequence, message)) {
+            byte[] subject = Arrays.copyOfRange(message.buffer(), message.subjectOffset(), message.headersOffset());
+            stream.listenersThatMayOverlap(SubjectFilter.of(subject))
+                    .forEach(listener -> ((Consumer) listener).beforeDelete(sequence));
+        }
+        stream.operations().delete(sequence, erase);
     }
 
     /** Deletes a consumer; completes when that is durable, and the messages that only it needed are gone. */

@@ -18,7 +18,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The engine's services for a cluster: lanes for its logs, and stores for streams with one replica. Thread-safe, except where noted. */
 public final class StreamHosting {
@@ -56,6 +58,11 @@ public final class StreamHosting {
     /** The directory for the server's cluster data. */
     public Path directory() {
         return directory;
+    }
+
+    /** Sets what answers {@link dev.natsbroker.broker.jetstream.stream.core.StreamHost#olderServer}, on any thread. */
+    public void findOlderServerBy(Supplier<@Nullable String> finder) {
+        stores.findOlderServerBy(finder);
     }
 
     /** The lane for one more log. */

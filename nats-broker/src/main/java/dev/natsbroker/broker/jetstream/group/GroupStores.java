@@ -16,6 +16,7 @@ import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.replica.ReplicaState;
 import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
+import dev.natsbroker.broker.jetstream.stream.core.MessageIds;
 import dev.natsbroker.broker.lane.Lane;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -381,7 +382,8 @@ final class GroupStores implements BlockLog.Listener {
         if (ids.size() > 1) {
             long before = Math.min(epochNanos, member.store.lastTimeNanos())
                     - member.copy.definition().config().duplicateWindowNanos();
-            while (ids.size() > 0 && ids.firstDateNanos() < before) {
+            int outliving = ids.firstDateNanos() < before ? MessageIds.outlivingIn(member.store) : 0;
+            while (ids.size() > outliving && ids.firstDateNanos() < before) {
                 ids.removeFirst();
             }
         }

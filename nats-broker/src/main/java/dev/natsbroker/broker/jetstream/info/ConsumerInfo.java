@@ -39,7 +39,8 @@ import tools.jackson.core.JsonGenerator;
  * @param priorityGroups its priority groups
  * @param numDeferred how many of the messages still to deliver wait for their key, or were redriven
  * @param numDeadLettersHeld how many of the unacknowledged messages wait for their dead letter to be stored
- * @param deadLetterError why they wait; empty if no attempt has failed
+ * @param numExhausted how many messages a consumer with dead letters leaves in its stream without one
+ * @param deadLetterError why dead letters are held; empty if no attempt has failed
  */
 public record ConsumerInfo(
         String stream,
@@ -60,6 +61,7 @@ public record ConsumerInfo(
         List<PriorityGroupState> priorityGroups,
         long numDeferred,
         long numDeadLettersHeld,
+        long numExhausted,
         String deadLetterError)
         implements JsonWritable {
     /** The JSON fields in nats-server's order, for responses that embed them. */
@@ -85,6 +87,7 @@ public record ConsumerInfo(
                     ConsumerInfo::priorityGroups)
             .optional("num_deferred", INT, ConsumerInfo::numDeferred)
             .optional("num_dead_letters_held", INT, ConsumerInfo::numDeadLettersHeld)
+            .optional("num_exhausted", INT, ConsumerInfo::numExhausted)
             .optional("dead_letter_error", TEXT, ConsumerInfo::deadLetterError)
             .build();
 
@@ -115,6 +118,7 @@ public record ConsumerInfo(
                 priorityGroups,
                 numDeferred,
                 numDeadLettersHeld,
+                numExhausted,
                 deadLetterError);
     }
 

@@ -88,6 +88,12 @@ public final class LivePeers {
                 : replicas.getOrDefault(group, ReplicaProgress.UNKNOWN);
     }
 
+    /** The profile that a server last reported; {@code otherwise} if it has not been heard since this one started. */
+    public ServerProfile profileOf(String server, ServerProfile otherwise) {
+        Heard heard = servers.get(server);
+        return heard == null ? otherwise : heard.heartbeat.profile();
+    }
+
     /** Whether a server runs version 0.2.0, which can only send all its files to other replicas. */
     public boolean copiesFilesOnly(String server) {
         Heard heard = servers.get(server);

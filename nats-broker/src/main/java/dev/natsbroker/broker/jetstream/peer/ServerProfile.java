@@ -12,6 +12,7 @@ import java.util.Objects;
  * @param memoryBytesMax its limit for memory streams
  * @param fileBytesMax its limit for file streams
  * @param importsStores whether it takes part in moves in place; version 0.2.0 does not
+ * @param keepsMessages whether its consumers can keep copies of messages; versions before 0.4.0 cannot
  */
 public record ServerProfile(
         String store,
@@ -19,7 +20,8 @@ public record ServerProfile(
         List<String> tags,
         long memoryBytesMax,
         long fileBytesMax,
-        boolean importsStores) {
+        boolean importsStores,
+        boolean keepsMessages) {
 
     /** Copies the list. */
     public ServerProfile {
@@ -30,7 +32,7 @@ public record ServerProfile(
 
     /** A server of this version. */
     public ServerProfile(String store, String cluster, List<String> tags, long memoryBytesMax, long fileBytesMax) {
-        this(store, cluster, tags, memoryBytesMax, fileBytesMax, true);
+        this(store, cluster, tags, memoryBytesMax, fileBytesMax, true, true);
     }
 
     /** Whether it has a tag, ignoring case. */

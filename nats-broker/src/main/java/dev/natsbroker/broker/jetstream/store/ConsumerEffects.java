@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.store;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.UUID;
 
 /**
@@ -28,8 +29,10 @@ import java.util.UUID;
  *         15 DEFERRED    sequence                                  passed or redriven, and not delivered yet
  *         16 RELEASED    sequence                                  a deferred message is delivered
  *         17 DEAD        sequence, three texts                     id, cause and message of its dead letter; each a length and UTF-8
- *         18 RECEIPT     1 if redriven or 0, 16 bytes              the digest of a stored dead letter
- *         19 EXCLUDED    sequence                                  stored again for another consumer
+ *         18 RECEIPT     1 if settled or 0, 16 bytes               the digest of a stored dead letter
+ *         19 EXCLUDED    sequence                                  stored again for another consumer, by release 0.3.0
+ *         20 KEPT        sequence, time, 16 bytes,                 a copy of a pending message; the digest of its dead letter, or zeros;
+ *                        three lengths, bytes                      those of subject, headers and all bytes
  * </pre>
  */
 final class ConsumerEffects {
@@ -52,13 +55,16 @@ final class ConsumerEffects {
     static final int DEAD = 17;
     static final int RECEIPT = 18;
     static final int EXCLUDED = 19;
+    static final int KEPT = 20;
 
     /** Longer runs are split, so that damaged bytes cannot represent billions of messages. */
     static final int RUN_MAX = 1 << 16;
 
     private static final int RECORD_LENGTH_MAX = 24;
     private static final int FIRST_CAPACITY = 64;
+    private static final int IDLE_CAPACITY_MAX = 256 << 10;
     private static final byte[] NO_BYTES = {};
+    private static final UUID NO_DIGEST = new UUID(0, 0);
 
     private Runnable onFirstRecord = () -> {};
     private byte[] bytes = NO_BYTES;
@@ -82,6 +88,7 @@ final class ConsumerEffects {
         endRun();
         if (length > 0) {
             store.log(bytes, 0, length);
+            bytes = bytes.length > IDLE_CAPACITY_MAX ? NO_BYTES : bytes;
             length = 0;
             time = 0;
         }
@@ -139,20 +146,50 @@ final class ConsumerEffects {
     }
 
     private void putText(String text) {
-        byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
-        int needed = length + Varints.LENGTH_MAX + encoded.length;
-        if (bytes.length < needed) {
-            bytes = Arrays.copyOf(bytes, 2 * needed);
-        }
-        putVarint(encoded.length);
-        System.arraycopy(encoded, 0, bytes, length, encoded.length);
-        length += encoded.length;
+        putBytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    void receipt(UUID digest, boolean isRedriven) {
-        record(RECEIPT, isRedriven ? 1 : 0);
+    private void putBytes(byte[] more) {
+        reserve(Varints.LENGTH_MAX + more.length);
+        putVarint(more.length);
+        System.arraycopy(more, 0, bytes, length, more.length);
+        length += more.length;
+    }
+
+    private void reserve(int more) {
+        if (bytes.length - length < more) {
+            bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + more));
+        }
+    }
+
+    void receipt(UUID digest, boolean isSettled) {
+        record(RECEIPT, isSettled ? 1 : 0);
+        putDigest(digest);
+    }
+
+    private void putDigest(UUID digest) {
         putTime(digest.getMostSignificantBits());
         putTime(digest.getLeastSignificantBits());
+    }
+
+    void kept(KeptMessage message) {
+        record(KEPT, message.sequence());
+        reserve(3 * Long.BYTES + 2 * Varints.LENGTH_MAX);
+        putTime(message.timeNanos());
+        putDigest(Objects.requireNonNullElse(message.deadLetter(), NO_DIGEST));
+        putVarint(message.subjectLength());
+        putVarint(message.headersLength());
+        putBytes(message.bytes());
+    }
+
+    /** Reads what follows the sequence of a KEPT record. */
+    static KeptMessage readKept(long sequence, Varints.Reader in) {
+        long time = in.readLong();
+        UUID digest = new UUID(in.readLong(), in.readLong());
+        int subjectLength = (int) in.read();
+        int headersLength = (int) in.read();
+        return new KeptMessage(
+                sequence, time, in.readBytes(), subjectLength, headersLength, digest.equals(NO_DIGEST) ? null : digest);
     }
 
     byte[] toBytes() {

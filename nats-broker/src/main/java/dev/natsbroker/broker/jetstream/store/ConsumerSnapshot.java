@@ -164,6 +164,7 @@ final class ConsumerSnapshot {
                     in.readLong();
                     in.readLong();
                 }
+                case ConsumerEffects.KEPT -> ConsumerEffects.readKept(sequence, in);
                 default -> require(false, "it has the record " + kind);
             }
         }

@@ -121,13 +121,17 @@ public final class ConsumerState implements DurableState {
         applyReleased(entry, time);
     }
 
-    /** Records that a new message was redriven for another consumer, so that this one does not deliver it. */
-    public void exclude(long sequence) {
-        extended().applyExcluded(sequence, deliveredStream);
-        effects.record(ConsumerEffects.EXCLUDED, sequence);
+    /** What it knows of the dead letter with this digest. */
+    public DeadLetterState.Receipt receiptOf(UUID digest) {
+        return deadLetters == null ? DeadLetterState.Receipt.NONE : deadLetters.receiptOf(digest);
     }
 
-    /** See {@link #exclude}. */
+    /** Its own copy of a pending message, or null. */
+    public @Nullable KeptMessage kept(long sequence) {
+        return deadLetters == null ? null : deadLetters.kept(sequence);
+    }
+
+    /** Whether release 0.3.0 has stored this message again for another consumer, so that this one does not deliver it. */
     public boolean isExcluded(long sequence) {
         return deadLetters != null && deadLetters.isExcluded(sequence);
     }
@@ -285,6 +289,10 @@ public final class ConsumerState implements DurableState {
             case ConsumerEffects.RECEIPT ->
                 applyExtended().applyReceipt(new UUID(in.readLong(), in.readLong()), sequence == 1);
             case ConsumerEffects.EXCLUDED -> applyExtended().applyExcluded(sequence, deliveredStream);
+            case ConsumerEffects.KEPT -> {
+                pendingEntryOf(sequence);
+                applyExtended().applyKept(ConsumerEffects.readKept(sequence, in));
+            }
             default -> throw new IllegalArgumentException("Unknown effect " + kind);
         }
     }
@@ -315,7 +323,7 @@ public final class ConsumerState implements DurableState {
     private void applyStart(long firstSequence, long skipListEnd) {
         pending.clear();
         if (deadLetters != null) {
-            deadLetters.failures().clear();
+            deadLetters.clear();
         }
         deliveredConsumer = 0;
         deliveredStream = Math.max(0, firstSequence - 1);
@@ -372,8 +380,8 @@ public final class ConsumerState implements DurableState {
     }
 
     private void settle(int entry) {
-        if (deadLetters != null && pending.isDead(entry)) {
-            deadLetters.failures().remove(pending.sequence(entry));
+        if (deadLetters != null) {
+            deadLetters.settle(entry);
         }
         if (onSettled != null && pending.isPending(entry)) {
             onSettled.accept(entry);
@@ -416,20 +424,23 @@ public final class ConsumerState implements DurableState {
                 entry = pending.first()) {
             remove(entry);
         }
-        removeExhausted(sequence);
+        pending.removeExhausted(sequence);
         floorConsumer = Math.max(floorConsumer, Math.min(consumerSequence, deliveredConsumer));
         floorStream = Math.max(floorStream, Math.min(sequence, deliveredStream));
     }
 
     private void applyFloor(long firstSequence) {
+        int next;
         for (int entry = pending.first();
                 entry != PendingMessages.NONE && pending.sequence(entry) < firstSequence;
-                entry = pending.first()) {
-            remove(entry);
+                entry = next) {
+            next = pending.next(entry);
+            if (kept(pending.sequence(entry)) == null) {
+                remove(entry);
+            }
         }
-        removeExhausted(firstSequence - 1);
+        pending.removeExhausted(firstSequence - 1);
         deliveredStream = Math.max(deliveredStream, firstSequence - 1);
-        floorStream = Math.max(floorStream, firstSequence - 1);
         moveFloor();
     }
 
@@ -443,20 +454,6 @@ public final class ConsumerState implements DurableState {
         floorStream = Math.min(floorStream, lastSequence);
         if (pending.pendingCount() == 0) {
             moveFloor();
-        }
-    }
-
-    private void removeExhausted(long upToSequence) {
-        if (pending.exhaustedCount() == 0) {
-            return;
-        }
-        for (int entry = pending.limit() - 1; entry >= 0; entry--) {
-            if (entry < pending.limit()
-                    && pending.isUsed(entry)
-                    && !pending.isPending(entry)
-                    && pending.sequence(entry) <= upToSequence) {
-                remove(entry);
-            }
         }
     }
 

@@ -1,11 +1,14 @@
 package dev.natsbroker.broker.jetstream.store;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** The part of a {@link ConsumerState} that is about dead letters and their redrive. Owned by the stream's lane. */
 public final class DeadLetterState {
@@ -18,17 +21,38 @@ public final class DeadLetterState {
      */
     public record Failure(String id, String cause, String message) {}
 
-    /** Bounds the size of a snapshot. Older dead letters cannot be redriven. */
+    /** What a consumer knows of a dead letter. */
+    public enum Receipt {
+        /** Nothing. */
+        NONE,
+        /** It has failed on that message. */
+        WRITTEN,
+        /** It has the message again. */
+        REDRIVEN,
+        /** The redriven message was acknowledged, or has a newer dead letter. */
+        SETTLED
+    }
+
+    /** Bounds the memory and the snapshot. A single message may be larger. */
+    private static final int KEPT_BYTES_MAX = 8 << 20;
+
+    /** Bounds the size of a snapshot. Older dead letters cannot be verified. */
     private static final int RECEIPTS_MAX = 100_000;
 
     private final PendingMessages pending;
     private final ConsumerEffects effects;
     private final Map<Long, Failure> failures = new TreeMap<>();
 
-    /** The digests of the stored dead letters, oldest first, and whether each was redriven. */
+    /** The digests of the stored dead letters, oldest first, and whether each is settled. */
     private final Map<UUID, Boolean> receipts = new LinkedHashMap<>();
 
+    private final Map<Long, KeptMessage> kept = new TreeMap<>();
+    private final Set<UUID> redriven = new HashSet<>();
+    private long keptBytes;
+
+    /** The messages that release 0.3.0 has stored again for another consumer. */
     private final NavigableSet<Long> excluded = new TreeSet<>();
+
     private long lastExcluded;
 
     DeadLetterState(PendingMessages pending, ConsumerEffects effects) {
@@ -47,20 +71,68 @@ public final class DeadLetterState {
         applyDead(entry, failure);
     }
 
-    /** Records that the dead letter with this digest was stored, or redriven. */
-    public void receipt(UUID digest, boolean isRedriven) {
-        effects.receipt(digest, isRedriven);
-        applyReceipt(digest, isRedriven);
+    /** Records that the dead letter with this digest was stored, or is settled. */
+    public void receipt(UUID digest, boolean isSettled) {
+        effects.receipt(digest, isSettled);
+        applyReceipt(digest, isSettled);
     }
 
-    /** Whether this consumer has written a dead letter with this digest. */
-    public boolean hasWritten(UUID digest) {
-        return receipts.containsKey(digest);
+    Receipt receiptOf(UUID digest) {
+        if (redriven.contains(digest)) {
+            return Receipt.REDRIVEN;
+        }
+        Boolean isSettled = receipts.get(digest);
+        return isSettled == null ? Receipt.NONE : isSettled ? Receipt.SETTLED : Receipt.WRITTEN;
     }
 
-    /** Whether the dead letter with this digest was redriven. */
-    public boolean isRedriven(UUID digest) {
-        return receipts.getOrDefault(digest, false);
+    /** Whether a message of this size may be kept. */
+    public boolean hasRoomFor(long bytes) {
+        return kept.isEmpty() || keptBytes + bytes <= KEPT_BYTES_MAX;
+    }
+
+    /** Records a copy of a message, for as long as that is pending. */
+    public void keep(KeptMessage message) {
+        effects.kept(message);
+        applyKept(message);
+    }
+
+    @Nullable
+    KeptMessage kept(long sequence) {
+        return kept.isEmpty() ? null : kept.get(sequence);
+    }
+
+    void applyKept(KeptMessage message) {
+        release(message.sequence());
+        kept.put(message.sequence(), message);
+        keptBytes += message.bytes().length;
+        if (message.deadLetter() != null) {
+            redriven.add(message.deadLetter());
+        }
+    }
+
+    /** A message is about to stop being pending. */
+    void settle(int entry) {
+        if (pending.isDead(entry)) {
+            failures.remove(pending.sequence(entry));
+        }
+        release(pending.sequence(entry));
+    }
+
+    private void release(long sequence) {
+        KeptMessage message = kept(sequence);
+        if (message != null) {
+            kept.remove(sequence);
+            keptBytes -= message.bytes().length;
+            redriven.remove(message.deadLetter());
+        }
+    }
+
+    /** No message is pending any more. */
+    void clear() {
+        failures.clear();
+        kept.clear();
+        redriven.clear();
+        keptBytes = 0;
     }
 
     boolean isExcluded(long sequence) {
@@ -72,8 +144,9 @@ public final class DeadLetterState {
         failures.put(pending.sequence(entry), failure);
     }
 
-    void applyReceipt(UUID digest, boolean isRedriven) {
-        receipts.put(digest, isRedriven);
+    void applyReceipt(UUID digest, boolean isSettled) {
+        receipts.remove(digest); // it becomes the newest
+        receipts.put(digest, isSettled);
         if (receipts.size() > RECEIPTS_MAX) {
             receipts.remove(receipts.keySet().iterator().next());
         }
@@ -90,5 +163,6 @@ public final class DeadLetterState {
         failures.forEach(records::dead);
         receipts.forEach(records::receipt);
         excluded.tailSet(delivered).forEach(sequence -> records.record(ConsumerEffects.EXCLUDED, sequence));
+        kept.values().forEach(records::kept);
     }
 }

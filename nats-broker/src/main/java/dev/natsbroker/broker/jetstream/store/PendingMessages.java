@@ -346,6 +346,14 @@ public final class PendingMessages {
         }
     }
 
+    void removeExhausted(long upToSequence) {
+        for (int entry = limit - 1; entry >= 0 && exhaustedCount() > 0; entry--) {
+            if (isUsed(entry) && !isPending(entry) && sequences[entry] <= upToSequence) {
+                remove(entry);
+            }
+        }
+    }
+
     void clear() {
         if (sequences.length > KEPT_CAPACITY_MAX) {
             release();

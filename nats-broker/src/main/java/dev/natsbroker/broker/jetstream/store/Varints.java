@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.store;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /** Variable-length integers: 7 bits per byte, low bits first, with the high bit set in all bytes but the last. */
 public final class Varints {
@@ -84,12 +85,17 @@ public final class Varints {
 
         /** Reads a length and as many bytes of UTF-8. */
         String readText() {
+            return new String(readBytes(), StandardCharsets.UTF_8);
+        }
+
+        /** Reads a length and as many bytes. */
+        byte[] readBytes() {
             long length = read();
             if (length > left()) {
                 throw new IllegalArgumentException("Ends in the middle of a text");
             }
             at += (int) length;
-            return new String(bytes, at - (int) length, (int) length, StandardCharsets.UTF_8);
+            return Arrays.copyOfRange(bytes, at - (int) length, at);
         }
 
         /** Reads a big-endian long. */

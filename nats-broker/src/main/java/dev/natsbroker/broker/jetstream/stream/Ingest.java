@@ -17,7 +17,6 @@ import dev.natsbroker.broker.subject.SubjectTransform;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,27 +89,6 @@ final class Ingest implements Intake {
         }
         long sequence = store(message, verdict == PublishChecks.Verdict.STORE);
         if (sequence > 0) {
-            acknowledge(sequence, message);
-        }
-        return sequence;
-    }
-
-    long storeAtomically(IncomingMessage message, LongConsumer related) {
-        if (checks.check(message) != PublishChecks.Verdict.STORE) {
-            return 0;
-        }
-        long sequence;
-        store.beginGroup();
-        try {
-            sequence = append(message, true);
-            if (sequence > 0) {
-                related.accept(sequence);
-            }
-        } finally {
-            store.endGroup();
-        }
-        if (sequence > 0) {
-            applyEffects(sequence, message, true);
             acknowledge(sequence, message);
         }
         return sequence;

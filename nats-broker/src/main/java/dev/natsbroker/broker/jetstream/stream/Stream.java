@@ -29,7 +29,6 @@ import dev.natsbroker.broker.jetstream.stream.schedule.ScheduledMessages;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -220,6 +219,11 @@ public final class Stream {
         return context.config();
     }
 
+    /** Whether it has started and has not stopped. */
+    public boolean isActive() {
+        return context.isActive();
+    }
+
     /** The services that the streams of the lane share. */
     public StreamServices services() {
         return context.services();
@@ -243,11 +247,6 @@ public final class Stream {
     /** Writes messages into the stream. */
     public Intake ingest() {
         return ingest;
-    }
-
-    /** Checks and stores a message, so that it survives a crash only with what {@code related} logs. Returns its sequence, 0 if it is rejected. */
-    public long storeAtomically(IncomingMessage message, LongConsumer related) {
-        return ingest.storeAtomically(message, related);
     }
 
     /** Writes what a migration copies; fails unless the stream has the {@link MigrationMark}. */

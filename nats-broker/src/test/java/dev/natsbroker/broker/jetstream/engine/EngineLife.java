@@ -17,7 +17,6 @@ import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.LogSource;
 import dev.natsbroker.broker.jetstream.journal.SteppedSync;
 import dev.natsbroker.broker.jetstream.model.Nuid;
-import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.lane.Lane;
@@ -301,7 +300,7 @@ final class EngineLife implements AutoCloseable {
             message.reply(bytes(reply), 0, bytes(reply).length);
         }
         message.body(bytes(headers), bytes(payload));
-        message.view().origin(payload.contains(Extensions.DEAD_LETTER) ? KeyedWorkModel.clientOf(ACCOUNT) : null);
+        message.view().origin(FaultyServers.senderOf(ACCOUNT, payload));
         clientRouter.publish(message.view(), clientRouter.cacheOf(account), MessageSource.SYSTEM);
         clientRouter.batch().flush();
         served().snapshot().stream()

@@ -2,12 +2,8 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.message.MessageSender;
-import dev.natsbroker.broker.message.SenderInfo;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -18,7 +14,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -26,20 +21,7 @@ import tools.jackson.databind.JsonNode;
  * in order, none before its predecessor was given up or acknowledged; each poison message becomes one dead letter, and comes back by a redrive.
  */
 public final class KeyedWorkModel {
-    /** The sender of all simulated requests. */
-    public static MessageSender clientOf(String account) {
-        return () -> new SenderInfo(Instant.EPOCH, "", 1, "nats", account, null, null, null, null, 0, null);
-    }
-
-    /** The servers under test. JSON is written with single quotes. */
-    public interface Servers {
-        /** Sends a request; {@code answers} gets the reply subject and payload of each answer. */
-        void ask(String subject, String body, BiConsumer<String, String> answers);
-
-        /** Lets them work for a while. */
-        void run(Duration time);
-    }
-
+    private static final List<String> STREAMS = List.of("jobs", "dead");
     private static final int KEYS = 5;
     private static final int MESSAGES = 60;
     private static final int MAX_DELIVER = 12;
@@ -52,28 +34,38 @@ public final class KeyedWorkModel {
     private final Map<Integer, Integer> latestOfKey = new HashMap<>();
     private final List<String> violations = new ArrayList<>();
     private boolean isFixed;
-    private final Servers servers;
+    private final FaultyServers servers;
     private final Random random;
 
-    public KeyedWorkModel(Servers servers, Random random) {
+    public KeyedWorkModel(FaultyServers servers, Random random) {
         this.servers = servers;
         this.random = random;
     }
 
+    /** Runs one history, and checks it. */
+    public void run(int replicas, String retention) {
+        create(replicas, retention);
+        servers.withFaults(200, STREAMS, this::work);
+        auditDeadLetters();
+        servers.insist("$BROKER.API.REDRIVE.START.dead", "{'rate':4}");
+        servers.withFaults(50, STREAMS, this::work);
+        auditRedrive();
+    }
+
     /** Creates the streams and the consumer, and publishes all messages. */
-    public void create(int replicas, String retention) {
+    private void create(int replicas, String retention) {
         String common = ",'duplicate_window':86400000000000,'num_replicas':" + replicas + "}";
-        insist(
+        servers.insist(
                 "$JS.API.STREAM.CREATE.jobs",
                 "{'name':'jobs','subjects':['jobs.>'],'retention':'" + retention + "'" + common);
-        insist("$JS.API.STREAM.CREATE.dead", "{'name':'dead','subjects':['dead.>']" + common);
-        insist(
+        servers.insist("$JS.API.STREAM.CREATE.dead", "{'name':'dead','subjects':['dead.>']" + common);
+        servers.insist(
                 "$JS.API.CONSUMER.CREATE.jobs.c",
                 "{'stream_name':'jobs','config':{'durable_name':'c','ack_policy':'explicit','ack_wait':1000000000,'max_ack_pending':8,'max_deliver':"
                         + MAX_DELIVER + ",'metadata':{'broker.dead_letter':'dead.{consumer}'},"
                         + "'max_ack_pending_per_subject':[{'filter_subject':'jobs.*.*','wildcards':[1],'max_ack_pending':1}]}}");
         for (int number = 0; number < MESSAGES; number++) {
-            assertThat(insist("jobs." + number % KEYS + '.' + number, "" + number)
+            assertThat(servers.insist("jobs." + number % KEYS + '.' + number, "" + number)
                             .path("seq")
                             .asInt())
                     .isEqualTo(number + 1);
@@ -85,14 +77,17 @@ public final class KeyedWorkModel {
     }
 
     /** Pulls, and answers some deliveries. */
-    public void work() {
-        servers.ask("$JS.API.CONSUMER.MSG.NEXT.jobs.c", "{'batch':3,'expires':200000000}", this::delivered);
+    private void work() {
+        servers.ask(
+                "$JS.API.CONSUMER.MSG.NEXT.jobs.c",
+                "{'batch':3,'expires':200000000}",
+                answer -> delivered(answer.reply(), answer.payload()));
         for (int left = jobs.size(); left > 0; left--) {
             Job job = jobs.remove();
             if (random.nextInt(4) == 0) {
                 jobs.add(job);
             } else {
-                servers.ask(job.ack, answerTo(job), (reply, payload) -> {});
+                servers.ask(job.ack, answerTo(job), answer -> {});
             }
         }
     }
@@ -130,12 +125,12 @@ public final class KeyedWorkModel {
     }
 
     /** Finishes the work on healthy servers, and checks where each message is. */
-    public void auditDeadLetters() {
+    private void auditDeadLetters() {
         drain();
         assertThat(finished).hasSize(MESSAGES);
         List<Integer> dead = new ArrayList<>();
         for (int sequence = countOf("dead"); sequence > 0; sequence--) {
-            String data = insist("$JS.API.STREAM.MSG.GET.dead", "{'seq':" + sequence + "}")
+            String data = servers.insist("$JS.API.STREAM.MSG.GET.dead", "{'seq':" + sequence + "}")
                     .at("/message/data")
                     .asString();
             dead.add(Integer.valueOf(new String(Base64.getDecoder().decode(data), StandardCharsets.UTF_8)));
@@ -146,25 +141,19 @@ public final class KeyedWorkModel {
         isFixed = true;
     }
 
-    /** Starts a redrive, unless one is running. */
-    public void redrive() {
-        servers.ask("$BROKER.API.REDRIVE.START.dead", "{'rate':4}", (reply, payload) -> {});
-    }
-
     /** Finishes the redrive on healthy servers, and checks that each dead letter has come back once. */
-    public void auditRedrive() {
+    private void auditRedrive() {
         for (int i = 0; countOf("dead") > 0; i++) {
             assertThat(i).as("rounds of the redrive").isLessThan(200);
-            redrive();
             work();
             servers.run(Duration.ofMillis(100));
         }
         drain();
         assertThat(redriven).containsExactlyElementsOf(poison());
-        JsonNode info = insist("$JS.API.STREAM.INFO.jobs", "");
+        JsonNode info = servers.insist("$JS.API.STREAM.INFO.jobs", "");
         boolean keeps = info.at("/config/retention").asString().equals("limits");
         assertThat(info.at("/state/messages").asInt()).isEqualTo(keeps ? MESSAGES : 0);
-        assertThat(info.at("/state/last_seq").asInt()).isEqualTo(MESSAGES + (keeps ? 0 : poison().size()));
+        assertThat(info.at("/state/last_seq").asInt()).isEqualTo(MESSAGES);
     }
 
     private List<Integer> poison() {
@@ -172,35 +161,21 @@ public final class KeyedWorkModel {
     }
 
     private void drain() {
-        JsonNode info = insist("$JS.API.CONSUMER.INFO.jobs.c", "");
+        JsonNode info = servers.insist("$JS.API.CONSUMER.INFO.jobs.c", "");
         for (int i = 0;
                 info.path("num_pending").asInt() + info.path("num_ack_pending").asInt() > 0;
                 i++) {
             assertThat(i).as("rounds, with %s", info).isLessThan(1_000);
             work();
             servers.run(Duration.ofMillis(50));
-            info = insist("$JS.API.CONSUMER.INFO.jobs.c", "");
+            info = servers.insist("$JS.API.CONSUMER.INFO.jobs.c", "");
         }
         assertThat(violations).isEmpty();
     }
 
     private int countOf(String stream) {
-        return insist("$JS.API.STREAM.INFO." + stream, "").at("/state/messages").asInt();
-    }
-
-    private JsonNode insist(String subject, String body) {
-        List<String> answers = new ArrayList<>();
-        for (int tick = 0; tick < 6_000; tick++) {
-            if (tick % 300 == 0) {
-                servers.ask(subject, body, (reply, payload) -> answers.add(payload));
-            }
-            servers.run(Duration.ofMillis(10));
-            for (String answer : answers) {
-                if (answer.startsWith("{") && !answer.contains("\"error\"")) {
-                    return GoJson.tree(answer.getBytes(StandardCharsets.UTF_8));
-                }
-            }
-        }
-        throw new AssertionError("No success of " + subject + ": " + answers);
+        return servers.insist("$JS.API.STREAM.INFO." + stream, "")
+                .at("/state/messages")
+                .asInt();
     }
 }

@@ -32,7 +32,7 @@ class SiblingGroupsTest {
     }
 
     private static ServerProfile profile(boolean importsStores) {
-        return new ServerProfile("store", "C", List.of(), 1, 1, importsStores);
+        return new ServerProfile("store", "C", List.of(), 1, 1, importsStores, importsStores);
     }
 
     @ParameterizedTest

@@ -102,6 +102,7 @@ class ModelJsonTest {
                 List.of(new PriorityGroupState("g", "", GoTime.ZERO)),
                 0,
                 0,
+                0,
                 "");
 
         assertThat(json(info))

@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
-import dev.natsbroker.broker.jetstream.engine.KeyedWorkModel;
-import dev.natsbroker.broker.jetstream.rules.Extensions;
+import dev.natsbroker.broker.jetstream.engine.FaultyServers;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
@@ -76,9 +75,9 @@ final class SimulatedClient {
         }
         OutboundMessage request = request(subject, headers, body, answers);
         // Only the client's own server knows its permissions.
-        SimulatedServer own = body.contains(Extensions.DEAD_LETTER) ? world.any(reached) : null;
+        SimulatedServer own = FaultyServers.senderOf("", body) == null ? null : world.any(reached);
         for (SimulatedServer server : reached) {
-            request.view().origin(server == own ? KeyedWorkModel.clientOf(server.account.name()) : null);
+            request.view().origin(server == own ? FaultyServers.senderOf(server.account.name(), body) : null);
             server.publish(request);
         }
     }

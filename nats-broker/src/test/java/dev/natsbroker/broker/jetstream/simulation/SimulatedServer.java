@@ -58,6 +58,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** One life of a server over a simulated disk: the engine, its API and its part in the cluster. It ends when the disk's image is taken. */
@@ -65,6 +67,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
 
     static final Path STORE = Path.of("/data").toAbsolutePath();
 
+    private static final Pattern SOURCE_SUBJECT = Pattern.compile("\\$JS\\.S\\.\\w+");
     private static final JournalOptions JOURNAL =
             new JournalOptions(8_192, 1_024, 4_096, 8, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1));
 
@@ -182,8 +185,9 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
             control.atBatchEnd(publishers::flush);
             node.start();
         });
-        route("dead.>");
-        route("_INBOX.>");
+        // Dead letters with their acknowledgements, and what sources exchange with their origins.
+        List.of("dead.>", "_R_.>", "$JS.API.CONSUMER.CREATE.>", "$JSC.R.>", "$JS.FC.>")
+                .forEach(this::route);
         MessageSink replies = (message, subscription, batch) -> {
             if (isAlive()) {
                 client.accept(message);
@@ -211,9 +215,12 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     private void receiveSoon(OutboundMessage message) {
         world.at(world.soon(5), () -> {
             if (isAlive()) {
-                isReceiving = true;
+                Matcher source =
+                        SOURCE_SUBJECT.matcher(new String(message.view().buffer(), StandardCharsets.UTF_8));
+                if (source.find()) {
+                    route(source.group()); // a push consumer waits for interest in its very subject
+                }
                 publish(message);
-                isReceiving = false;
             }
         });
     }
@@ -224,6 +231,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         int payload = body + message.headersLength();
         return new OutboundMessage()
                 .to(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())
+                .shownAs(message.shownBuffer(), message.shownOffset(), message.shownLength())
                 .reply(bytes, message.replyOffset(), message.replyLength())
                 .body(
                         Arrays.copyOfRange(bytes, body, payload),
@@ -318,7 +326,9 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     }
 
     void publish(OutboundMessage message) {
+        isReceiving = true;
         ofClient.publish(message.view(), ofClient.cacheOf(account), MessageSource.SYSTEM);
+        isReceiving = false;
         ofClient.batch().flush();
     }
 

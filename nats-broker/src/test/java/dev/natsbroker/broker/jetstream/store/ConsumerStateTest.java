@@ -311,7 +311,8 @@ class ConsumerStateTest {
         state.defer(1);
         state.extended().fail(state.pending().find(2), new DeadLetterState.Failure("id", "cause", "message"));
         state.extended().receipt(new UUID(-1, 2), true);
-        state.exclude(9);
+        state.apply(new byte[] {ConsumerEffects.EXCLUDED, 9}, 0, 2);
+        state.extended().keep(new KeptMessage(1, 7, "s.ahp".getBytes(StandardCharsets.UTF_8), 3, 1, new UUID(3, 4)));
 
         ConsumerState moved = new ConsumerState();
         moved.restore(state.transferSnapshot());
@@ -320,8 +321,10 @@ class ConsumerStateTest {
 
         assertThat(GoJson.tree(backup).at("/delivered/stream_seq").asInt()).isZero();
         assertThat(restored.pending().deferredCount()).isEqualTo(2);
+        assertThat(restored.kept(1)).usingRecursiveComparison().isEqualTo(state.kept(1));
+        assertThat(restored.receiptOf(new UUID(3, 4))).isEqualTo(DeadLetterState.Receipt.REDRIVEN);
         assertThat(restored.extended().failures()).isEqualTo(state.extended().failures());
-        assertThat(restored.extended().isRedriven(new UUID(-1, 2))).isTrue();
+        assertThat(restored.receiptOf(new UUID(-1, 2))).isEqualTo(DeadLetterState.Receipt.SETTLED);
         assertThat(restored.isExcluded(9)).isTrue();
     }
 }

@@ -47,6 +47,7 @@ public record StoppedConsumer(ConsumerDefinition definition, ConsumerState state
                 List.of(),
                 state.pending().deferredCount(),
                 state.isExtended() ? state.extended().failures().size() : 0,
+                0,
                 "");
     }
 

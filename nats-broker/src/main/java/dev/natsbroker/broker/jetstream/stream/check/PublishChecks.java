@@ -136,8 +136,9 @@ public final class PublishChecks {
         return space(incoming, config, size);
     }
 
+    /** The limit is for publishers. Applied to dead letters, it would let one large message stop its consumer. */
     private static boolean isTooLarge(IncomingMessage incoming, StreamConfig config) {
-        return config.maxMsgSize() >= 0 && incoming.size() > config.maxMsgSize();
+        return config.maxMsgSize() >= 0 && incoming.size() > config.maxMsgSize() && !incoming.isDeadLetter();
     }
 
     private long size(NewMessage message) {
@@ -204,7 +205,7 @@ public final class PublishChecks {
         if (!ids.isOn() || !headers.hasValue(PublishHeader.MSG_ID) || config.mirror() != null) {
             return false;
         }
-        long original = ids.find(headers);
+        long original = incoming.isDeadLetter() ? ids.findDeadLetter(headers) : ids.find(headers);
         incoming.duplicateOf(original);
         return original > 0;
     }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.stream.core;
 
 import dev.natsbroker.broker.jetstream.store.DedupeTable;
 import dev.natsbroker.broker.jetstream.store.MessageIdTable;
+import dev.natsbroker.broker.jetstream.store.MetadataStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stream's deduplication state for {@code Nats-Msg-Id}: the ids within the duplicate window, and the id of the last message. An id lives as
  * long as the window, not as long as its message; the store persists it across restarts. Owned by the lane.
+ *
+ * <p>A server repeats a dead letter until it is acknowledged, after an outage of any length. So a stream that has received one keeps its latest
+ * ids beyond the window, where they count for dead letters alone.
  */
 public final class MessageIds {
     private static final long LEAST_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -23,11 +27,16 @@ public final class MessageIds {
     /** More persisted ids than this are not copied into memory when the ids are read from the messages. */
     private static final int KEPT_MAX = 1 << 20;
 
+    private static final int OUTLIVING_MAX = 100_000;
+
     private final StreamContext context;
     private final StreamStore store;
     private final MessageTimes times;
     private final MessageIdTable table;
     private long windowNanos;
+    private int outliving;
+    private long foundAtNanos;
+    private final MessageIdTable.Visitor onFound = this::found;
     private byte[] last = new byte[64];
     private int lastLength;
     private Timers.@Nullable Timer timer;
@@ -59,12 +68,40 @@ public final class MessageIds {
 
     /** The sequence that was stored with the message's id within the window, or 0. */
     public long find(PublishHeaders headers) {
-        expire(times.now());
+        long now = times.now();
+        expire(now);
+        long sequence = findAtAnyAge(headers);
+        if (sequence == 0 || outliving == 0) {
+            return sequence;
+        }
+        table.forEach(sequence, 1, onFound);
+        return now - foundAtNanos < windowNanos ? sequence : 0;
+    }
+
+    private void found(long sequence, long dateNanos, byte[] ids, int offset, int length) {
+        foundAtNanos = times.storedAt(sequence, dateNanos);
+    }
+
+    /** The sequence that was stored with the id of a server's dead letter, or 0. */
+    public long findDeadLetter(PublishHeaders headers) {
+        if (outliving == 0) {
+            StreamNote.of(store).ofDeadLetterStream().saveIn(store);
+            outliving = OUTLIVING_MAX;
+        }
+        return findAtAnyAge(headers);
+    }
+
+    private long findAtAnyAge(PublishHeaders headers) {
         return table.find(headers.bytes(), headers.start(PublishHeader.MSG_ID), headers.length(PublishHeader.MSG_ID));
     }
 
+    /** How many ids of a store outlive the window. */
+    public static int outlivingIn(MetadataStore store) {
+        return StreamNote.of(store).deadLetters().isEmpty() ? 0 : OUTLIVING_MAX;
+    }
+
     private void expire(long now) {
-        while (table.size() > 0 && now - firstStoredAt() >= windowNanos) {
+        while (table.size() > outliving && now - firstStoredAt() >= windowNanos) {
             table.removeFirst();
         }
     }
@@ -123,7 +160,7 @@ public final class MessageIds {
         timer = null;
         long now = times.now();
         expire(now);
-        if (table.size() > 0 && !context.isClosed()) {
+        if (table.size() > outliving && !context.isClosed()) {
             long delay = Math.max(LEAST_NANOS, firstStoredAt() + windowNanos - now);
             timer = context.services().lane().timers().after(delay, this::release);
         }
@@ -137,6 +174,7 @@ public final class MessageIds {
 
     /** Resumes with the ids that the store has persisted. */
     public void recover() {
+        outliving = outlivingIn(store);
         if (isOn() && !store.hasAllIds()) {
             readMessages();
             store.markAllIdsRead();

@@ -96,6 +96,11 @@ public interface StreamHost {
         return true;
     }
 
+    /** A server of the cluster that runs a release before 0.4.0, and so cannot read a consumer's kept messages; null if there is none. */
+    default @Nullable String olderServer() {
+        return null;
+    }
+
     /** The servers that hold the stream; null without a cluster. */
     default @Nullable ClusterInfo cluster() {
         return null;

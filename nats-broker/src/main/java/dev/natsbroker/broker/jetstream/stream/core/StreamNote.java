@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
  *   piece   | 2^63 - 1 | 16 bytes of the sources' text, padded with zeros |
  *           | 2^63 - 2 | the same for the batches' text |
  *           | 2^63 - 3 | the same for the original's text |
+ *           | 2^63 - 4 | the same for the dead letters' text |
  * </pre>
  *
  * Older versions read an unknown piece as a clock step of lost messages, and ignore it.
@@ -21,11 +22,13 @@ import java.nio.charset.StandardCharsets;
  * @param sources the positions of the sources
  * @param batches the progress of the open fast batches
  * @param original when the stream from which this one was migrated was created, in RFC 3339; empty for other streams
+ * @param deadLetters a JSON object with the state of its redrives; empty unless the stream has received dead letters or was redriven
  */
-public record StreamNote(byte[] clock, String sources, String batches, String original) {
+public record StreamNote(byte[] clock, String sources, String batches, String original, String deadLetters) {
     private static final long SOURCES = Long.MAX_VALUE;
     private static final long BATCHES = Long.MAX_VALUE - 1;
     private static final long ORIGINAL = Long.MAX_VALUE - 2;
+    private static final long DEAD_LETTERS = Long.MAX_VALUE - 3;
     private static final int TEXT_BYTES = ClockSteps.STEP - Long.BYTES;
 
     /** Reads the note of a store. */
@@ -33,12 +36,16 @@ public record StreamNote(byte[] clock, String sources, String batches, String or
         ByteBuffer note = ByteBuffer.wrap(store.note());
         ByteArrayOutputStream clock = new ByteArrayOutputStream();
         for (int at = 0; at + ClockSteps.STEP <= note.limit(); at += ClockSteps.STEP) {
-            if (note.getLong(at) < ORIGINAL) {
+            if (note.getLong(at) < DEAD_LETTERS) {
                 clock.write(note.array(), at, ClockSteps.STEP);
             }
         }
         return new StreamNote(
-                clock.toByteArray(), textOf(note, SOURCES), textOf(note, BATCHES), textOf(note, ORIGINAL));
+                clock.toByteArray(),
+                textOf(note, SOURCES),
+                textOf(note, BATCHES),
+                textOf(note, ORIGINAL),
+                textOf(note, DEAD_LETTERS));
     }
 
     private static String textOf(ByteBuffer note, long kind) {
@@ -52,22 +59,31 @@ public record StreamNote(byte[] clock, String sources, String batches, String or
     }
 
     StreamNote withClock(byte[] steps) {
-        return new StreamNote(steps, sources, batches, original);
+        return new StreamNote(steps, sources, batches, original, deadLetters);
     }
 
     /** Returns a copy with another sources section. */
     public StreamNote withSources(String text) {
-        return new StreamNote(clock, text, batches, original);
+        return new StreamNote(clock, text, batches, original, deadLetters);
     }
 
     /** Returns a copy with another batches section. */
     public StreamNote withBatches(String text) {
-        return new StreamNote(clock, sources, text, original);
+        return new StreamNote(clock, sources, text, original, deadLetters);
     }
 
     /** Returns a copy with another original section. */
     public StreamNote withOriginal(String text) {
-        return new StreamNote(clock, sources, batches, text);
+        return new StreamNote(clock, sources, batches, text, deadLetters);
+    }
+
+    /** Returns a copy with another dead letters section. */
+    public StreamNote withDeadLetters(String text) {
+        return new StreamNote(clock, sources, batches, original, text);
+    }
+
+    StreamNote ofDeadLetterStream() {
+        return deadLetters.isEmpty() ? withDeadLetters("{}") : this;
     }
 
     /** Replaces the store's note with this one. */
@@ -77,6 +93,7 @@ public record StreamNote(byte[] clock, String sources, String batches, String or
         addPieces(note, SOURCES, sources);
         addPieces(note, BATCHES, batches);
         addPieces(note, ORIGINAL, original);
+        addPieces(note, DEAD_LETTERS, deadLetters);
         store.note(note.toByteArray());
     }
 

@@ -25,6 +25,15 @@ public final class IncomingMessage {
         ALL
     }
 
+    /** How the reply subject of a server's dead letter begins. No client may use the first token, and no import yields the second. */
+    public static final String DEAD_LETTER_REPLY = "_R_.dead-letter-";
+
+    private static final byte[] DEAD_LETTER_REPLY_BYTES = DEAD_LETTER_REPLY.getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] GATEWAY_REPLY = "_GR_.".getBytes(StandardCharsets.US_ASCII);
+
+    /** That token, and the hashes of a cluster and a server. */
+    private static final int GATEWAY_PREFIX_LENGTH = "_GR_.cccccc.ssssss.".length();
+
     private static final byte[] NOTHING = {};
     private static final byte[] IMPORTED_REPLY = "_R_.".getBytes(StandardCharsets.US_ASCII);
 
@@ -36,6 +45,7 @@ public final class IncomingMessage {
     private int replyLength;
     private byte @Nullable [] importedBatchReply;
     private boolean sourced;
+    private boolean deadLetter;
 
     private Rollup rollup = Rollup.NONE;
     private long ttlSeconds;
@@ -53,6 +63,21 @@ public final class IncomingMessage {
         reply(bytes, published.replyOffset(), published.replyLength());
         begin(false);
         headers(bytes, body, headersLength, keepsSender);
+        if (headers.has(PublishHeader.DEAD_LETTER_PATH)) {
+            deadLetter = replyHas(DEAD_LETTER_REPLY_BYTES, replyHas(GATEWAY_REPLY, 0) ? GATEWAY_PREFIX_LENGTH : 0);
+            if (!deadLetter) {
+                rewrite(edit().remove(PublishHeader.DEAD_LETTER_PATH.headerName())); // consumers detect loops by it
+            }
+        }
+    }
+
+    private boolean replyHas(byte[] text, int at) {
+        return replyLength >= at + text.length && Subjects.equal(text, 0, reply, replyOffset + at, text.length);
+    }
+
+    /** Whether a server has published it as the dead letter of one of its consumers. */
+    public boolean isDeadLetter() {
+        return deadLetter;
     }
 
     /**
@@ -84,6 +109,7 @@ public final class IncomingMessage {
     private void begin(boolean fromSource) {
         importedBatchReply = null;
         sourced = fromSource;
+        deadLetter = false;
         rollup = Rollup.NONE;
         ttlSeconds = 0;
         counterTotal = null;
@@ -112,8 +138,7 @@ public final class IncomingMessage {
 
     /** A service may publish the header again, with a reply subject of its own. */
     private boolean mayBeOfImportedBatch() {
-        if (replyLength < IMPORTED_REPLY.length
-                || !Subjects.equal(IMPORTED_REPLY, 0, reply, replyOffset, IMPORTED_REPLY.length)) {
+        if (!replyHas(IMPORTED_REPLY, 0)) {
             return false;
         }
         int start = headers.start(PublishHeader.REQUEST_INFO);

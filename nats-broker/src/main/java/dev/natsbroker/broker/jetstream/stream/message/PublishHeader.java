@@ -55,6 +55,8 @@ public enum PublishHeader {
     KV_OPERATION("KV-Operation"),
     /** The API level that the sender requires. */
     REQUIRED_API_LEVEL("Nats-Required-Api-Level"),
+    /** The consumers at which a dead letter has failed. */
+    DEAD_LETTER_PATH("Nats-Dead-Letter-Path"),
     /** The sender, if the message came from another account. */
     REQUEST_INFO("Nats-Request-Info");
 

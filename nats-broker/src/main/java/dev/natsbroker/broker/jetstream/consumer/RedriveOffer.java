@@ -1,0 +1,22 @@
+package dev.natsbroker.broker.jetstream.consumer;
+
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a redrive asks of a consumer: to take the original of a dead letter, or to tell what has become of it.
+ *
+ * @param consumer the consumer's name
+ * @param digest the digest of the dead letter
+ * @param letter the dead letter; null if this only asks
+ * @param timeNanos when the dead letter was stored, since the epoch
+ * @param isTrusted whether the consumer takes it even if it cannot verify it
+ */
+public record RedriveOffer(
+        String consumer, UUID digest, @Nullable DeadLetter letter, long timeNanos, boolean isTrusted) {
+
+    /** Asks about a dead letter that was offered before. */
+    public static RedriveOffer inquiry(String consumer, UUID digest) {
+        return new RedriveOffer(consumer, digest, null, 0, false);
+    }
+}

@@ -1,0 +1,55 @@
+package dev.natsbroker.broker.jetstream.redrive;
+
+import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.runtime.Timers;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the next step of an operation after a pause, for as long as its stream runs on this server. Owned by the lane. */
+final class Pacer {
+    private static final long BACKOFF_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long BACKOFF_MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Stream stream;
+    private final Runnable step;
+    private Timers.@Nullable Timer timer;
+    private long backoffNanos = BACKOFF_MIN_NANOS;
+
+    Pacer(Stream stream, Runnable step) {
+        this.stream = stream;
+        this.step = step;
+    }
+
+    /** Whether the stream can be changed. If not, its next leader, or the next start, continues from the note. */
+    boolean mayWork() {
+        return stream.isActive() && !stream.store().hasFailed();
+    }
+
+    /** Runs the step after {@code nanos}; at once if that is not positive. */
+    void after(long nanos) {
+        cancel();
+        if (nanos > 0) {
+            timer = stream.services().lane().timers().after(nanos, this::run);
+        } else {
+            run();
+        }
+    }
+
+    /** Runs the step after a pause that doubles until there is progress. */
+    void backOff(boolean hasProgressed) {
+        backoffNanos = hasProgressed ? BACKOFF_MIN_NANOS : Math.min(BACKOFF_MAX_NANOS, 2 * backoffNanos);
+        after(backoffNanos);
+    }
+
+    void cancel() {
+        stream.services().lane().timers().cancel(timer);
+        timer = null;
+    }
+
+    private void run() {
+        timer = null;
+        if (mayWork()) {
+            step.run();
+        }
+    }
+}

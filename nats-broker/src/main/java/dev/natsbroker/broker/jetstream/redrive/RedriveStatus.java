@@ -1,0 +1,14 @@
+package dev.natsbroker.broker.jetstream.redrive;
+
+/**
+ * The progress of a stream's latest redrive.
+ *
+ * @param state {@code running}, {@code done} or {@code cancelled}
+ * @param redriven the dead letters whose consumers have taken the message
+ * @param skipped those that they have not
+ * @param remaining those that are still to be offered
+ * @param unacknowledged the dead letters of this and earlier redrives that stay until their messages are settled
+ * @param reason why it waits, or has last skipped one; empty if neither
+ */
+public record RedriveStatus(
+        String state, long redriven, long skipped, long remaining, long unacknowledged, String reason) {}

@@ -1,0 +1,247 @@
+package dev.natsbroker.broker.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.runtime.Await;
+import io.nats.client.Connection;
+import io.nats.client.Message;
+import io.nats.client.Subscription;
+import io.nats.client.impl.Headers;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** A redrive where it meets limits, other readers, restarts and the dead letters of clients. */
+class JnatsRedriveTest {
+    private static final String DEAD_LETTERS = ",'metadata':{'broker.dead_letter':'dead.c'}";
+    private static final String START = "$BROKER.API.REDRIVE.START.DEAD";
+
+    private final JetStreamServer server = JetStreamServer.start("""
+        max_payload: 16MB
+        accounts { A { jetstream: enabled, users: [{user: admin, password: p},
+            {user: limited, password: p, permissions: {publish: {deny: "s.secret"}}}] } }""");
+    private final List<Connection> connections = new ArrayList<>();
+    private ExtensionClient client = connect("admin");
+
+    private ExtensionClient connect(String user) {
+        connections.add(server.connect(options -> options.userInfo(user, "p")));
+        return new ExtensionClient(connections.get(connections.size() - 1));
+    }
+
+    @AfterEach
+    void close() throws InterruptedException {
+        disconnect();
+        server.close();
+    }
+
+    private void disconnect() throws InterruptedException {
+        for (Connection connection : connections) {
+            connection.close();
+        }
+    }
+
+    private void restart() throws InterruptedException {
+        disconnect();
+        server.restart();
+        client = connect("admin");
+    }
+
+    private void create(String stream, String consumer) {
+        assertThat(List.of(
+                        client.stream("CREATE", "DEAD", ""),
+                        client.stream("CREATE", "S", stream),
+                        client.consumer("DEAD", "reader", ""),
+                        client.consumer("S", "c", consumer)))
+                .map(ExtensionClient::errorOf)
+                .containsOnly("");
+    }
+
+    /** Answers all that the consumer delivers; returns the payloads. */
+    private List<String> answerAll(String ack) throws InterruptedException {
+        List<Message> messages = client.fetch("S", "c");
+        messages.forEach(message -> client.answer(message, ack));
+        Await.until("nothing is held", () -> !client.info("c").has("num_dead_letters_held"));
+        return messages.stream()
+                .map(message -> new String(message.getData(), StandardCharsets.UTF_8))
+                .toList();
+    }
+
+    private void awaitDeadLetters(int count) {
+        Await.until(count + " dead letters", () -> client.count("DEAD") == count);
+    }
+
+    private void awaitRemovals() {
+        Await.until(
+                "no dead letter waits for its message",
+                () -> client.redriveStatus().path("unacknowledged").asInt() == 0);
+    }
+
+    @Test
+    void shouldDeliverWhatTheLimitsRemoveMeanwhileAndKeepTheDeadLetterUntilTheAck() throws InterruptedException {
+        create(",'max_msgs':2", DEAD_LETTERS);
+        client.publish("s.1", "s.2");
+        answerAll("+TERM");
+        client.publish("s.3");
+
+        assertThat(client.redrive("").toString())
+                .contains("\"redriven\":2,\"skipped\":0,\"remaining\":0,\"unacknowledged\":2");
+        client.publish("s.4", "s.5");
+        client.ask("$JS.API.STREAM.PURGE.S", "{'filter':'s.4'}");
+        restart();
+
+        assertThat(client.count("DEAD")).isEqualTo(2);
+        assertThat(answerAll("+ACK")).containsExactly("s.1", "s.2", "s.5");
+        awaitDeadLetters(0);
+    }
+
+    @Test
+    void shouldWriteTheDeadLetterOfAHeldMessageThatALimitRemoves() throws InterruptedException {
+        client.stream("CREATE", "S", ",'max_msgs':1");
+        client.consumer("S", "c", DEAD_LETTERS);
+        client.publish("s.1");
+        client.answer(client.fetch("S", "c").get(0), "+TERM");
+
+        client.publish("s.2");
+        restart();
+        client.stream("CREATE", "DEAD", "");
+
+        awaitDeadLetters(1);
+    }
+
+    @Test
+    void shouldChangeNothingInTheStream() throws InterruptedException {
+        create(
+                ",'retention':'workqueue','max_msgs_per_subject':1,'republish':{'src':'s.>','dest':'again.>'}",
+                DEAD_LETTERS);
+        client.request("s.tea", new Headers().put("Nats-Msg-Id", "order-17"), "old");
+        answerAll("+TERM");
+        client.ask("s.tea", "new");
+        Subscription republished = client.connection().subscribe("again.>");
+
+        client.redrive("");
+
+        List<Message> delivered = client.fetch("S", "c");
+        assertThat(delivered)
+                .map(message -> message.metaData().streamSequence())
+                .containsExactly(1L, 2L);
+        assertThat(delivered.get(0).getHeaders().getFirst("Nats-Msg-Id")).isEqualTo("order-17");
+        assertThat(client.fetch("DEAD", "reader").get(0).getHeaders().getFirst("Nats-Dead-Letter-Msg-Id"))
+                .isEqualTo("order-17");
+        assertThat(client.ask("s.marker", "").path("seq").asInt()).isEqualTo(3);
+        assertThat(republished.nextMessage(Await.LIMIT).getSubject()).isEqualTo("again.marker");
+    }
+
+    @Test
+    void shouldGoOnAfterARestart() throws InterruptedException {
+        create(",'retention':'workqueue'", DEAD_LETTERS);
+        client.publish("s.1", "s.2", "s.3");
+        answerAll("+TERM");
+        client.consumer("S", "c", ",'max_ack_pending':1" + DEAD_LETTERS);
+        client.ask(START, "");
+        Await.until(
+                "it waits",
+                () -> client.redriveStatus().path("reason").asString("").endsWith("is full"));
+
+        restart();
+        client.consumer("S", "c", ",'max_ack_pending':10" + DEAD_LETTERS);
+
+        Await.until("it ends", () -> client.redriveStatus().toString().contains("\"done\",\"redriven\":3"));
+        assertThat(answerAll("+ACK")).containsExactly("s.1", "s.2", "s.3");
+        awaitDeadLetters(0);
+    }
+
+    @Test
+    void shouldKeepTheDeadLetterForAConsumerThatIsMadeAgain() throws InterruptedException {
+        create(",'retention':'workqueue'", DEAD_LETTERS);
+        client.publish("s.1");
+        answerAll("+TERM");
+        client.redrive("");
+
+        client.ask("$JS.API.CONSUMER.DELETE.S.c", "");
+        client.consumer("S", "c", DEAD_LETTERS);
+        awaitRemovals();
+
+        assertThat(client.redrive("").path("reason").asString()).contains("cannot verify");
+        assertThat(ExtensionClient.errorOf(connect("limited").ask(START, "{'unverified':'s.*'}")))
+                .contains("needs the permission to publish");
+        assertThat(client.redrive("{'unverified':'s.2'}").path("skipped").asInt())
+                .isOne();
+        client.redrive("{'unverified':'s.*'}");
+        assertThat(answerAll("+ACK")).containsExactly("s.1");
+        awaitDeadLetters(0);
+    }
+
+    @Test
+    void shouldTakeOneLargeMessageAtATime() throws InterruptedException {
+        create(",'retention':'workqueue'", DEAD_LETTERS);
+        String large = "x".repeat(9 << 20);
+        client.ask("s.1", large);
+        client.ask("s.2", large);
+        answerAll("+TERM");
+
+        client.ask(START, "");
+        Await.until("it waits", () -> client.redriveStatus().has("reason"));
+        restart();
+
+        assertThat(answerAll("+ACK").get(0).length()).isEqualTo(large.length());
+        Await.until("it ends", () -> client.redriveStatus().toString().contains("\"done\",\"redriven\":2"));
+    }
+
+    @Test
+    void shouldJoinAndTakeBackTheDeadLetterOfAClient() throws InterruptedException {
+        create(",'retention':'workqueue'", "");
+        client.ask("s.a", "first,second");
+        Message failed = client.fetch("S", "c").get(0);
+        writeLetter("first,", "1/2");
+        client.ask("dead.c", "of somebody else");
+        writeLetter("second", "2/2");
+        client.answer(failed, "+TERM dead letter: boom");
+
+        assertThat(client.redrive("").toString()).contains("\"redriven\":1,\"skipped\":1");
+
+        assertThat(answerAll("+ACK")).containsExactly("first,second");
+        awaitDeadLetters(1);
+    }
+
+    @Test
+    void shouldKeepTheDeadLetterOfAClientWhoseNextOneIsADuplicate() throws InterruptedException {
+        create(",'retention':'workqueue'", ",'max_deliver':1");
+        client.ask("s.a", "job");
+        answerAll("-NAK");
+        writeLetter("job", "");
+        client.ask("$JS.API.STREAM.MSG.DELETE.S", "{'seq':1}");
+        client.redrive("");
+
+        writeLetter("job", "");
+        assertThat(answerAll("+TERM dead letter: again")).containsExactly("job");
+        awaitRemovals();
+
+        assertThat(client.count("DEAD")).isOne();
+        client.redrive("");
+        assertThat(answerAll("+ACK")).containsExactly("job");
+        awaitDeadLetters(0);
+    }
+
+    @Test
+    void shouldSkipAClientsDeadLetterOfAMessageThatHasNotFailed() throws InterruptedException {
+        create(",'retention':'workqueue'", "");
+        client.ask("s.a", "job");
+        answerAll("+ACK");
+        writeLetter("job", "");
+
+        assertThat(client.redrive("").path("skipped").asInt()).isOne();
+    }
+
+    /** As the Spring starter does, for message 1. */
+    private void writeLetter(String payload, String part) {
+        Headers headers = new Headers()
+                .put("Nats-Msg-Id", "dead-letter.S.c.1" + (part.isEmpty() ? "" : '.' + part))
+                .put("Nats-Dead-Letter-Subject", "s.a")
+                .put("Nats-Dead-Letter-Stream", "S")
+                .put("Nats-Dead-Letter-Consumer", "c")
+                .put("Nats-Dead-Letter-Sequence", "1");
+        client.request("dead.c", part.isEmpty() ? headers : headers.put("Nats-Dead-Letter-Part", part), payload);
+    }
+}

@@ -1,0 +1,105 @@
+package dev.natsbroker.broker.jetstream.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.jetstream.journal.JournalOptions;
+import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
+import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
+import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
+import dev.natsbroker.broker.runtime.ManualClock;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/** One server that is killed, or loses power, between any two steps of its threads, and may stay down for seconds. */
+final class CrashingServer implements FaultyServers {
+    private static final EngineLife.Shape SHAPE = new EngineLife.Shape(
+            2,
+            true,
+            new JournalOptions(1 << 13, 2048, 1024, 4, 1, SyncPolicy.ALWAYS, Duration.ofSeconds(1)),
+            new FileStoreOptions(4096, 1024, 1 << 16, 2, IndexSizes.TINY));
+
+    final Random random;
+
+    private final ManualClock clock = new ManualClock(Instant.parse("2026-11-25T12:00:00Z"));
+    private final Map<String, Consumer<Answer>> inboxes = new HashMap<>();
+    private final Map<String, Consumer<Answer>> deliveries = new HashMap<>();
+    private final EngineLife.Shape shape;
+    private EngineLife server;
+
+    CrashingServer(long seed, boolean isEncrypted) throws IOException {
+        this.random = new Random(seed * 0x9E3779B97F4A7C15L);
+        this.shape = SHAPE.encrypted(isEncrypted);
+        SimulatedDisk disk = new SimulatedDisk(seed);
+        disk.createDirectories(EngineLife.STORE);
+        disk.syncDirectory(EngineLife.STORE.getParent());
+        this.server = start(disk);
+    }
+
+    private EngineLife start(SimulatedDisk disk) {
+        EngineLife life = new EngineLife(disk, clock, shape, random.nextLong(), this::hear);
+        try {
+            life.start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return life;
+    }
+
+    private void hear(EngineLife.Heard heard) {
+        String reply = Objects.requireNonNullElse(heard.reply(), "");
+        Consumer<Answer> receiver =
+                reply.startsWith("$JS.ACK.") ? deliveries.get(reply.split("\\.")[3]) : inboxes.get(heard.subject());
+        Objects.requireNonNull(receiver).accept(new Answer(reply, heard.headers(), heard.payload()));
+    }
+
+    @Override
+    public void withFaults(int steps, List<String> streams, Runnable action) {
+        for (int step = 0; step < steps; step++) {
+            action.run();
+            clock.advance(Duration.ofMillis(random.nextInt(60)));
+            for (int moves = random.nextInt(6); moves > 0; moves--) {
+                server.moveLanes();
+                server.moveDevice(random);
+            }
+            assertThat(server.troubles).isEmpty();
+            if (random.nextInt(10) == 0) {
+                SimulatedDisk left = server.disk.image(random.nextBoolean());
+                server.close();
+                clock.advance(Duration.ofSeconds(random.nextInt(5) == 0 ? 3 : 0));
+                server = start(left);
+            }
+        }
+    }
+
+    @Override
+    public void ask(String subject, List<String> headers, String body, Consumer<Answer> answers) {
+        String inbox = "_R." + inboxes.size();
+        inboxes.put(inbox, answers);
+        if (subject.contains(".NEXT.")) { // a delivery shows the subject of its message, not the inbox
+            deliveries.put(subject.substring(subject.lastIndexOf('.') + 1), answers);
+        }
+        String block = headers.isEmpty() ? "" : "NATS/1.0\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
+        server.publish(subject, inbox, block, body.replace('\'', '"'));
+    }
+
+    @Override
+    public void run(Duration time) {
+        server.settle();
+        clock.advance(time);
+        server.settle();
+    }
+
+    void stop() {
+        assertThat(server.troubles).isEmpty();
+        server.stop();
+    }
+}

@@ -1,0 +1,71 @@
+package dev.natsbroker.broker.jetstream.engine;
+
+import dev.natsbroker.broker.jetstream.rules.Extensions;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.message.MessageSender;
+import dev.natsbroker.broker.message.SenderInfo;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+
+/** Simulated servers for a model to work on. JSON is written with single quotes. */
+public interface FaultyServers {
+    /** An answer or a delivery. */
+    record Answer(String reply, String headers, String payload) {
+        JsonNode json() {
+            return GoJson.tree((payload.startsWith("{") ? payload : "{}").getBytes(StandardCharsets.UTF_8));
+        }
+
+        boolean isSuccess() {
+            return payload.startsWith("{") && !payload.contains("\"error\"");
+        }
+    }
+
+    /** The sender of a request that needs permissions; null for any other. */
+    static @Nullable MessageSender senderOf(String account, String body) {
+        return body.contains(Extensions.DEAD_LETTER) || body.contains("unverified")
+                ? () -> new SenderInfo(Instant.EPOCH, "", 1, "nats", account, null, null, null, null, 0, null)
+                : null;
+    }
+
+    /** Sends a request, and does not wait. */
+    void ask(String subject, List<String> headers, String body, Consumer<Answer> answers);
+
+    /** Lets them work for a while. */
+    void run(Duration time);
+
+    /** Runs {@code action} again and again while faults happen, also to the named streams; then heals the servers. */
+    void withFaults(int steps, List<String> streams, Runnable action);
+
+    default void ask(String subject, String body, Consumer<Answer> answers) {
+        ask(subject, List.of(), body, answers);
+    }
+
+    /** Repeats a request until it succeeds. */
+    default JsonNode insist(String subject, String body) {
+        return insist(subject, body, Answer::isSuccess).json();
+    }
+
+    /** Repeats a request until an answer is as wanted. */
+    default Answer insist(String subject, String body, Predicate<Answer> isWanted) {
+        List<Answer> answers = new ArrayList<>();
+        for (int tick = 0; tick < 6_000; tick++) {
+            if (tick % 300 == 0) {
+                ask(subject, body, answers::add);
+            }
+            run(Duration.ofMillis(10));
+            Optional<Answer> wanted = answers.stream().filter(isWanted).findFirst();
+            if (wanted.isPresent()) {
+                return wanted.get();
+            }
+        }
+        throw new AssertionError("No fitting answer to " + subject + ": " + answers);
+    }
+}
