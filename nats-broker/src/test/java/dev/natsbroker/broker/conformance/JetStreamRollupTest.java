@@ -62,4 +62,26 @@ class JetStreamRollupTest extends JetStreamConformance {
         // then
         assertThat(js.state("RN").path("messages").asInt()).isEqualTo(2);
     }
+
+    @ParameterizedTest
+    @CsvSource({"sub, true, 2", "all, true, 1", "sub, false, 3"})
+    void shouldRollUpInAMirrorThatAllowsIt(String rollup, boolean isAllowed, int left) {
+        // given
+        String origin = "O" + rollup + isAllowed;
+        String mirror = "M" + origin;
+        js.stream(origin, "'allow_rollup_hdrs':true");
+        js.publish(origin + ".a", "");
+        js.publish(origin + ".b", "");
+        js.stream(mirror, "'subjects':null,'mirror':{'name':'" + origin + "'},'allow_rollup_hdrs':" + isAllowed);
+        until("the mirror is current", () -> js.state(mirror).path("last_seq").asInt() == 2);
+
+        // when
+        js.publish(origin + ".b", "", "Nats-Rollup: " + rollup);
+
+        // then
+        until(
+                "the mirror has " + left + " messages up to 3",
+                () -> js.state(mirror).path("last_seq").asInt() == 3
+                        && js.state(mirror).path("messages").asInt() == left);
+    }
 }

@@ -41,7 +41,7 @@ public final class JetStreamWire implements AutoCloseable {
         }
 
         /** The sequence in the stream, from the reply subject. */
-        String sequence() {
+        public String sequence() {
             return token(5);
         }
 

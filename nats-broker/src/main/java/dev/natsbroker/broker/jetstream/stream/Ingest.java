@@ -100,11 +100,31 @@ final class Ingest implements Intake {
     }
 
     private long store(IncomingMessage message, boolean isRetained) {
-        long sequence = append(message, isRetained);
-        if (sequence > 0) {
-            applyEffects(sequence, message, isRetained);
+        boolean isGrouped = beginRollup(message);
+        try {
+            long sequence = append(message, isRetained);
+            if (sequence > 0) {
+                applyEffects(sequence, message, isRetained);
+            }
+            return sequence;
+        } finally {
+            endRollup(isGrouped);
         }
-        return sequence;
+    }
+
+    /** No recovery repeats a roll-up, so a crash must leave both the message and its purge, or neither. */
+    private boolean beginRollup(IncomingMessage message) {
+        boolean isGrouped = message.rollup() != IncomingMessage.Rollup.NONE && !store.isFull();
+        if (isGrouped) {
+            store.beginGroup();
+        }
+        return isGrouped;
+    }
+
+    private void endRollup(boolean isGrouped) {
+        if (isGrouped) {
+            store.endGroup();
+        }
     }
 
     /** With interest retention, a message that matches no consumer takes a sequence and is not stored. */
@@ -222,8 +242,13 @@ final class Ingest implements Intake {
         target.timeNanos = timeNanos;
         times.copied(sequence, timeNanos);
         effects.beforeAppend(message);
-        appendAndNotify(target);
-        effects.mirrored(sequence, message);
+        boolean isGrouped = beginRollup(message);
+        try {
+            appendAndNotify(target);
+            effects.mirrored(sequence, message);
+        } finally {
+            endRollup(isGrouped);
+        }
         commit.advanced(sequence);
     }
 }

@@ -119,6 +119,10 @@ final class MessageEffects {
         limits.stored(target);
         age.stored(sequence, target.timeNanos, MessageTtl.of(message.headers()));
         republisher.stored(target, message.lastOfSubject());
+        if (message.rollup() != IncomingMessage.Rollup.NONE) {
+            rollUp(message, sequence);
+            rollingUp = NO_ROLL_UP; // nobody waits for it
+        }
         usage.grown();
     }
 

@@ -35,23 +35,26 @@ final class ReferenceFaults {
     /** More than the subject, the batch headers and the store add to a message. */
     private static final int OVERHEAD_BYTES = 150;
 
-    private boolean hasPurgedAPart;
+    private boolean areFloorsOff;
 
     /** Whether {@code operation} is to be run in {@code state}. */
     boolean admit(Operation operation, ServerState state) {
         if (SKIPPED.stream().anyMatch(fault -> fault.test(operation, state))) {
             return false;
         }
-        hasPurgedAPart |= purgesAPart(operation) && !state.consumers().isEmpty();
+        areFloorsOff |= purgesAPart(operation) && !state.consumers().isEmpty();
+        areFloorsOff |= (evicts(operation, state) || removesFromTheMiddle(operation, state))
+                && anyConsumer(state, info -> awaitsAckOfAll(info, 1));
         return true;
     }
 
     /**
-     * After a partial purge, nats-server moves ack floors even over messages that were not purged. A file stream that never had a message
+     * After a partial purge, nats-server moves ack floors even over messages that were not purged. With ack policy {@code all}, a removal
+     * moves the floor only to that message, and not up to the next pending one. A file stream that never had a message
      * counts sequence 0 as deleted, and starts at 1 after a purge.
      */
     boolean isUnreliable(String path, ServerState state) {
-        return hasPurgedAPart && POSITION.matcher(path).matches()
+        return areFloorsOff && POSITION.matcher(path).matches()
                 || GAPS.matcher(path).matches()
                         && state.info(path.substring(0, 1))
                                         .at("/state/last_seq")
@@ -144,8 +147,7 @@ final class ReferenceFaults {
         return removesFromTheMiddle(operation, state)
                 && anyConsumer(
                         state,
-                        info -> is(info, "ack_policy", "all")
-                                && info.path("num_ack_pending").asInt() > 1);
+                        info -> awaitsAckOfAll(info, 2));
     }
 
     /** A file stream has no results for {@code multi_last} if {@code up_to_seq} is beyond its end. */
@@ -170,6 +172,10 @@ final class ReferenceFaults {
                                         config.path("max_msgs").asLong(),
                                         config.path("max_bytes").asLong())
                                 > 0;
+    }
+
+    private static boolean awaitsAckOfAll(JsonNode consumer, int least) {
+        return is(consumer, "ack_policy", "all") && consumer.path("num_ack_pending").asInt() >= least;
     }
 
     private static boolean purgesAPart(Operation operation) {

@@ -28,7 +28,12 @@ import tools.jackson.databind.JsonNode;
 
 /** Runs one scenario on both servers. An operation whose stream, consumer or delivery does not exist is skipped. */
 final class ScenarioRun {
-    private record Delivery(String consumer, Pair message) {}
+    private record Delivery(String consumer, Pair message) {
+        boolean isOfSameMessage(Delivery other) {
+            return consumer.equals(other.consumer)
+                    && message.theirs().sequence().equals(other.message.theirs().sequence());
+        }
+    }
 
     /** Longer than any run, so that no timer decides anything. */
     private static final long HOURS_10 = 36_000_000_000_000L;
@@ -172,8 +177,7 @@ final class ScenarioRun {
     /** Asks for no more than {@code max_ack_pending} allows, because even a request with {@code no_wait} waits for acknowledgements. */
     private void pull(Pull pull) {
         JsonNode info = both.state().consumer(pull.consumer());
-        int limit = info.at("/config/max_ack_pending").asInt(Integer.MAX_VALUE);
-        int batch = Math.min(pull.batch(), limit - info.path("num_ack_pending").asInt(0));
+        int batch = Math.min(pull.batch(), spaceOf(info));
         if (info.isMissingNode() || batch <= 0) {
             return;
         }
@@ -182,6 +186,11 @@ final class ScenarioRun {
         for (Pair message : readUntilStatus(both.request(subject, List.of(), body), batch)) {
             deliveries.add(new Delivery(pull.consumer(), message));
         }
+    }
+
+    private static int spaceOf(JsonNode consumer) {
+        return consumer.at("/config/max_ack_pending").asInt(Integer.MAX_VALUE)
+                - consumer.path("num_ack_pending").asInt(0);
     }
 
     private static List<Pair> readUntilStatus(Supplier<Pair> responses, int most) {
@@ -199,9 +208,18 @@ final class ScenarioRun {
     private void acknowledge(Delivery delivery, String payload) {
         JsonNode consumer = both.state().consumer(delivery.consumer());
         boolean takesAcks = !consumer.at("/config/ack_policy").asString().equals("none");
-        if (takesAcks) {
+        boolean givesUp = payload.equals("-NAK") && isLast(delivery, consumer);
+        if (takesAcks && (!givesUp || spaceOf(consumer) > 0)) {
             both.acknowledge(delivery.message(), payload);
+            if (givesUp) {
+                pull(new Pull(delivery.consumer(), 1, 0)); // nats-server gives up only when it would redeliver
+            }
         }
+    }
+
+    private boolean isLast(Delivery delivery, JsonNode consumer) {
+        int max = consumer.at("/config/max_deliver").asInt();
+        return max > 0 && deliveries.stream().filter(delivery::isOfSameMessage).count() >= max;
     }
 
     private void expireByTtl(String subject) {

@@ -88,13 +88,12 @@ public final class SimulatedReplicas implements BrokerUnderTest {
     private void inject(SimulatedServer server, String subject, JetStreamWire.Message message) {
         byte[] reply = message.reply().getBytes(UTF_8);
         byte[] shown = message.subject().getBytes(UTF_8);
-        OutboundMessage outbound = new OutboundMessage()
-                .to(subject.getBytes(UTF_8))
-                .reply(reply, 0, reply.length)
-                .body(message.headers().getBytes(UTF_8), message.payload().getBytes(UTF_8));
+        OutboundMessage outbound = new OutboundMessage().to(subject.getBytes(UTF_8));
         if (!subject.equals(message.subject())) {
-            outbound.view().shownAs(shown, 0, shown.length);
+            outbound.shownAs(shown, 0, shown.length);
         }
+        outbound.reply(reply, 0, reply.length)
+                .body(message.headers().getBytes(UTF_8), message.payload().getBytes(UTF_8));
         isInjecting = true;
         server.publish(outbound);
         isInjecting = false;

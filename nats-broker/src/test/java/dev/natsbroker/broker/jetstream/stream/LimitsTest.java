@@ -196,4 +196,15 @@ class LimitsTest {
             assertThat(s.state().messages()).isEqualTo(3);
         }
     }
+
+    @Test
+    void shouldLogARollupAndItsPurgeAsOneGroup() {
+        try (var s = new StreamFixture(c -> c.storage(StorageType.FILE).allowRollup(true))) {
+            s.publish("s.a", "old");
+
+            s.publish("s.a", "new", "Nats-Rollup: sub");
+
+            assertThat(s.logged()).containsExactly("append", "beginGroup", "append", "beginPurge", "endGroup");
+        }
+    }
 }

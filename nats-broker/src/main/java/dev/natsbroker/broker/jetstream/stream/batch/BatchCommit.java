@@ -168,12 +168,7 @@ final class BatchCommit {
 
     private void takeOptions(IncomingMessage message) {
         PublishHeaders headers = message.headers();
-        if (headers.hasValue(PublishHeader.ROLLUP)) {
-            message.rollup(
-                    headers.isIgnoringCase(PublishHeader.ROLLUP, "all")
-                            ? IncomingMessage.Rollup.ALL
-                            : IncomingMessage.Rollup.SUBJECT);
-        }
+        message.rollup(IncomingMessage.Rollup.of(headers));
         if (headers.hasValue(PublishHeader.TTL)) {
             PublishChecks.takeTtl(message, context.config());
         }

@@ -224,11 +224,8 @@ public final class PublishChecks {
         if (!isRollupAllowed(config) && !incoming.isSourced()) {
             return JetStreamError.STREAM_ROLLUP_FAILED.with("rollup not permitted");
         }
-        if (headers.isIgnoringCase(PublishHeader.ROLLUP, "sub")) {
-            incoming.rollup(IncomingMessage.Rollup.SUBJECT);
-        } else if (headers.isIgnoringCase(PublishHeader.ROLLUP, "all")) {
-            incoming.rollup(IncomingMessage.Rollup.ALL);
-        } else {
+        incoming.rollup(IncomingMessage.Rollup.of(headers));
+        if (incoming.rollup() == IncomingMessage.Rollup.NONE) {
             String value = Subjects.quote(headers.text(PublishHeader.ROLLUP).toLowerCase(Locale.ROOT));
             return JetStreamError.STREAM_ROLLUP_FAILED.with("rollup value invalid: " + value);
         }

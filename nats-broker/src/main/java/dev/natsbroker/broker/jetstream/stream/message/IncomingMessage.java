@@ -22,7 +22,18 @@ public final class IncomingMessage {
         /** Those of its subject. */
         SUBJECT,
         /** All. */
-        ALL
+        ALL;
+
+        /** What the headers ask for; {@link #NONE} for an invalid value, too. */
+        public static Rollup of(PublishHeaders headers) {
+            if (!headers.hasValue(PublishHeader.ROLLUP)) {
+                return NONE;
+            }
+            if (headers.isIgnoringCase(PublishHeader.ROLLUP, "sub")) {
+                return SUBJECT;
+            }
+            return headers.isIgnoringCase(PublishHeader.ROLLUP, "all") ? ALL : NONE;
+        }
     }
 
     /** How the reply subject of a server's dead letter begins. No client may use the first token, and no import yields the second. */

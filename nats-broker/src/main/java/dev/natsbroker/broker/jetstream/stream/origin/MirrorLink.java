@@ -120,6 +120,7 @@ final class MirrorLink extends OriginLink {
         }
         incoming.takeCopy(message, context.host().verifiesSenderOf(message));
         stripHeaders(incoming);
+        incoming.rollup(IncomingMessage.Rollup.of(incoming.headers()));
         transforms.apply(incoming.message(), context.services().random());
         StreamHost.Rejection noSpace = spaceFor(incoming.message());
         if (noSpace != null) {
