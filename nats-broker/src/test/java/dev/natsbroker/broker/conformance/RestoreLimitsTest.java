@@ -239,4 +239,18 @@ class RestoreLimitsTest {
         assertThat(restore("memory", List.of(consumer("a", ",'deliver_subject':'" + subject + "'"))))
                 .contains("failed to add consumer");
     }
+
+    @Test
+    void shouldEndARestoreAtAChunkWithoutAReplySubject() {
+        start("", "max_mem: 1MB");
+        String subject = client.apiJson("STREAM.RESTORE.S", "{'config':{'name':'S','storage':'memory'}}")
+                .path("deliver_subject")
+                .asString();
+        int ended = client.listen("$JS.EVENT.ADVISORY.STREAM.RESTORE_COMPLETE.S");
+
+        client.post(subject, "chunk");
+
+        client.next(ended);
+        assertThat(client.ask(subject, "chunk").status()).isEqualTo("503");
+    }
 }

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.json.JsonFields;
+import dev.natsbroker.broker.runtime.ProcessMemory;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -18,6 +19,7 @@ final class RestoreApi {
     private final ApiContext context;
     private final ExtensionGuard guard;
     private final StreamAdmin admin;
+    private final RestoreMemory memory = new RestoreMemory(ProcessMemory.heapMax() / 4);
 
     RestoreApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
         this.context = context;
@@ -60,6 +62,7 @@ final class RestoreApi {
                 context,
                 request,
                 restore,
+                memory.new Share(),
                 wanted.state.lastSeq(),
                 admitted,
                 () -> guard.admitArchived(request, admitted.config(), restore.consumers(), rights));

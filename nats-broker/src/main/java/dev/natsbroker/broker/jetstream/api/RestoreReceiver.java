@@ -2,30 +2,22 @@ package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.events.StreamTransfer;
-import dev.natsbroker.broker.jetstream.api.archive.ArchiveEntry;
-import dev.natsbroker.broker.jetstream.api.archive.ArchiveException;
 import dev.natsbroker.broker.jetstream.api.archive.ArchiveReader;
 import dev.natsbroker.broker.jetstream.engine.ConsumerEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
 import dev.natsbroker.broker.jetstream.engine.StreamRestore;
-import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
-import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.peer.Retries;
-import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.stream.Stream;
-import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.Timers;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -50,7 +42,13 @@ final class RestoreReceiver {
     private final StreamAdmin.Restore admitted;
     private final Supplier<CompletableFuture<Void>> admitConsumers;
     private final Instant start;
-    private final ArchiveReader archive = new ArchiveReader();
+    private final RestoreMemory.Share memory;
+    private final ArchiveReader archive;
+    private final MessageArchiveRestore messages;
+
+    /** Completes when all chunks so far are acknowledged. */
+    private CompletableFuture<Boolean> chunks = CompletableFuture.completedFuture(true);
+
     private @Nullable StoreArchiveRestore storeFiles;
     private @Nullable Subscription subscription;
     private Timers.@Nullable Timer timer;
@@ -62,6 +60,7 @@ final class RestoreReceiver {
             ApiContext context,
             ApiRequest request,
             StreamRestore restore,
+            RestoreMemory.Share memory,
             long lastSequence,
             StreamAdmin.Restore admitted,
             Supplier<CompletableFuture<Void>> admitConsumers) {
@@ -70,6 +69,9 @@ final class RestoreReceiver {
         this.context = context;
         this.request = request;
         this.restore = restore;
+        this.memory = memory;
+        this.archive = new ArchiveReader(memory::reserve);
+        this.messages = new MessageArchiveRestore(context.lane(), restore, archive, memory);
         this.lastSequence = lastSequence;
         this.name = admitted.config().name();
         this.subject = "$JS.SNAPSHOT.RESTORE." + name + '.' + context.ids().get();
@@ -86,15 +88,27 @@ final class RestoreReceiver {
 
     private void restartTimer() {
         context.lane().timers().cancel(timer);
-        timer = context.lane().timers().after(TIMEOUT_NANOS, this::giveUp);
+        timer = context.lane().timers().after(TIMEOUT_NANOS, this::timedOut);
+    }
+
+    private void timedOut() {
+        if (chunks.isDone()) { // otherwise the sender waits for us
+            giveUp();
+        }
     }
 
     private void giveUp() {
         close();
-        if (storeFiles != null) {
-            storeFiles.close();
-        }
+        note(JetStreamError.STREAM_RESTORE.toException("canceled"));
         request.account().restores().abort(restore);
+        chunks.thenRunAsync(
+                () -> {
+                    if (storeFiles != null) {
+                        storeFiles.close();
+                    }
+                    memory.releaseAll();
+                },
+                context.lane());
     }
 
     private void close() {
@@ -111,18 +125,37 @@ final class RestoreReceiver {
         if (ended) {
             return;
         }
+        if (!message.hasReply()) {
+            giveUp(); // as nats-server does: the sender could learn of no failure
+            return;
+        }
         byte[] reply = Arrays.copyOfRange(
                 message.buffer(), message.replyOffset(), message.replyOffset() + message.replyLength());
         int payload = message.bodyOffset() + message.headersLength();
         int length = message.bodyLength() - message.headersLength();
-        restartTimer();
         if (length == 0) {
-            finish(reply);
+            close();
+            chunks.thenRunAsync(() -> finish(reply), context.lane());
             return;
         }
         bytes += length;
-        take(message.buffer(), payload, length)
-                .whenCompleteAsync((done, failure) -> taken(reply, failure), context.lane());
+        restartTimer();
+        byte[] chunk = hold(message.buffer(), payload, length);
+        chunks = chunks.thenComposeAsync(before -> take(chunk), context.lane())
+                .handleAsync((done, failure) -> taken(chunk, reply, failure), context.lane());
+    }
+
+    /** Copies a chunk, unless the restore has failed: a sender need not wait for the acknowledgement of the one before. */
+    private byte[] hold(byte[] buffer, int offset, int length) {
+        if (problem == null) {
+            try {
+                memory.reserve(length);
+                return Arrays.copyOfRange(buffer, offset, offset + length);
+            } catch (JetStreamException e) {
+                note(e);
+            }
+        }
+        return NOTHING;
     }
 
     private void note(@Nullable Throwable failure) {
@@ -131,53 +164,37 @@ final class RestoreReceiver {
         }
     }
 
-    private void taken(byte[] reply, @Nullable Throwable failure) {
+    private boolean taken(byte[] chunk, byte[] reply, @Nullable Throwable failure) {
         note(failure);
-        if (reply.length > 0) {
-            request.served().publish(reply, NOTHING, NOTHING);
+        memory.release(chunk.length);
+        if (!ended) {
+            restartTimer();
         }
+        request.served().publish(reply, NOTHING, NOTHING);
+        return true;
     }
 
     /** Completes when the messages of the chunk are written. */
-    private CompletableFuture<Void> take(byte[] buffer, int offset, int length) {
+    private CompletableFuture<Void> take(byte[] chunk) {
         if (problem != null) {
             return CompletableFuture.completedFuture(null);
         }
         if (storeFiles != null) {
-            return storeFiles.add(Arrays.copyOfRange(buffer, offset, offset + length));
+            return storeFiles.add(chunk);
         }
-        List<NewMessage> messages = new ArrayList<>();
-        try {
-            archive.add(buffer, offset, length);
-            for (ArchiveEntry entry = archive.next(); entry != null; entry = archive.next()) {
-                if (entry.isMessage()) {
-                    messages.add(entry.toMessage());
-                } else if (entry.text().equals(ArchiveEntry.STATE)) {
-                    restore.requireSpaceFor(StreamState.read(entry.payload()).bytes());
-                } else if (entry.text().startsWith(ArchiveEntry.CONSUMERS)) {
-                    restore.add(
-                            entry.text().substring(ArchiveEntry.CONSUMERS.length()),
-                            ConsumerArchive.fromBytes(entry.payload()));
-                }
-            }
-        } catch (ArchiveException | GoJsonException e) {
-            problem = errorOf(e);
-        }
-        if (problem == null && archive.isTar()) {
-            storeFiles = new StoreArchiveRestore(context, request.account(), name, restore, archive);
-            return storeFiles.add(NOTHING);
-        }
-        return messages.isEmpty()
-                ? CompletableFuture.completedFuture(null)
-                : restore.run(stream -> append(stream, messages));
+        archive.add(chunk, 0, chunk.length);
+        return messages.unpack().thenComposeAsync(done -> beginStoreFiles(), context.lane());
     }
 
-    private static void append(Stream stream, List<NewMessage> messages) {
-        messages.forEach(message -> StreamRestore.append(stream, message));
+    private CompletableFuture<Void> beginStoreFiles() {
+        if (!archive.isTar()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        storeFiles = new StoreArchiveRestore(context, request.account(), name, restore, archive, memory);
+        return storeFiles.add(NOTHING);
     }
 
     private void finish(byte[] reply) {
-        close();
         if (storeFiles != null) {
             storeFiles
                     .finish()
@@ -204,6 +221,7 @@ final class RestoreReceiver {
     }
 
     private void conclude(byte[] reply) {
+        memory.releaseAll();
         if (problem != null) {
             request.account().restores().abort(restore);
             answer(reply, failure(problem));
@@ -255,9 +273,7 @@ final class RestoreReceiver {
     }
 
     private void answer(byte[] reply, ApiResponse response) {
-        if (reply.length > 0) {
-            request.served().publish(reply, NOTHING, response.json());
-        }
+        request.served().publish(reply, NOTHING, response.json());
     }
 
     private static ApiError errorOf(@Nullable Throwable failure) {

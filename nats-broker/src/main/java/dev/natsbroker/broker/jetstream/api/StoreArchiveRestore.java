@@ -39,6 +39,7 @@ final class StoreArchiveRestore {
     private final Executor background;
     private final StreamRestore restore;
     private final ArchiveReader archive;
+    private final RestoreMemory.Share memory;
     private final ForeignFolder folder;
     private final TarUnpacker unpacker;
     private CompletableFuture<Void> steps = CompletableFuture.completedFuture(null);
@@ -50,12 +51,18 @@ final class StoreArchiveRestore {
 
     /** @param archive has found a tar file, and belongs to this object from now on */
     StoreArchiveRestore(
-            ApiContext context, JetStreamAccount account, String stream, StreamRestore restore, ArchiveReader archive) {
+            ApiContext context,
+            JetStreamAccount account,
+            String stream,
+            StreamRestore restore,
+            ArchiveReader archive,
+            RestoreMemory.Share memory) {
         ScratchSpace scratch = account.context().stores().scratch();
         this.context = context;
         this.background = scratch.background();
         this.restore = restore;
         this.archive = archive;
+        this.memory = memory;
         this.folder = new ForeignFolder(
                 scratch.disk(),
                 scratch.directory().resolve(context.ids().get()),
@@ -78,12 +85,17 @@ final class StoreArchiveRestore {
 
     /** A small chunk can decompress to any size, so the limits are checked after each part. */
     private CompletableFuture<Void> unpack() {
+        long reserved = unpacker.metadataBytes();
         return inBackground(() -> {
                     byte[] part = archive.nextOfTar();
                     unpacker.add(part);
                     return part.length > 0 && !unpacker.isComplete();
                 })
-                .thenCompose(hasMore -> continueIf(hasMore, restore.requireSpaceFor(unpacker.cost()), this::unpack));
+                .thenCompose(hasMore -> {
+                    CompletableFuture<Void> fits = restore.requireSpaceFor(unpacker.cost())
+                            .thenRunAsync(() -> memory.reserve(unpacker.metadataBytes() - reserved), context.lane());
+                    return continueIf(hasMore, fits, this::unpack);
+                });
     }
 
     /** Completes when the stream has the archive's messages, and the restore its consumers. */

@@ -82,6 +82,23 @@ class BackupTest {
         assertThat(files().get(ArchiveEntry.STATE)).contains("\"consumer_count\":0");
     }
 
+    @Test
+    void shouldNameTheErrorInTheAdvisoryOfASnapshotThatIsNotAcknowledged() {
+        ChunkInbox advisories = new ChunkInbox();
+        api.subscribe("A", "$JS.EVENT.ADVISORY.STREAM.SNAPSHOT_COMPLETE.S", advisories);
+        api.subscribe("A", "chunks", chunks);
+        api.publish("A", "s", null, "", new byte[4_096]);
+        request("STREAM.SNAPSHOT.S", "{'deliver_subject':'chunks','chunk_size':1024,'window_size':1024}");
+
+        api.advance(Duration.ofSeconds(5));
+
+        assertThat(advisories.all())
+                .map(advisory -> new String(advisory.payload(), StandardCharsets.UTF_8))
+                .singleElement()
+                .asString()
+                .contains("\"error\":\"no flow response\"");
+    }
+
     private Map<String, String> files() {
         ArchiveReader reader = new ArchiveReader();
         chunks.all().forEach(chunk -> reader.add(chunk.payload(), 0, chunk.payload().length));

@@ -24,6 +24,7 @@ public record ArchiveEntry(byte[] name, long timeNanos, long sequence, byte[] he
     /** The name of the stream state file, which comes first. */
     public static final String STATE = "state.json";
 
+    private static final int OBJECT_BYTES = 128;
     private static final byte[] NOTHING = {};
 
     /** A file. */
@@ -53,6 +54,15 @@ public record ArchiveEntry(byte[] name, long timeNanos, long sequence, byte[] he
         message.headers(headers, 0, headers.length);
         message.payload(payload, 0, payload.length);
         return message;
+    }
+
+    /** About the heap that it takes. */
+    public long memoryBytes() {
+        return memoryBytesOf((long) name.length + headers.length + payload.length);
+    }
+
+    static long memoryBytesOf(long contentBytes) {
+        return OBJECT_BYTES + contentBytes;
     }
 
     /** Whether it is a message. */

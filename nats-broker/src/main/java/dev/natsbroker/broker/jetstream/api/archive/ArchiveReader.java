@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.api.archive;
 import dev.natsbroker.broker.s2.S2Exception;
 import dev.natsbroker.broker.s2.S2Reader;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Reads an archive that arrives in chunks. Not thread-safe. */
@@ -11,6 +12,7 @@ public final class ArchiveReader {
     private static final String UNEXPECTED = "unexpected archive format";
     private static final long PART_MAX = 64L << 20;
 
+    private final LongConsumer admission;
     private final S2Reader packed = new S2Reader();
     private byte[] bytes = new byte[0];
     private int start;
@@ -19,10 +21,26 @@ public final class ArchiveReader {
     private boolean ended;
     private boolean isTar;
     private int at;
+    private boolean isAdmitted;
+    private boolean hasExcess;
+
+    /** A reader for an archive that is trusted. */
+    public ArchiveReader() {
+        this(bytes -> {});
+    }
+
+    /** @param admission gets the {@link ArchiveEntry#memoryBytes} of each entry before it is unpacked, and throws to reject it */
+    public ArchiveReader(LongConsumer admission) {
+        this.admission = admission;
+    }
 
     /** Adds the next chunk. */
     public void add(byte[] piece, int offset, int length) {
-        packed.add(piece, offset, length);
+        if (ended) {
+            hasExcess |= length > 0;
+        } else {
+            packed.add(piece, offset, length);
+        }
     }
 
     /** Whether {@link #next} has found the tar file of a nats-server before 2.15, which {@link #nextOfTar} reads. */
@@ -47,7 +65,7 @@ public final class ArchiveReader {
 
     /** Whether the end of the archive was read. */
     public boolean isComplete() {
-        return ended && !packed.isTorn();
+        return ended && !hasExcess && !packed.isTorn();
     }
 
     /**
@@ -119,6 +137,10 @@ public final class ArchiveReader {
         long name = part(numbers[0]);
         long headers = part(numbers[3]);
         long payload = part(numbers[4]);
+        if (!isAdmitted) {
+            admission.accept(ArchiveEntry.memoryBytesOf(name + headers + payload));
+            isAdmitted = true;
+        }
         if (end - at < name + headers + payload) {
             return null;
         }
@@ -126,6 +148,7 @@ public final class ArchiveReader {
                 bytes((int) name), numbers[1] >>> 1 ^ -(numbers[1] & 1), numbers[2], bytes((int) headers), bytes((int)
                         payload));
         start = at;
+        isAdmitted = false;
         return entry;
     }
 

@@ -43,6 +43,7 @@ public final class TarUnpacker {
     private long size;
     private long position;
     private long cost;
+    private long metadataBytes;
     private boolean isComplete;
 
     public TarUnpacker(Disk disk, Path directory) {
@@ -94,6 +95,9 @@ public final class TarUnpacker {
         cost += Math.max(ENTRY_COST, size);
         file = text(156, 1).equals("x") ? null : create(name());
         require(file != null || size <= PAX_BYTES_MAX, "corrupt archive");
+        if (file != null && !file.startsWith(directory.resolve("msgs"))) {
+            metadataBytes += Math.max(ENTRY_COST, size);
+        }
         pax.reset();
     }
 
@@ -131,6 +135,11 @@ public final class TarUnpacker {
     /** The bytes that the entries so far take on disk, including all that the current one announces. */
     public long cost() {
         return cost;
+    }
+
+    /** The part of the {@link #cost} that is not messages, and is read into memory as a whole. */
+    public long metadataBytes() {
+        return metadataBytes;
     }
 
     /** Whether the end of the archive was read. */
