@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -9,11 +10,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which limit counts which consumers, as clients of a lone nats-server 2.15.1 see it. */
 class ConsumerLimitsTest {
 
     private static final int LIMIT_REACHED = 10026;
+    private static final String OF_A_MIRROR =
+            "'direct':true,'sourcing':true,'deliver_subject':'mirror','ack_policy':'none',"
+                    + "'flow_control':true,'idle_heartbeat':1000000000,'inactive_threshold':3600000000000";
 
     @TempDir
     private Path folder;
@@ -73,13 +78,42 @@ class ConsumerLimitsTest {
                 .isEqualTo(LIMIT_REACHED);
     }
 
-    @Test
-    void shouldNotCountTheConsumersOfMirrorsAndSources() {
+    private int errorOfConsumer(String name, String fields) {
+        return errorOf(
+                "CONSUMER.CREATE.A." + name, "{'stream_name':'A','config':{'name':'" + name + "'," + fields + "}}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"limits", "interest"})
+    void shouldNotCountTheConsumersOfMirrorsAndSources(String retention) {
         start("max_consumers: 1");
-        js.stream("A", "");
-        js.consumer("A", "before", "'sourcing':true");
+        js.stream("A", "'retention':'" + retention + "'");
+        assertThat(errorOfConsumer("before", OF_A_MIRROR)).isZero();
 
         assertThat(fill("A")).isOne();
-        js.consumer("A", "after", "'sourcing':true");
+        assertThat(errorOfConsumer("after", OF_A_MIRROR)).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"limits, 1, 10026", "interest, 1, 10026", "limits, 3, 0", "limits, -1, 0"})
+    void shouldGiveThoseALimitOfTheirOwn(String retention, int ofAccount, int errorOfThird) {
+        assumeFalse(TestServer.isReference(), "nats-server takes any number");
+        start("max_consumers: " + ofAccount);
+        js.stream("A", "'retention':'" + retention + "'");
+
+        assertThat(List.of("first", "second", "third"))
+                .map(name -> errorOfConsumer(name, OF_A_MIRROR))
+                .containsExactly(0, 0, errorOfThird);
+    }
+
+    @Test
+    void shouldCountAnOrdinaryConsumerThatClaimsToBeSourcing() {
+        assumeFalse(TestServer.isReference(), "nats-server takes any number");
+        start("max_consumers: 1");
+        js.stream("A", "");
+        js.consumer("A", "first", "'sourcing':true");
+
+        assertThat(errorOfConsumer("second", "'sourcing':true")).isEqualTo(LIMIT_REACHED);
+        assertThat(fill("A")).isZero();
     }
 }

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
+import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -44,13 +45,15 @@ final class ConsumerChecks {
     static void requirePlace(
             ConsumerConfig config, Collection<ConsumerConfig> others, StreamConfig stream, JetStreamAccount account) {
         requirePlaceInTier(config, others, stream, account);
+        if (!isLimited(config)) {
+            return;
+        }
         long max = stream.maxConsumers() > 0
                         || limitsOf(config, stream, account).maxConsumers() > 0
                         || stream.name().equals(MQTT_MESSAGES)
                 ? stream.maxConsumers()
                 : account.context().options().limits().defaultMaxConsumers();
-        if (isLimited(config)
-                && max > 0
+        if (max > 0
                 && others.size() >= max
                 && others.stream().filter(ConsumerChecks::isLimited).count() >= max) {
             throw JetStreamError.MAXIMUM_CONSUMERS_LIMIT.toException();
@@ -61,7 +64,11 @@ final class ConsumerChecks {
     static void requirePlaceInTier(
             ConsumerConfig config, Collection<ConsumerConfig> others, StreamConfig stream, JetStreamAccount account) {
         long max = limitsOf(config, stream, account).maxConsumers();
-        if (max <= 0 || others.size() < max || !isLimited(config)) {
+        if (!isLimited(config)) {
+            requirePlaceForCopy(Math.max(max, stream.maxConsumers()), others, account);
+            return;
+        }
+        if (max <= 0 || others.size() < max) {
             return;
         }
         boolean hasTiers = !account.resources().limits().tiers().isEmpty();
@@ -74,9 +81,25 @@ final class ConsumerChecks {
         }
     }
 
-    /** The consumers that feed mirrors and sources do not count. */
+    /**
+     * A low {@code max_consumers} must not keep a stream from being mirrored, but any client can send the request of a mirror. So where there is
+     * such a limit, these consumers have one of their own.
+     */
+    private static void requirePlaceForCopy(
+            long maxConsumers, Collection<ConsumerConfig> others, JetStreamAccount account) {
+        long usual = account.context().options().limits().defaultMaxConsumers();
+        long max = Math.max(maxConsumers, usual);
+        if (maxConsumers > 0
+                && usual > 0
+                && others.size() >= max
+                && others.stream().filter(other -> !isLimited(other)).count() >= max) {
+            throw JetStreamError.MAXIMUM_CONSUMERS_LIMIT.toException();
+        }
+    }
+
+    /** The consumers that feed mirrors and sources do not count. The flag {@code sourcing} alone does not make one. */
     private static boolean isLimited(ConsumerConfig config) {
-        return !config.direct() && !config.sourcing();
+        return !config.direct() && !(config.sourcing() && config.ackPolicy() == AckPolicy.FLOW_CONTROL);
     }
 
     /** Fails if a new configuration of the stream has limits that its consumers violate. */
