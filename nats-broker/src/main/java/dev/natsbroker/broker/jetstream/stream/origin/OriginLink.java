@@ -51,6 +51,7 @@ abstract class OriginLink {
 
     private final DeliveryReply reply = new DeliveryReply();
     private final OriginStatus status = new OriginStatus();
+    private final FlowControlStall stall = new FlowControlStall();
     private byte[] consumer = NO_CONSUMER;
     private long lag;
     private long heardNanos;
@@ -236,6 +237,7 @@ abstract class OriginLink {
                 && reply.isOf(own)
                 && reply.deliveries() <= 1) {
             long pending = reply.pending();
+            stall.end();
             if (take(message, reply)) {
                 lag = Math.max(0, pending - 1);
                 caughtUpTo(pending);
@@ -261,8 +263,22 @@ abstract class OriginLink {
         } else if (status.lastDelivery() > 0 && status.lastDelivery() != deliverySequence) {
             retry();
         } else if (status.stalledReply().length > 0) {
-            send(status.stalledReply(), NO_CONSUMER);
+            answerStalled(status.stalledReply());
+        } else {
+            stall.end();
         }
+    }
+
+    private void answerStalled(byte[] reply) {
+        if (stall.reported(reply)) {
+            context.services()
+                    .log()
+                    .warn("JetStream: stream '" + context.host().account() + " > "
+                            + context.config().name()
+                            + "' is stalled on flow control, its replies do not reach the consumer of '" + source.name()
+                            + "': check that $JS.FC.> is imported and permitted");
+        }
+        send(reply, NO_CONSUMER);
     }
 
     private void send(byte[] subject, byte[] block) {
@@ -287,6 +303,7 @@ abstract class OriginLink {
         endRequest();
         deliveries = unsubscribed(deliveries);
         consumer = NO_CONSUMER;
+        stall.end();
         timers().cancel(health);
         timers().cancel(setup);
         health = null;
@@ -327,7 +344,7 @@ abstract class OriginLink {
                 lag,
                 sequence,
                 heard ? now() - heardNanos : -1,
-                error,
+                stall.isLasting() ? JetStreamError.SOURCE_CONSUMER_STALLED.toError() : error,
                 source.filterSubject(),
                 source.subjectTransforms());
     }

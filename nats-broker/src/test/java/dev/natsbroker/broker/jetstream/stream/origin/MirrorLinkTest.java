@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
 import dev.natsbroker.broker.jetstream.model.ExternalStream;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.model.StreamConsumerSource;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
@@ -111,6 +112,22 @@ class MirrorLinkTest {
         fixture.heartbeat("Nats-Last-Consumer: 1", "Nats-Consumer-Stalled: stalled.reply");
 
         assertThat(stalled.all()).hasSize(1);
+    }
+
+    @Test
+    void shouldReportThatItsFlowControlRepliesDoNotArrive() {
+        fixture.accept(fixture.request(), 0, "");
+        fixture.deliver(1, 1, 1, "o.a", "x");
+        for (String reply : List.of("first", "second", "second")) {
+            fixture.heartbeat("Nats-Last-Consumer: 1", "Nats-Consumer-Stalled: " + reply);
+        }
+        assertThat(info().error()).isNull();
+
+        fixture.heartbeat("Nats-Last-Consumer: 1", "Nats-Consumer-Stalled: second");
+        assertThat(info().error()).isEqualTo(JetStreamError.SOURCE_CONSUMER_STALLED.toError());
+
+        fixture.deliver(2, 2, 0, "o.a", "x");
+        assertThat(info().error()).isNull();
     }
 
     @Test

@@ -1,0 +1,26 @@
+package dev.natsbroker.broker.jetstream.stream.origin;
+
+import java.util.Arrays;
+
+/** Detects that flow control replies do not reach the origin: its heartbeats keep asking for the same one. Owned by the lane. */
+final class FlowControlStall {
+    private static final int LASTING_HEARTBEATS = 3;
+
+    private byte[] awaited = {};
+    private long heartbeats;
+
+    /** Counts a heartbeat that asks for a reply to {@code subject}; returns whether the stall has become a lasting one with it. */
+    boolean reported(byte[] subject) {
+        heartbeats = Arrays.equals(subject, awaited) ? heartbeats + 1 : 1;
+        awaited = subject;
+        return heartbeats == LASTING_HEARTBEATS;
+    }
+
+    void end() {
+        heartbeats = 0;
+    }
+
+    boolean isLasting() {
+        return heartbeats >= LASTING_HEARTBEATS;
+    }
+}
