@@ -71,7 +71,7 @@ final class BatchCommit {
 
     /** The additional fields in the acknowledgement of a batch. */
     static String fields(String id, long count) {
-        return ",\"batch\":" + GoJson.compactText(id) + ",\"count\":" + count;
+        return ",\"batch\":" + GoJson.compactText(id) + ",\"count\":" + Long.toUnsignedString(count);
     }
 
     /** Commits {@code batch}; the response goes to the publisher of {@code last}. */

@@ -20,7 +20,7 @@ final class FastBatch {
     /** When its last message arrived, by the monotonic clock. */
     long activeNanos;
 
-    /** The number of its last message. */
+    /** The number of its last message, unsigned. */
     long last;
 
     /** The last stream sequence assigned to it. */
@@ -92,10 +92,11 @@ final class FastBatch {
 
     /** Returns whether an acknowledgement is due, and if so advances it and adjusts the flow. Concurrent batches share the window of a single one. */
     boolean advance(int openBatches) {
-        if (last < acknowledged + flow) {
+        long unacknowledged = last - acknowledged;
+        if (Long.compareUnsigned(unacknowledged, flow) < 0) {
             return false;
         }
-        acknowledged += (last - acknowledged) / flow * flow;
+        acknowledged += unacknowledged - Long.remainderUnsigned(unacknowledged, flow);
         int target = Math.min(Math.max(1, FLOW_MAX / openBatches), clientFlow);
         if (flow < target) {
             flow = Math.min(flow * 2, target);

@@ -17,6 +17,9 @@ final class FastBatchReply {
     private static final int FLOW_DEFAULT = 10;
     private static final int FLOW_MAX = 65_535;
 
+    /** No number, or the highest unsigned one, which has no successor. */
+    private static final long INVALID = -1;
+
     private byte[] bytes = {};
     private int start;
     private int tokenStart;
@@ -63,11 +66,23 @@ final class FastBatchReply {
 
     private boolean sequence() {
         sequence = Digits.parse(bytes, tokenStart, tokenEnd - tokenStart);
-        return sequence > 0
-                && sequence != Long.MAX_VALUE
+        if (sequence == INVALID) {
+            sequence = largeNumber();
+        }
+        return sequence != 0
+                && sequence != INVALID
                 && !(sequence == 1 && operation == COMMIT_BEFORE)
                 && !(sequence != 1 && operation == START)
                 && !(sequence == 1 && operation == APPEND);
+    }
+
+    private long largeNumber() {
+        String token = new String(bytes, tokenStart, tokenEnd - tokenStart, StandardCharsets.US_ASCII);
+        try {
+            return token.startsWith("+") ? INVALID : Long.parseUnsignedLong(token);
+        } catch (NumberFormatException e) {
+            return INVALID;
+        }
     }
 
     private boolean mode() {
@@ -106,6 +121,7 @@ final class FastBatchReply {
         return gapOk;
     }
 
+    /** The message's sequence in its batch, unsigned. */
     long number() {
         return sequence;
     }

@@ -127,7 +127,7 @@ final class FastBatches {
     /** Handles a ping, in which a client that is missing acknowledgements reports its progress. */
     private void ping(FastBatch batch, IncomingMessage incoming) {
         long number = reply.number();
-        if (number > batch.last) {
+        if (Long.compareUnsigned(number, batch.last) > 0) {
             gap(batch.last + 1, number + 1, incoming);
             if (!batch.gapOk) {
                 commit(batch, incoming);
@@ -146,10 +146,11 @@ final class FastBatches {
     private boolean follows(FastBatch batch, IncomingMessage incoming) {
         long number = reply.number();
         long next = batch.last + 1;
-        if (number > next) {
+        boolean isAhead = Long.compareUnsigned(number, next) > 0;
+        if (isAhead) {
             gap(next, number, incoming);
         }
-        if (number == next || number > next && batch.gapOk) {
+        if (number == next || isAhead && batch.gapOk) {
             batch.last = number;
             return true;
         }
@@ -199,7 +200,10 @@ final class FastBatches {
             return;
         }
         if (!duplicate) {
-            send("{\"type\":\"err\",\"seq\":" + reply.number() + ",\"error\":" + json(rejection) + '}', incoming);
+            send(
+                    "{\"type\":\"err\",\"seq\":" + Long.toUnsignedString(reply.number()) + ",\"error\":"
+                            + json(rejection) + '}',
+                    incoming);
             if (batch.gapOk && !commits) {
                 return;
             }
@@ -234,11 +238,14 @@ final class FastBatches {
     }
 
     private static String flowText(FastBatch batch, long number) {
-        return "{\"type\":\"ack\",\"seq\":" + number + ",\"msgs\":" + batch.flow() + '}';
+        return "{\"type\":\"ack\",\"seq\":" + Long.toUnsignedString(number) + ",\"msgs\":" + batch.flow() + '}';
     }
 
     private void gap(long expected, long number, IncomingMessage incoming) {
-        send("{\"type\":\"gap\",\"last_seq\":" + expected + ",\"seq\":" + number + '}', incoming);
+        send(
+                "{\"type\":\"gap\",\"last_seq\":" + Long.toUnsignedString(expected) + ",\"seq\":"
+                        + Long.toUnsignedString(number) + '}',
+                incoming);
     }
 
     private void send(String payload, IncomingMessage incoming) {

@@ -90,6 +90,20 @@ class FastBatchTest {
     }
 
     @Test
+    void shouldTakeUnsignedSequencesExceptTheHighest() {
+        publish("f", 1, "ok", 1, START);
+
+        assertThat(send("f.1.ok.18446744073709551614.1"))
+                .containsExactly(
+                        "{\"type\":\"gap\",\"last_seq\":2,\"seq\":18446744073709551614}",
+                        "{\"type\":\"ack\",\"seq\":18446744073709551614,\"msgs\":1}");
+        assertThat(send("f.1.ok.18446744073709551615.2"))
+                .singleElement()
+                .asString()
+                .contains("10206");
+    }
+
+    @Test
     void shouldCommitSingleMessage() {
         assertThat(publish("f", 10, "fail", 1, COMMIT)).containsExactly(ack(1, "f", 1));
     }
