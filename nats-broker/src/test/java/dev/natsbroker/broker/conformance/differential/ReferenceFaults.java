@@ -144,10 +144,7 @@ final class ReferenceFaults {
 
     /** With ack policy {@code all}, the removal of a pending message acknowledges those before it. */
     private static boolean takesRemovalForAckOfAll(Operation operation, ServerState state) {
-        return removesFromTheMiddle(operation, state)
-                && anyConsumer(
-                        state,
-                        info -> awaitsAckOfAll(info, 2));
+        return removesFromTheMiddle(operation, state) && anyConsumer(state, info -> awaitsAckOfAll(info, 2));
     }
 
     /** A file stream has no results for {@code multi_last} if {@code up_to_seq} is beyond its end. */
@@ -175,7 +172,8 @@ final class ReferenceFaults {
     }
 
     private static boolean awaitsAckOfAll(JsonNode consumer, int least) {
-        return is(consumer, "ack_policy", "all") && consumer.path("num_ack_pending").asInt() >= least;
+        return is(consumer, "ack_policy", "all")
+                && consumer.path("num_ack_pending").asInt() >= least;
     }
 
     private static boolean purgesAPart(Operation operation) {

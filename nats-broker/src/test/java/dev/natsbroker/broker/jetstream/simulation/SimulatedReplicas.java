@@ -57,8 +57,8 @@ public final class SimulatedReplicas implements BrokerUnderTest {
     }
 
     /** A push consumer waits for a subscription to its very subject. */
-    private void routeDeliveries(String request) {
-        Matcher subject = DELIVER_SUBJECT.matcher(request);
+    private void routeDeliveries(String response) {
+        Matcher subject = DELIVER_SUBJECT.matcher(response);
         if (subject.find() && routed.add(subject.group(1))) {
             world.servers.values().forEach(server -> route(server, subject.group(1)));
         }
@@ -77,7 +77,9 @@ public final class SimulatedReplicas implements BrokerUnderTest {
     private void forward(SimulatedServer from, Message message) {
         String subject = subjectOf(message);
         JetStreamWire.Message copy = copyOf(message);
-        routeDeliveries(copy.payload());
+        if (subject.startsWith("$JSC.")) { // the mirror subscribes when it has this response
+            world.after(Duration.ofMillis(500), Runnable::run, () -> routeDeliveries(copy.payload()));
+        }
         world.at(
                 world.nanoTime(),
                 () -> world.servers.values().stream()
