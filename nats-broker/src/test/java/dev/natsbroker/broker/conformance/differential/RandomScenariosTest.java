@@ -3,7 +3,9 @@ package dev.natsbroker.broker.conformance.differential;
 import static dev.natsbroker.broker.conformance.differential.Operation.MIRROR;
 import static dev.natsbroker.broker.conformance.differential.Operation.STREAM;
 import static org.assertj.core.api.Assertions.fail;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
+import dev.natsbroker.broker.conformance.RawClient;
 import dev.natsbroker.broker.conformance.ReferenceServer;
 import dev.natsbroker.broker.conformance.WithNatsServer;
 import dev.natsbroker.broker.jetstream.simulation.SimulatedReplicas;
@@ -42,6 +44,13 @@ class RandomScenariosTest {
     void startServers(@TempDir Path theirs, @TempDir Path ours) {
         reference = ReferenceServer.start("jetstream { store_dir: \"" + theirs + "\" }\n");
         single = new SingleBroker(ours);
+        assumeThat(minorVersionOf(reference)).as("minor version of nats-server").isGreaterThanOrEqualTo(15);
+    }
+
+    private static int minorVersionOf(ReferenceServer server) {
+        try (RawClient client = RawClient.dial(server.port())) {
+            return Integer.parseInt(client.readInfo().path("version").asString().split("\\.", -1)[1]);
+        }
     }
 
     @Sweep(10)
