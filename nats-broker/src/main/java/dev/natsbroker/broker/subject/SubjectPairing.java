@@ -29,15 +29,17 @@ public final class SubjectPairing {
     }
 
     /**
-     * Pairs two patterns.
+     * Pairs two patterns. If the first is a literal subject, all subjects of the second stand for it, and it maps to that pattern as written.
      *
-     * @throws InvalidMappingException if one has a wildcard that the other one lacks
+     * @throws InvalidMappingException if otherwise one has a wildcard that the other one lacks
      */
     public static SubjectPairing of(String from, String to) {
         Side first = Side.of(from);
         Side second = Side.of(to);
         boolean sameWildcards = Arrays.equals(first.sortedNumbers(), second.sortedNumbers());
-        if (!sameWildcards || first.hasRest != second.hasRest) {
+        boolean isManyToOne =
+                first.wildcards == 0 && Arrays.equals(second.pattern, to.getBytes(StandardCharsets.UTF_8));
+        if (!isManyToOne && (!sameWildcards || first.hasRest != second.hasRest)) {
             throw new InvalidMappingException("invalid mapping destination: not using all of the token wildcard(s) in "
                     + (first.numbers.length < second.numbers.length ? from : to));
         }
@@ -83,7 +85,7 @@ public final class SubjectPairing {
                 target[at++] = '.';
             }
             int number = to.numbers[i];
-            if (number == Side.LITERAL) {
+            if (number == Side.LITERAL || from.wildcards == 0) {
                 System.arraycopy(to.shown[i], 0, target, at, to.shown[i].length);
                 at += to.shown[i].length;
             } else {
@@ -115,7 +117,7 @@ public final class SubjectPairing {
         List<byte[]> parts = new ArrayList<>(to.shown.length + tokens.length);
         for (int i = 0; i < to.shown.length; i++) {
             int number = to.numbers[i];
-            if (number == Side.LITERAL) {
+            if (number == Side.LITERAL || from.wildcards == 0) {
                 parts.add(to.shown[i]);
             } else if (number == Side.THE_REST) {
                 parts.addAll(Arrays.asList(tokens).subList(from.shown.length - 1, tokens.length));

@@ -27,4 +27,33 @@ class ImportedDeliveryTest {
             assertThat(importer.readLine()).startsWith("MSG orders 1 $JS.ACK.S.C.");
         }
     }
+
+    @Test
+    void shouldDeliverToAnySubjectOfAWildcardThatStandsForOne(@TempDir Path store) {
+        try (TestServer server = TestServer.start("jetstream { store_dir: \"" + store + "\" }", """
+                accounts {
+                  A { users: [{ user: a, password: p }], jetstream: enabled, exports: [{ stream: out }, { service: in }] }
+                  B {
+                    users: [{ user: b, password: p }]
+                    imports: [
+                      { stream: { account: A, subject: out }, to: "from.*" }
+                      { service: { account: A, subject: in }, to: "to.>" }
+                    ]
+                  }
+                }
+                """);
+                JetStreamWire owner = new JetStreamWire(server, "\"user\":\"a\",\"pass\":\"p\",\"headers\":true");
+                RawClient exporter = server.connect("\"user\":\"a\",\"pass\":\"p\"");
+                RawClient importer = server.connect("\"user\":\"b\",\"pass\":\"p\"")) {
+            owner.stream("S", "'subjects':['in'],'storage':'memory'");
+            importer.send("SUB from.any 1\r\n").expectSilenceUntilPong();
+
+            exporter.send("PUB out 2\r\nhi\r\n");
+            importer.expect("MSG from.* 1 2\r\nhi\r\n");
+
+            owner.consumer("S", "C", "'deliver_subject':'out'");
+            importer.send("PUB to.any.subject 2\r\nhi\r\n");
+            assertThat(importer.readLine()).startsWith("MSG in 1 $JS.ACK.S.C.");
+        }
+    }
 }

@@ -40,6 +40,7 @@ class SubjectPairingTest {
         "b.$2.$1, a.*.*, b.*.7, a.7.*",
         "b.*, a.*, b.c.d, ",
         "b, a, >, a",
+        "a, b.*, >, b.*",
     })
     void shouldMapFiltersToWhatTheyHaveInCommon(String from, String to, String filter, String expected) {
         byte[] mapped = SubjectPairing.of(from, to).mapFilter(bytes(filter));
@@ -48,7 +49,7 @@ class SubjectPairingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a.*, b", "a, b.*", "a.*.*, b.$1.$1", "a.>, b.*", "a.*, b.$3"})
+    @CsvSource({"a.*, b", "a, b.$1", "a.*.*, b.$1.$1", "a.>, b.*", "a.*, b.$3"})
     void shouldRejectWildcardsThatHaveNoPartner(String from, String to) {
         assertThatThrownBy(() -> SubjectPairing.of(from, to))
                 .isInstanceOf(InvalidMappingException.class)
