@@ -33,7 +33,7 @@ public record ShadowLink(LinkSink link, StreamImport imported) implements LinkSi
     }
 
     @Override
-    public boolean takesFrom(MessageSource source, boolean directed) {
+    public boolean takesFrom(MessageSource source, boolean isForGroup) {
         return link.takesImportsFrom(source);
     }
 

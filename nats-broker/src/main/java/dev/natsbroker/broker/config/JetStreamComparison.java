@@ -12,20 +12,19 @@ import org.jspecify.annotations.Nullable;
  * grow. Unlike in nats-server, enabling or disabling JetStream requires a restart.
  */
 final class JetStreamComparison {
-    private static final String REJECTED = "config reload not supported for ";
-
     private final JetStreamOptions running;
     private final JetStreamOptions wanted;
     private final List<String> reloaded = new ArrayList<>();
-    private final List<String> refused = new ArrayList<>();
+    private final FixedOptions fixed;
 
-    JetStreamComparison(JetStreamOptions running, JetStreamOptions wanted) {
+    JetStreamComparison(JetStreamOptions running, JetStreamOptions wanted, FixedOptions fixed) {
+        this.fixed = fixed;
         this.running = running;
         this.wanted = wanted;
     }
 
-    /** Returns the differences; if JetStream stays disabled, only those that affect leaf nodes. */
-    OptionsDifference compare() {
+    /** Returns the reloadable changes. If JetStream stays disabled, it compares only the options that affect leaf nodes. */
+    List<String> compare() {
         fixed("JetStream", JetStreamOptions::enabled);
         fixed("JetStreamExtHint", JetStreamOptions::extensionHint);
         fixed("JsAccDefaultDomain", JetStreamOptions::defaultDomains);
@@ -38,21 +37,21 @@ final class JetStreamComparison {
                 reloaded.add("JetStream limits");
             }
         }
-        return new OptionsDifference(reloaded, refused);
+        return reloaded;
     }
 
     private void storeDirectory() {
         if (!Objects.equals(running.storeDirectory(), wanted.storeDirectory())) {
-            refused.add(REJECTED
-                    + (wanted.storeDirectory() == null ? "jetstream storage dir" : "jetstream storage directory"));
+            fixed.reject(wanted.storeDirectory() == null ? "jetstream storage dir" : "jetstream storage directory");
         }
     }
 
     private void space() {
         String memory = problemOfSpace(running.maxMemoryBytes(), wanted.maxMemoryBytes());
         String file = problemOfSpace(running.maxFileBytes(), wanted.maxFileBytes());
-        if (memory != null || file != null) {
-            refused.add(REJECTED + (memory == null ? file : memory));
+        String problem = memory == null ? file : memory;
+        if (problem != null) {
+            fixed.reject(problem);
             return;
         }
         grown("max_mem_store", running.maxMemoryBytes(), wanted.maxMemoryBytes());
@@ -102,17 +101,11 @@ final class JetStreamComparison {
     }
 
     private void fixedSecret(String name, Function<EncryptionOptions, @Nullable String> secret) {
-        if (!Objects.equals(secret.apply(running.encryption()), secret.apply(wanted.encryption()))) {
-            refused.add(REJECTED + name + ": restart the server to change it");
-        }
+        fixed.compareSecret(name, secret.apply(running.encryption()), secret.apply(wanted.encryption()));
     }
 
     private void fixed(String name, Function<JetStreamOptions, Object> value) {
-        Object before = value.apply(running);
-        Object after = value.apply(wanted);
-        if (!before.equals(after)) {
-            refused.add(REJECTED + name + ": old=" + before + ", new=" + after);
-        }
+        fixed.compare(name, value.apply(running), value.apply(wanted));
     }
 
     private static String text(@Nullable String value) {

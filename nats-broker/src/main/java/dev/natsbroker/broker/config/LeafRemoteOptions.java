@@ -3,6 +3,7 @@ package dev.natsbroker.broker.config;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,8 +102,24 @@ public record LeafRemoteOptions(
         return with(newTls, compression);
     }
 
-    /** Returns a copy with other values for what a reload may change. */
-    LeafRemoteOptions with(@Nullable TlsOptions newTls, CompressionOptions newCompression) {
+    /**
+     * Whether a connection that was opened with these options may stay open with {@code other}: they differ at most in compression, and in
+     * key material that was renewed.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public boolean connectsLike(LeafRemoteOptions other) {
+        return withoutRenewable().equals(other.withoutRenewable());
+    }
+
+    private LeafRemoteOptions withoutRenewable() {
+        return with(
+                tls == null ? null : tls.toBuilder().keyMaterial(null).build(),
+                CompressionOptions.of(CompressionMode.OFF));
+    }
+
+    private LeafRemoteOptions with(@Nullable TlsOptions newTls, CompressionOptions newCompression) {
         return new LeafRemoteOptions(
                 urls,
                 account,

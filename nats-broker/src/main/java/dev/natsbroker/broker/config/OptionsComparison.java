@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.FixedOptions.Block;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -14,12 +16,44 @@ import org.jspecify.annotations.Nullable;
 
 /** Compares two sets of options, option by option in the order of nats-server's own list. */
 final class OptionsComparison {
-    private static final CompressionOptions ANY_COMPRESSION = CompressionOptions.of(CompressionMode.OFF);
+    // TLS is reapplied on each reload, as certificates may have been renewed.
+    private static final Block WEB_SOCKET = new Block("Websocket", Set.of("tls"), Map.of());
+    private static final Block MQTT = new Block(
+            "MQTT",
+            Set.of(
+                    "tls",
+                    "ackWait",
+                    "maxAckPending",
+                    "streamReplicas",
+                    "consumerMemoryStorage",
+                    "consumerInactiveThreshold"),
+            Map.of());
+    private static final Block CLUSTER = new Block(
+            "Cluster",
+            Set.of("tls", "routes", "login", "accounts", "compression", "importSubjects", "exportSubjects"),
+            Map.of("timeout", "authorization.timeout"));
+    private static final Block GATEWAY = new Block(
+            "Gateway",
+            Set.of("tls"),
+            Map.of(
+                    "login", "authorization",
+                    "timeout", "authorization.timeout",
+                    "rejectsUnknown", "reject_unknown_cluster",
+                    "remotes", "gateways"));
+    private static final Block LEAF_NODES = new Block(
+            "LeafNode",
+            Set.of("tls", "compression", "remotes"),
+            Map.of(
+                    "users", "authorization.users",
+                    "authTimeout", "authorization.timeout",
+                    "account", "authorization.account",
+                    "authRequired", "authorization",
+                    "isolates", "isolate_leafnode_interest"));
 
     private final BrokerOptions running;
     private final BrokerOptions wanted;
     private final List<String> reloaded = new ArrayList<>();
-    private final List<String> refused = new ArrayList<>();
+    private final FixedOptions fixed = new FixedOptions();
 
     OptionsComparison(BrokerOptions running, BrokerOptions wanted) {
         this.running = running;
@@ -35,13 +69,13 @@ final class OptionsComparison {
         files();
         tls();
         jetStream();
-        webSocket();
+        fixed.compare(WEB_SOCKET, running.webSocket(), wanted.webSocket());
         mqtt();
         console();
         cluster();
         leafNodes();
         rest();
-        return new OptionsDifference(reloaded, refused);
+        return new OptionsDifference(reloaded, fixed.refused());
     }
 
     private void identity() {
@@ -75,23 +109,21 @@ final class OptionsComparison {
         named("authorization users", options -> users(options, false));
         named("accounts", options -> List.of(accounts(options), options.mappings()));
         fixed("TrustedOperators", options -> options.authorization().operator().operators());
-        fixed("AuthCallout", options -> text(options.authorization().callout()));
+        fixed("AuthCallout", options -> options.authorization().callout());
         fixed("TrustedKeys", options -> options.authorization().operator().trustedKeys());
-        fixed(
-                "AccountResolver",
-                options -> text(options.authorization().operator().resolver()));
+        fixed("AccountResolver", options -> options.authorization().operator().resolver());
         fixed(
                 "AccountResolverLimits",
-                options -> text(options.authorization().operator().resolverLimits()));
+                options -> options.authorization().operator().resolverLimits());
         fixed(
                 "AccountURLResolver",
-                options -> text(options.authorization().operator().accountUrl()));
+                options -> options.authorization().operator().accountUrl());
         fixed(
                 "AccountCacheResolver",
                 options -> options.authorization().operator().asksServers());
         fixed(
                 "AccountResolverTLSConfig",
-                options -> text(options.authorization().operator().resolverTls()));
+                options -> options.authorization().operator().resolverTls());
         named(
                 "resolver pinned accounts",
                 options -> options.authorization().operator().pinnedAccounts());
@@ -150,7 +182,7 @@ final class OptionsComparison {
                 && after == null
                 && wanted.allUsers().map(UserOptions::identity).noneMatch(before::equals);
         if (!Objects.equals(before, after) && !goes) {
-            reject("NoAuthUser", text(before), text(after));
+            fixed.compare("NoAuthUser", text(before), text(after));
         }
     }
 
@@ -159,7 +191,7 @@ final class OptionsComparison {
         String after = text(wanted.systemAccount());
         boolean named = before.equals(BrokerOptions.DEFAULT_SYSTEM_ACCOUNT) && after.isEmpty();
         if (!before.equals(after) && !named) {
-            reject("SystemAccount", before, after);
+            fixed.compare("SystemAccount", before, after);
         }
     }
 
@@ -195,7 +227,7 @@ final class OptionsComparison {
         if (!before.timeout().equals(after.timeout())) {
             reloaded.add("tls timeout = " + GoFormat.seconds(after.timeout()));
         }
-        rejectIfChanged("TLSMap", before.verifyAndMap(), after.verifyAndMap());
+        fixed.compare("TLSMap", before.verifyAndMap(), after.verifyAndMap());
         // Certificates may have been renewed in place, so TLS is reapplied on each reload.
         if (wanted.tls() != null) {
             reloaded.add("tls = enabled");
@@ -205,7 +237,7 @@ final class OptionsComparison {
         if (!before.pinnedCerts().equals(after.pinnedCerts())) {
             reloaded.add(after.pinnedCerts().size() + " pinned_certs");
         }
-        rejectIfChanged("TLSRateLimit", before.connectionRateLimit(), after.connectionRateLimit());
+        fixed.compare("TLSRateLimit", before.connectionRateLimit(), after.connectionRateLimit());
         handshakeFirst(before.handshakeFirst(), after.handshakeFirst());
         fixed("AllowNonTLS", BrokerOptions::allowNonTls);
     }
@@ -221,14 +253,7 @@ final class OptionsComparison {
     }
 
     private void jetStream() {
-        OptionsDifference difference = new JetStreamComparison(running.jetStream(), wanted.jetStream()).compare();
-        reloaded.addAll(difference.reloaded());
-        refused.addAll(difference.refused());
-    }
-
-    private void webSocket() {
-        // TLS is reapplied on each reload, as certificates may have been renewed.
-        fixed("Websocket", options -> options.webSocket().toBuilder().tls(null).build());
+        reloaded.addAll(new JetStreamComparison(running.jetStream(), wanted.jetStream(), fixed).compare());
     }
 
     private void mqtt() {
@@ -242,17 +267,7 @@ final class OptionsComparison {
                 "MQTT TLSMap",
                 options -> Objects.requireNonNullElse(options.mqtt().tls(), TlsOptions.defaults())
                         .verifyAndMap());
-        // TLS is reapplied on each reload, as certificates may have been renewed.
-        fixed(
-                "MQTT",
-                options -> options.mqtt().toBuilder()
-                        .tls(null)
-                        .ackWait(Duration.ZERO)
-                        .maxAckPending(0)
-                        .streamReplicas(0)
-                        .consumerMemoryStorage(false)
-                        .consumerInactiveThreshold(Duration.ZERO)
-                        .build());
+        fixed.compare(MQTT, running.mqtt(), wanted.mqtt());
     }
 
     private void console() {
@@ -268,7 +283,6 @@ final class OptionsComparison {
     }
 
     private void cluster() {
-        // TLS is reapplied on each reload, as certificates may have been renewed.
         named("cluster routes", options -> options.cluster().routes());
         named(
                 "cluster authorization",
@@ -279,43 +293,20 @@ final class OptionsComparison {
                         options.cluster().importSubjects(), options.cluster().exportSubjects()));
         named("cluster accounts", options -> options.cluster().accounts());
         named("cluster compression", options -> options.cluster().compression());
-        fixed(
-                "Cluster",
-                options -> options.cluster().toBuilder()
-                        .tls(null)
-                        .routes(List.of())
-                        .login(null)
-                        .accounts(List.of())
-                        .compression(ANY_COMPRESSION)
-                        .importSubjects(SubjectRules.allowAll())
-                        .exportSubjects(SubjectRules.allowAll())
-                        .build());
-        fixed("Gateway", options -> options.gateway().toBuilder().tls(null).build());
+        fixed.compare(CLUSTER, running.cluster(), wanted.cluster());
+        fixed.compare(GATEWAY, running.gateway(), wanted.gateway());
     }
 
     private void leafNodes() {
         named("leafnode compression", options -> options.leafNodes().compression());
-        named(
-                "leafnode remote compression",
-                options -> options.leafNodes().remotes().stream()
-                        .map(LeafRemoteOptions::compression)
-                        .toList());
-        fixed(
-                "LeafNode",
-                options -> options.leafNodes().toBuilder()
-                        .tls(null)
-                        .compression(ANY_COMPRESSION)
-                        .remotes(options.leafNodes().remotes().stream()
-                                .map(OptionsComparison::withoutReloadable)
-                                .toList())
-                        .build());
-    }
-
-    /** In-memory key material is renewed by replacing it, just as key files are renewed by changing their content. */
-    private static LeafRemoteOptions withoutReloadable(LeafRemoteOptions remote) {
-        TlsOptions tls = remote.tls();
-        return remote.with(
-                tls == null ? null : tls.toBuilder().keyMaterial(null).build(), ANY_COMPRESSION);
+        named("leafnode remotes", options -> options.leafNodes().remotes());
+        fixed.compare(LEAF_NODES, running.leafNodes(), wanted.leafNodes());
+        boolean decidesOnJetStream = running.extendsJetStream() != wanted.extendsJetStream()
+                && running.hasJetStreamCluster() != wanted.hasJetStreamCluster();
+        if (decidesOnJetStream) {
+            fixed.reject("the leafnode remote of the system account: it decides whether JetStream runs alone or extends"
+                    + " the cluster of the hub, so restart the server to change it");
+        }
     }
 
     private void rest() {
@@ -364,18 +355,8 @@ final class OptionsComparison {
     }
 
     /** Compares an option that cannot be reloaded. */
-    private void fixed(String name, Function<BrokerOptions, Object> value) {
-        rejectIfChanged(name, value.apply(running), value.apply(wanted));
-    }
-
-    private void rejectIfChanged(String name, Object before, Object after) {
-        if (!before.equals(after)) {
-            reject(name, before, after);
-        }
-    }
-
-    private void reject(String name, Object before, Object after) {
-        refused.add("config reload not supported for " + name + ": old=" + before + ", new=" + after);
+    private void fixed(String name, Function<BrokerOptions, @Nullable Object> value) {
+        fixed.compare(name, value.apply(running), value.apply(wanted));
     }
 
     private static String text(@Nullable Object value) {

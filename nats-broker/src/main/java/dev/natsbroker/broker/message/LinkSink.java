@@ -13,9 +13,9 @@ public interface LinkSink extends MessageSink {
     /**
      * Whether messages from {@code source} may use this link at all. For example, a message from a route is never forwarded to another route.
      *
-     * @param directed whether the source names a queue group that only this link can serve
+     * @param isForGroup whether the link would serve a queue group rather than plain subscriptions
      */
-    boolean takesFrom(MessageSource source, boolean directed);
+    boolean takesFrom(MessageSource source, boolean isForGroup);
 
     /** Whether imported messages may use this link, which {@code source} publishes in an account that exports a stream to this link's account. */
     default boolean takesImportsFrom(MessageSource source) {

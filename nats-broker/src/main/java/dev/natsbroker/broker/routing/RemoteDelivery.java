@@ -236,7 +236,7 @@ final class RemoteDelivery {
         boolean directed = source.queues() != null;
         // No server sends a message back to the leaf node cluster that it came from.
         boolean isOfOrigin = member.origin() != null && Arrays.equals(member.origin(), source.origin());
-        if (isOfOrigin || !link.takesFrom(source, directed)) {
+        if (isOfOrigin || !link.takesFrom(source, true)) {
             return OUT_OF_REACH;
         }
         return switch (link.kind()) {

@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,8 @@ public final class BrokerRuntime {
     private final BrokerState state;
     private final ServerContext server;
     private volatile @Nullable ClusterService cluster;
+    /** Null before the start. */
+    private @Nullable Supplier<ClusterService> clusterOpener;
 
     /**
      * Checks the options, and sets up what every broker has: event loops, accounts and authentication.
@@ -145,18 +148,24 @@ public final class BrokerRuntime {
             state.show(services.add(ConsolePort.open(server, initial.consoleTls(), auth::admission)));
         }
         state.show(services.add(ClientPort.open(server, initial.tls())));
+        clusterOpener = () -> openCluster(system, clients, webSocket);
         if (options.hasOtherServers()) {
-            ClusterService others = services.add(new ClusterService(server, auth::admission, logins.worker(), clients));
-            others.watchLeafNodes(system.leafWatcher());
-            if (webSocket != null) {
-                others.acceptLeafNodesAt(webSocket.listener());
-            }
-            cluster = others;
-            state.show(others);
+            clusterOpener.get();
         }
         if (jetStream != null) {
             services.add(jetStream.membership());
         }
+    }
+
+    private ClusterService openCluster(SystemService system, ClientService clients, @Nullable WebSocketPort webSocket) {
+        ClusterService others = services.add(new ClusterService(server, auth::admission, logins.worker(), clients));
+        others.watchLeafNodes(system.leafWatcher());
+        if (webSocket != null) {
+            others.acceptLeafNodesAt(webSocket.listener());
+        }
+        cluster = others;
+        state.show(others);
+        return others;
     }
 
     private MqttPort openMqtt() {
@@ -203,6 +212,12 @@ public final class BrokerRuntime {
         ServerConfiguration next = ConfigurationCheck.load(given, server.environment(), logins);
         OptionsDifference difference = OptionsDifference.between(state.options(), next.options());
         difference.requireReloadable();
+        if (cluster == null
+                && clusterOpener != null
+                && state.isRunning()
+                && next.options().hasOtherServers()) {
+            clusterOpener.get().start(); // for the first leaf node remote
+        }
         services.reload(next);
         difference.reloaded().forEach(change -> server.log().info("Reloaded: " + change));
     }

@@ -55,11 +55,9 @@ final class SubscriberQueries implements LaneReceiver {
     }
 
     /** Callable from any thread. */
-    void start() {
-        if (view.options().hasOtherServers()) {
-            system.interest()
-                    .add(new Subscription(channels.intake().sinkOf(this), bytes(inboxPrefix + '*'), null, bytes("n")));
-        }
+    void listenToOthers() {
+        system.interest()
+                .add(new Subscription(channels.intake().sinkOf(this), bytes(inboxPrefix + '*'), null, bytes("n")));
     }
 
     /** Calls {@code finish} once, on the lane, with the response or with none. */

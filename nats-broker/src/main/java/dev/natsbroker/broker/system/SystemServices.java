@@ -84,6 +84,7 @@ public final class SystemServices {
     private final @Nullable SystemEvents events;
     private final @Nullable SubscriberQueries subscribers;
     private final Map<Account, ServedAccount> served = new IdentityHashMap<>();
+    private boolean servesOthers;
 
     /**
      * Services that no account can use yet.
@@ -130,9 +131,6 @@ public final class SystemServices {
     /** Starts serving requests and publishing events. */
     public void start() {
         view.loops().forEach(loop -> loop.router().tracing().reportTo(traces));
-        if (subscribers != null) {
-            subscribers.start();
-        }
         serveAccounts();
         if (events != null) {
             view.clients().watch(events);
@@ -140,15 +138,29 @@ public final class SystemServices {
             view.loops().forEach(loop -> loop.watchRevocations(revocations));
             events.follow();
         }
+        serveOthers();
+    }
+
+    /** Applies a reload, which may have added accounts or the first leaf node remote. */
+    public void reload() {
+        serveAccounts();
+        serveOthers();
+    }
+
+    private void serveOthers() {
         Account system = view.accounts().systemAccount();
-        if (system != null && events != null && view.options().hasOtherServers()) {
+        if (servesOthers || system == null || !view.options().hasOtherServers()) {
+            return;
+        }
+        servesOthers = true;
+        if (subscribers != null) {
+            subscribers.listenToOthers();
+        }
+        if (events != null) {
             followOthers(system, events);
         }
         ResolverOptions resolver = view.options().authorization().operator().resolver();
-        if (system != null
-                && resolver != null
-                && view.options().hasOtherServers()
-                && administration.accounts() instanceof StoredAccounts kept) {
+        if (resolver != null && administration.accounts() instanceof StoredAccounts kept) {
             new ClaimsSync(view, system, kept, administration.operators(), channels, log).start(resolver.interval());
         }
     }
@@ -165,7 +177,7 @@ public final class SystemServices {
     }
 
     /** Serves exactly the accounts that exist now. Called by one thread at a time. */
-    public void serveAccounts() {
+    private void serveAccounts() {
         Accounts accounts = view.accounts();
         if (accounts.systemAccount() == null) {
             return; // it was turned off, and its services with it

@@ -123,7 +123,7 @@ class WebSocketTest {
             assertThat(broker.options().webSocket().tls()).isNotNull();
             assertThatThrownBy(() -> broker.reload(
                             options(broker, users + PLAIN.replace("no_tls", "same_origin: true, no_tls"))))
-                    .hasMessageStartingWith("config reload not supported for Websocket: old=");
+                    .hasMessageStartingWith("config reload not supported for Websocket: field ");
         }
     }
 

@@ -72,6 +72,23 @@ class LeafClusterTest {
     }
 
     @Test
+    void shouldServeAGroupOnceWithAMessageThatItMaps() {
+        configure(site, conf -> conf.replace("A { users", "A { mappings: { old: new }, users"));
+        network.heal();
+        SimulatedClient audit = network.connect("audit", site.get(0), "A");
+        audit.subscribe("new", null);
+        List<SimulatedClient> workers = site.subList(0, 2).stream()
+                .map(each -> network.connect("worker", each, "A"))
+                .toList();
+        workers.forEach(each -> each.subscribe("new", "workers"));
+
+        publishJobs(hub.get(0), "old");
+
+        assertGetJobsOnce(List.of(audit));
+        assertGetJobsOnce(workers);
+    }
+
+    @Test
     void shouldAnswerFromAServerThatHasNoConnectionToTheHub() {
         network.heal();
         site.get(0).stop();

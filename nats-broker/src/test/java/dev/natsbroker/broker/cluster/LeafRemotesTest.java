@@ -88,6 +88,41 @@ class LeafRemotesTest {
     }
 
     @Test
+    void shouldSignInWithTheNkeyOfAReload() {
+        NatsBroker hub = nkeyHub();
+        NatsBroker leaf = leaf("L", hub, "nkey: " + STRANGER.seed());
+        assertRefuses(hub);
+
+        leaf.reload(LinkedServers.options("L", remote(hub, "nkey: " + USER.seed())));
+
+        assertExtends(hub, "EDGE", leaf);
+    }
+
+    @Test
+    void shouldReadTheCredentialsFileAgainOnAReload(@TempDir Path folder) throws IOException {
+        NatsBroker hub = operatedHub();
+        NatsBroker leaf = leaf("L", hub, credentials(folder, STRANGER));
+        assertRefuses(hub);
+
+        leaf.reload(LinkedServers.options("L", remote(hub, credentials(folder, USER))));
+
+        assertExtends(hub, ACCOUNT.publicKey(), leaf);
+    }
+
+    @Test
+    void shouldKeepItsCredentialsIfTheirFileIsGoneOnAReload(@TempDir Path folder) throws IOException {
+        NatsBroker hub = operatedHub();
+        String fields = credentials(folder, USER);
+        NatsBroker leaf = leaf("L", hub, fields);
+        Files.delete(folder.resolve("leaf.creds"));
+
+        leaf.reload(LinkedServers.options("L", remote(hub, fields)));
+
+        servers.awaitLog("the remote keeps those that it has");
+        assertExtends(hub, ACCOUNT.publicKey(), leaf);
+    }
+
+    @Test
     void shouldRejectACredentialsFileWithTheSeedOfAnotherUser(@TempDir Path folder) throws IOException {
         NatsBroker hub = operatedHub();
         leaf("L", hub, credentials(folder, STRANGER));
@@ -220,6 +255,30 @@ class LeafRemotesTest {
         awaitLeafNodeAt(second);
     }
 
+    @Test
+    void shouldMoveFromAPlainUrlToAWebSocketAndReportIt() {
+        NatsBroker first = servers.start("H1", port("authorization { timeout: 3600 }"));
+        NatsBroker second = servers.start(
+                "H2",
+                port("authorization { timeout: 3600 }")
+                        + "websocket { listen: \"127.0.0.1:-1\", no_tls: true, handshake_timeout: \"1h\" }");
+        NatsBroker leaf = servers.start("L", """
+                leafnodes {
+                  reconnect: "20ms", authorization { timeout: 3600 }
+                  remotes: [{ urls: ["%s", "%s"], no_randomize: true }]
+                }
+                """.formatted(first.leafNodeUri(), second.webSocketUri()));
+        awaitLeafNodeAt(first);
+        assertThat(linksOf(first).leafNodes(false)).noneMatch(LeafFigures::isWebSocket);
+
+        first.stop();
+
+        awaitLeafNodeAt(second);
+        assertCrosses("news", leaf, second);
+        assertThat(linksOf(second).leafNodes(false)).singleElement().matches(LeafFigures::isWebSocket);
+        assertThat(linksOf(leaf).leafNodes(false)).singleElement().matches(LeafFigures::isWebSocket);
+    }
+
     private void awaitLeafNodeAt(NatsBroker hub) {
         Await.until("the leaf node at " + hub.view().serverName(), () -> {
             servers.advance(Duration.ofMillis(1));
@@ -236,7 +295,11 @@ class LeafRemotesTest {
     }
 
     private NatsBroker leaf(String name, NatsBroker hub, String fields) {
-        return servers.start(name, "leafnodes { remotes: [{ url: \"" + hub.leafNodeUri() + "\", " + fields + " }] }");
+        return servers.start(name, remote(hub, fields));
+    }
+
+    private static String remote(NatsBroker hub, String fields) {
+        return "leafnodes { remotes: [{ url: \"" + hub.leafNodeUri() + "\", " + fields + " }] }";
     }
 
     private NatsBroker tlsHub(String first) {

@@ -27,16 +27,19 @@ final class LinkedServers implements AutoCloseable {
 
     /** Starts a server with further lines of nats.conf. */
     NatsBroker start(String name, String conf) {
-        BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)
-                .loadText("server_name: " + name + "\nlisten: \"127.0.0.1:-1\"\n" + conf, BrokerOptions.defaults())
-                .options();
         NatsBroker server = NatsBroker.builder()
-                .options(options)
+                .options(options(name, conf))
                 .clock(clock)
                 .log(new Log())
                 .start();
         servers.add(server);
         return server;
+    }
+
+    static BrokerOptions options(String name, String conf) {
+        return ConfigLoader.ofProcess(MappingCheck.NONE)
+                .loadText("server_name: " + name + "\nlisten: \"127.0.0.1:-1\"\n" + conf, BrokerOptions.defaults())
+                .options();
     }
 
     void advance(Duration step) {

@@ -23,11 +23,12 @@ final class RandomFaults {
     }
 
     void strike() {
-        switch (random.nextInt(10)) {
+        switch (random.nextInt(11)) {
             case 0, 1, 2 -> breakLine("cut ", line -> line.cut(untilNoticed(), untilNoticed()));
             case 3, 4 -> breakLine("hold ", Line::hold);
             case 5 -> partition();
             case 6 -> pause();
+            case 7 -> replaceRemotes();
             default ->
                 endOrStart(
                         network.servers().get(random.nextInt(network.servers().size())));
@@ -63,6 +64,21 @@ final class RandomFaults {
         Duration time = Duration.ofMillis(random.nextInt(random.nextInt(3) == 0 ? 150_000 : 5_000));
         story.accept("wait " + time);
         network.pass(time);
+    }
+
+    /** Two reloads remove the remotes of a server, and add them again. */
+    private void replaceRemotes() {
+        List<SimulatedServer> dialing = network.running().stream()
+                .filter(server -> server.conf().contains("remotes: [{"))
+                .toList();
+        if (!dialing.isEmpty()) {
+            SimulatedServer server = dialing.get(random.nextInt(dialing.size()));
+            story.accept("replace the remotes of " + server);
+            String whole = server.conf();
+            server.reload(conf -> conf.replaceAll("remotes: \\[.*]", "remotes: []"));
+            network.scheduler().takeSteps(random.nextInt(1 << random.nextInt(8)));
+            server.reload(conf -> whole);
+        }
     }
 
     private void endOrStart(SimulatedServer server) {

@@ -47,10 +47,11 @@ final class RandomSites {
         Site hub = random.nextBoolean() ? sites.get(0) : any(sites);
         List<SimulatedServer> hubServers = any(hub.clusters());
         List<SimulatedServer> servers = topology.addServers(name, 1 + random.nextInt(3));
+        boolean isDialed = random.nextInt(5) == 0;
         if (random.nextInt(3) == 0) {
-            servers.forEach(each -> sites.add(topology.addLeaf(List.of(each), hubServers, someAccounts())));
+            servers.forEach(each -> sites.add(topology.addLeaf(List.of(each), hubServers, someAccounts(), isDialed)));
         } else {
-            sites.add(topology.addLeaf(servers, hubServers, someAccounts()));
+            sites.add(topology.addLeaf(servers, hubServers, someAccounts(), isDialed));
         }
     }
 

@@ -18,9 +18,10 @@ final class Topology {
     private final RandomGenerator random;
     private final List<SimulatedServer> servers = new ArrayList<>();
     private final List<Site> sites = new ArrayList<>();
-    /** The configuration of each server without its accounts, which are complete only when all sites are. */
-    private final Map<SimulatedServer, String> connections = new HashMap<>();
+    /** The blocks of each server for its routes and gateways. */
+    private final Map<SimulatedServer, String> blocks = new HashMap<>();
 
+    private final Map<SimulatedServer, List<String>> remotes = new HashMap<>();
     private final int poolSize;
     private final boolean hasOwnRoute;
     private final StringBuilder shape = new StringBuilder();
@@ -82,11 +83,7 @@ final class Topology {
             List<SimulatedServer> seeds = members.subList(0, known.applyAsInt(members.size()));
             shape.append(members).append(" knowing ").append(seeds.size()).append(", ");
             for (SimulatedServer server : members) {
-                connections.put(
-                        server,
-                        cluster(server, seeds)
-                                + (clusters.size() > 1 ? gateway(server, clusters) : "")
-                                + "leafnodes { " + port(server.leafNodeAddress()) + " }\n");
+                blocks.put(server, cluster(server, seeds) + (clusters.size() > 1 ? gateway(server, clusters) : ""));
             }
         }
         return add(new Site(clusters));
@@ -94,14 +91,23 @@ final class Topology {
 
     /** Connects each of {@code members} to one of {@code hubs}, in these accounts. */
     Site addLeaf(List<SimulatedServer> members, List<SimulatedServer> hubs, List<String> accounts) {
+        return addLeaf(members, hubs, accounts, false);
+    }
+
+    /** @param isDialed whether the hubs open the connections */
+    Site addLeaf(List<SimulatedServer> members, List<SimulatedServer> hubs, List<String> accounts, boolean isDialed) {
         for (SimulatedServer leaf : members) {
             SimulatedServer hub = hubs.get(random.nextInt(hubs.size()));
-            shape.append("%s%s at %s in %s, ".formatted(leaf, members.size() > 1 ? "" : " alone", hub, accounts));
-            connections.put(
-                    leaf,
-                    (members.size() > 1 ? cluster(leaf, members) : nameOfFleet(leaf))
-                            + "leafnodes { %s, remotes: [%s] }\n"
-                                    .formatted(port(leaf.leafNodeAddress()), remotes(hub, accounts)));
+            shape.append("%s%s %s %s in %s, "
+                    .formatted(leaf, members.size() > 1 ? "" : " alone", isDialed ? "dialed by" : "at", hub, accounts));
+            blocks.put(leaf, members.size() > 1 ? cluster(leaf, members) : nameOfFleet(leaf));
+            for (String account : accounts) {
+                if (isDialed) {
+                    addRemote(hub, leaf, account, "hub: true, ignore_discovered_servers: true, ");
+                } else {
+                    addRemote(leaf, hub, account, "");
+                }
+            }
         }
         Site added = add(new Site(List.of(members)));
         added.extend(siteOf(hubs.get(0)), accounts);
@@ -115,7 +121,11 @@ final class Topology {
 
     private Topology configure() {
         for (SimulatedServer server : servers) {
-            server.configure(siteOf(server).accountsConf() + "ping_interval: \"30s\"\n" + connections.get(server));
+            server.configure(siteOf(server).accountsConf()
+                    + blocks.get(server)
+                    + "leafnodes { %s, remotes: [%s] }\n"
+                            .formatted(port(server.leafNodeAddress()), String.join(", ", remotesOf(server)))
+                    + "ping_interval: \"30s\"\n");
         }
         return this;
     }
@@ -154,10 +164,14 @@ final class Topology {
         return isOfFleet ? "cluster { name: " + leaf.cluster() + " }\n" : "";
     }
 
-    private static String remotes(SimulatedServer hub, List<String> accounts) {
-        return accounts.stream()
-                .map(each -> "{ url: \"nats://%1$s:%1$s@%2$s\", account: %1$s }".formatted(each, hub.leafNodeAddress()))
-                .collect(Collectors.joining(", "));
+    private void addRemote(SimulatedServer from, SimulatedServer to, String account, String options) {
+        remotesOf(from)
+                .add("{ %1$surl: \"nats://%2$s:%2$s@%3$s\", account: %2$s }"
+                        .formatted(options, account, to.leafNodeAddress()));
+    }
+
+    private List<String> remotesOf(SimulatedServer server) {
+        return remotes.computeIfAbsent(server, each -> new ArrayList<>());
     }
 
     Site siteOf(SimulatedServer server) {

@@ -138,10 +138,43 @@ class OptionsDifferenceTest {
         assertThat(between(running, running.replace("timeout: 1", "timeout: 2")).refused())
                 .isEmpty();
         assertThat(between(running, running.replace("true", "false")).refused())
+                .containsExactly(
+                        "config reload not supported for Websocket: field \"compression\": old=true, new=false");
+        assertThat(between(running, "debug: false").refused())
+                .contains("config reload not supported for Websocket: field \"port\": old=5, new=0");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            cluster { port: 5, pool_size: %s }                        | Cluster: field "pool_size": old=1, new=2
+            cluster { port: 5, ping_interval: '%ss' }                 | Cluster: field "ping_interval": old=1s, new=2s
+            gateway { name: g%s, port: 5 }                            | Gateway: field "name": old=g1, new=g2
+            leafnodes { port: %s }                                    | LeafNode: field "port": old=1, new=2
+            mqtt { port: %s }                                         | MQTT: field "port": old=1, new=2
+            gateway { authorization { user: u, password: secret%s } } | Gateway: field "authorization": RESTART
+            gateway { gateways: [{name: w, url: 'nats://u:secret%s@h:1'}] } | Gateway: field "gateways": RESTART
+            leafnodes { authorization { user: u, password: secret%s } } | LeafNode: field "authorization.users": RESTART
+            websocket { authorization { token: secret%s } }           | Websocket: field "authorization": RESTART
+            mqtt { authorization { token: secret%s } }                | MQTT: field "authorization": RESTART
+            resolver: 'URL(https://u:secret%s@h/)'                    | AccountURLResolver: RESTART
+            """)
+    void shouldNameTheOptionOfABlockAndShowNoSecret(String conf, String expected) {
+        assertThat(between(conf.formatted(1), conf.formatted(2)).refused())
+                .containsExactly("config reload not supported for "
+                        + expected.replace("RESTART", "restart the server to change it"));
+    }
+
+    @Test
+    void shouldRejectARemoteThatTurnsAStandaloneJetStreamIntoAnExtension() {
+        String conf = """
+                server_name: edge, jetstream { extension_hint: will_extend }, accounts { SYS {}, A {} }, system_account: SYS
+                leafnodes { remotes: [{ url: "nats://hub", account: %s }] }
+                """;
+
+        assertThat(between(conf.formatted("A"), conf.formatted("SYS")).refused())
                 .singleElement()
                 .asString()
-                .startsWith("config reload not supported for Websocket: old=");
-        assertThat(between(running, "debug: false").refused()).hasSize(1);
+                .contains("the leafnode remote of the system account");
     }
 
     @Test

@@ -20,6 +20,7 @@ class AuthCalloutTest {
 
     private final TestServer server = TestServer.start(
             "server_name: s1",
+            "cluster { name: without-port }",
             "accounts { AUTH { users: [ { user: auth, password: auth } ] }, APP { users: [ { user: app, password: app } ] } }",
             "authorization { timeout: 1, auth_callout { issuer: " + ISSUER.publicKey()
                     + ", account: AUTH, auth_users: [ auth ] } }");
@@ -68,6 +69,7 @@ class AuthCalloutTest {
         assertThat(claims.path("sub").stringValue()).isEqualTo(ISSUER.publicKey());
         JsonNode request = claims.path("nats");
         assertThat(request.path("server_id").path("name").stringValue()).isEqualTo("s1");
+        assertThat(request.path("server_id").path("cluster").stringValue()).isEqualTo("without-port");
         assertThat(request.path("server_id").path("id")).isEqualTo(claims.path("iss"));
         assertThat(request.path("client_info").path("host").stringValue()).isEqualTo("127.0.0.1");
         assertThat(request.path("client_info").path("user").stringValue()).isEqualTo("alice");

@@ -221,4 +221,40 @@ class MixedServersTest {
             caller.expect("MSG inbox 2 2\r\nok\r\n");
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldImportARequestOfTheHubOnceInAClusterOfLeafNodes(boolean isOursTheHub) {
+        TestServer hub = start(isOursTheHub, "H", "leafnodes { listen: \"127.0.0.1:-1\" }");
+        String conf = """
+                accounts {
+                  SHOP { users: [{user: shop, password: p}], exports: [{service: "charge.*"}] }
+                  GATE { users: [{user: gate, password: p}], imports: [{service: {account: SHOP, subject: "charge.*"}}] }
+                }
+                leafnodes { remotes: [{url: "nats://127.0.0.1:%d", account: GATE}] }
+                cluster { name: site, listen: "127.0.0.1:-1", routes: [%s] }
+                """;
+        TestServer first = start(!isOursTheHub, "L1", conf.formatted(hub.leafNodePort(), ""));
+        TestServer second = start(
+                !isOursTheHub,
+                "L2",
+                conf.formatted(hub.leafNodePort(), "\"nats://127.0.0.1:" + first.clusterPort() + '"'));
+        String shop = "\"user\":\"shop\",\"pass\":\"p\"";
+        String gate = "\"user\":\"gate\",\"pass\":\"p\"";
+        try (RawClient caller = hub.connect().answeringPings();
+                RawClient service = first.connect(shop).answeringPings();
+                RawClient neighbor = second.connect(shop).answeringPings();
+                RawClient atFirst = first.connect(gate).answeringPings();
+                RawClient atSecond = second.connect(gate).answeringPings()) {
+            service.send("SUB charge.card workers 1\r\n");
+            awaitLink(neighbor, service, "route");
+            awaitLink(caller, atFirst, "first");
+            awaitLink(caller, atSecond, "second");
+
+            for (int i = 0; i < 10; i++) { // a copy would arrive in place of a later request
+                caller.send("PUB charge.card 1\r\n" + i + "\r\n");
+                service.expect("MSG charge.card 1 1\r\n" + i + "\r\n");
+            }
+        }
+    }
 }

@@ -42,6 +42,16 @@ class RouteTimeoutTest {
     }
 
     @Test
+    void shouldGiveASilentServerNoMoreTimeThanItsPingsWould() {
+        try (TestServer server = serverWith("compression: s2_fast, ping_interval: \"1s\", ping_max: 1");
+                RoutePeer silent = RoutePeer.open(server)) {
+            server.advance(Duration.ofSeconds(2));
+
+            assertThat(silent.readUntilClosed()).contains("-ERR");
+        }
+    }
+
+    @Test
     void shouldGiveTwoSecondsForALogin() {
         try (TestServer server = serverWith("authorization { user: route, password: secret }");
                 RoutePeer silent = RoutePeer.open(server)) {

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerGrammar;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.protocol.PeerMessage;
+import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,17 @@ abstract class Gateway implements PeerSession {
             onMalformed(verb + " that is not a JSON object");
         }
         return said;
+    }
+
+    /** Closes the connection if the remote server has the name of a server of this cluster; returns whether it did. */
+    boolean rejectsName(PeerHandshake said) {
+        boolean isTaken = gateways.events().isTaken(said.serverName());
+        if (isTaken) {
+            connection.fail(
+                    "Remote server has a duplicate name: " + Subjects.quote(said.serverName()),
+                    CloseReason.DUPLICATE_SERVER_NAME);
+        }
+        return isTaken;
     }
 
     @Override

@@ -11,6 +11,9 @@ public interface GatewayEvents {
     /** The gateway addresses of this cluster's servers, this server first, as {@code host:port}. Any thread. */
     List<String> gatewayUrls();
 
+    /** Whether JetStream would mistake a server of another cluster with this name for one of this cluster. Any thread. */
+    boolean isTaken(String serverName);
+
     /** A cluster was discovered that is not configured here. Called on one event loop. */
     void clusterFound(String name, List<String> urls);
 

@@ -65,7 +65,7 @@ final class GatewayLink implements LinkedSink {
 
     /** {@inheritDoc} Each server sends what its own clients publish; nothing passes through a cluster to a third one. */
     @Override
-    public boolean takesFrom(MessageSource from, boolean directed) {
+    public boolean takesFrom(MessageSource from, boolean isForGroup) {
         return from.kind() != ConnectionKind.ROUTE && from.kind() != ConnectionKind.GATEWAY;
     }
 

@@ -132,6 +132,9 @@ final class InboundGateway extends Gateway {
             connection().fail("Connection to gateway " + Subjects.quote(name) + " rejected", CloseReason.WRONG_PORT);
             return;
         }
+        if (rejectsName(said)) {
+            return;
+        }
         peer = said;
         verifiesSenders = said.is(PeerHandshake.VERIFIES_SENDERS);
         gateways().joined(this, name, said.texts("gateway_urls"));

@@ -78,6 +78,9 @@ final class OutboundGateway extends Gateway {
                             CloseReason.WRONG_PORT);
             return;
         }
+        if (rejectsName(said)) {
+            return;
+        }
         if (!said.is("gateway_iom")) {
             gateways()
                     .log()

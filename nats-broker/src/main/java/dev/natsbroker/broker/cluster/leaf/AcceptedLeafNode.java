@@ -59,6 +59,11 @@ final class AcceptedLeafNode extends LeafNode implements Authentication.Peer {
     }
 
     @Override
+    boolean isWebSocket() {
+        return type == ConnectionType.LEAFNODE_WS;
+    }
+
+    @Override
     public void opened() {
         connection().send(greeting().line("INFO"));
     }

@@ -20,5 +20,6 @@ public record LeafFigures(
         String account,
         boolean isSpoke,
         boolean isIsolated,
+        boolean isWebSocket,
         String version,
         @Nullable UserIdentity user) {}

@@ -77,7 +77,7 @@ final class LeafInterest {
         }
     }
 
-    /** A destination may have both subscribers and a service import. */
+    /** Each server delivers to its plain subscriptions, and one serves the queue groups and imports. */
     private Set<InterestKey> keysOf(@Nullable MappingTable mappings) {
         Set<InterestKey> keys = new LinkedHashSet<>();
         for (String source : mappings == null ? List.<String>of() : mappings.sources()) {

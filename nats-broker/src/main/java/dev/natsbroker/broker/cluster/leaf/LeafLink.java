@@ -44,6 +44,8 @@ final class LeafLink implements LinkedSink {
     private final QueueNames arrivedQueues;
     /** The source of messages whose subject is mapped here, for which the remote server could not choose queue groups. */
     private final MessageSource mappedSource;
+    /** The same if another server, or another copy of the message, serves the queue groups and the service imports. */
+    private final MessageSource mappedPlainSource;
 
     private final MatchCache receivers;
     /** The cluster of the leaf node; null if the other server is the hub. */
@@ -67,6 +69,8 @@ final class LeafLink implements LinkedSink {
         this.origin = peer.isHub() ? null : peer.cluster().getBytes(StandardCharsets.UTF_8);
         this.source = source(queues);
         this.mappedSource = source(null);
+        this.mappedPlainSource = source(new QueueNames());
+        mappedPlainSource.importedElsewhere(true);
         this.arrivedQueues = queues;
         this.receivers = link.loop().router().cacheOf(peer.account());
         this.replies = peer.isHub() ? new MappedReplies(this, link.loop()) : null;
@@ -107,7 +111,7 @@ final class LeafLink implements LinkedSink {
     }
 
     @Override
-    public boolean takesFrom(MessageSource from, boolean directed) {
+    public boolean takesFrom(MessageSource from, boolean isForGroup) {
         if (!peer.isHub()) {
             byte[] cluster = from.origin();
             return cluster == null || !Arrays.equals(cluster, origin);
@@ -217,10 +221,8 @@ final class LeafLink implements LinkedSink {
             return;
         }
         boolean isRetry = QueueRetry.isMarked(arrivedQueues) && QueueRetry.isKnownTo(peer.info());
-        boolean isImportedElsewhere = importGroup == null ? isRetry : !arrivedQueues.contains(importGroup);
         source.forGroupsOnly(isRetry);
-        source.importedElsewhere(isImportedElsewhere);
-        mappedSource.importedElsewhere(isImportedElsewhere);
+        source.importedElsewhere(importGroup == null ? isRetry : !arrivedQueues.contains(importGroup));
         Trace trace =
                 Tracing.isAskedFor(message, receivers) ? router.tracing().begin(message, receivers, traced()) : null;
         if (trace == null) {
@@ -250,8 +252,14 @@ final class LeafLink implements LinkedSink {
         }
         if (goesOn) {
             Message verified = peer.account().verifiesSenders() ? node.withSender(message, router) : message;
-            router.publish(verified, receivers, isMapped ? mappedSource : source, trace);
+            router.publish(verified, receivers, isMapped ? sourceOfMapped() : source, trace);
         }
+    }
+
+    private MessageSource sourceOfMapped() {
+        MessageSource chosen = source.isImportedElsewhere() ? mappedPlainSource : mappedSource;
+        chosen.forGroupsOnly(source.isForGroupsOnly());
+        return chosen;
     }
 
     /** Whether the remote server has already announced this subscription. */

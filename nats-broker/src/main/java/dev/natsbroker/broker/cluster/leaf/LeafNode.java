@@ -55,6 +55,8 @@ abstract class LeafNode implements PeerSession {
     /** Whether this server initiated the connection. */
     abstract boolean isSolicited();
 
+    abstract boolean isWebSocket();
+
     /** Suspends decoding of the remote server's input while a decision is pending. */
     void decide() {
         isDeciding = true;
@@ -305,6 +307,7 @@ abstract class LeafNode implements PeerSession {
                 peer.account().name(),
                 peer.isHub(),
                 peer.isIsolated(),
+                isWebSocket(),
                 peer.info().text("version"),
                 user());
     }

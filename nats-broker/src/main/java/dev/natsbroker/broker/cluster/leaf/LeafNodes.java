@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -64,7 +65,7 @@ public final class LeafNodes {
     private final List<LeafNode> open = new CopyOnWriteArrayList<>();
     private final Queue<ClosedLeafNode> closed = new LinkedBlockingQueue<>(CLOSED_MAX);
     private final Map<Account, String> loopDetection = new ConcurrentHashMap<>();
-    private volatile List<LeafRemote> remotes = List.of();
+    private final AtomicBoolean followsExtension = new AtomicBoolean();
     private volatile List<String> urls = List.of();
     private volatile List<String> urlsOfOthers = List.of();
     private volatile LeafWatcher watcher = LeafWatcher.NONE;
@@ -98,12 +99,9 @@ public final class LeafNodes {
         tls = changed;
     }
 
-    /** Applies the compression of the port and of the {@code configured} remotes, also to open connections. */
-    void reloadCompression(LeafNodeOptions changed, List<LeafRemote> configured) {
-        compression = changed.compression();
-        for (int i = 0; i < configured.size(); i++) {
-            configured.get(i).compression(changed.remotes().get(i).compression());
-        }
+    /** Applies the compression of the port and of the remotes, also to open connections. */
+    void reloadCompression(CompressionOptions ofPort) {
+        compression = ofPort;
         host.reloadCompression(KIND);
     }
 
@@ -285,6 +283,7 @@ public final class LeafNodes {
         } else {
             owner.run(remote::opened);
             socket.acceptWithInfo(connection, null); // the session begins TLS, before or after INFO
+            remote.attach(connection);
         }
     }
 
@@ -340,18 +339,25 @@ public final class LeafNodes {
         return List.copyOf(closed);
     }
 
+    /** Runs {@code task} on the loop that owns the dialers. */
+    void onOwner(Runnable task) {
+        owner.run(task);
+    }
+
     DialerFactory dialers() {
         return dialers;
     }
 
     // ---- external changes ----
 
-    /** Connects to the configured remotes, and advertises {@code addresses} to inbound leaf nodes. */
-    void start(List<LeafRemote> configured, List<String> addresses) {
+    /** Advertises {@code addresses} to inbound leaf nodes. */
+    void start(List<String> addresses) {
         urls = addresses;
-        remotes = configured;
-        owner.run(() -> configured.forEach(remote -> remote.dialer().start(0)));
-        if (extension().isWanted()) {
+    }
+
+    /** Starts to review the requests to extend JetStream, if the options call for it and it has not begun. */
+    void followExtension() {
+        if (extension().isWanted() && !followsExtension.getAndSet(true)) {
             owner.run(this::reviewExtension);
         }
     }
@@ -386,10 +392,9 @@ public final class LeafNodes {
         }
     }
 
-    /** Stops dialing, and closes all connections. */
+    /** Closes all connections. */
     void stop() {
         isStopped = true;
-        owner.run(() -> remotes.forEach(remote -> remote.dialer().stop()));
         open.forEach(node -> node.connection().requestClose(CloseReason.SERVER_SHUTDOWN));
     }
 

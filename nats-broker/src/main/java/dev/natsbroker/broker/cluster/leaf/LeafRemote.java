@@ -7,14 +7,13 @@ import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.cluster.PeerLimits;
 import dev.natsbroker.broker.cluster.PeerSocket;
 import dev.natsbroker.broker.cluster.ServerPool;
-import dev.natsbroker.broker.config.CompressionOptions;
 import dev.natsbroker.broker.config.HandshakeFirst;
 import dev.natsbroker.broker.config.HttpProxyOptions;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.subject.Subjects;
-import dev.natsbroker.broker.transport.TlsDialer;
 import io.netty.util.NetUtil;
 import java.net.URI;
 import java.time.Duration;
@@ -30,33 +29,26 @@ final class LeafRemote extends ServerPool {
     private static final int PORT_MAX = 65_535;
 
     private final LeafNodes nodes;
-    private final LeafRemoteOptions options;
     private final Account account;
-    private final @Nullable CredentialsFile credentials;
-    private final @Nullable NKey key;
-    private volatile TlsDialer tls;
-    private volatile CompressionOptions compression;
+    private volatile RemoteSetup setup;
+    /** The latest connection, from the moment its socket is open. */
+    private @Nullable PeerConnection connection;
+    /** Why the remote was stopped; null while it runs. */
+    private @Nullable CloseReason end;
 
-    /** @param credentials the contents of the configured credentials file; null for none */
-    LeafRemote(
-            LeafNodes nodes,
-            LeafRemoteOptions options,
-            Account account,
-            @Nullable CredentialsFile credentials,
-            TlsDialer tls) {
+    LeafRemote(LeafNodes nodes, RemoteSetup setup, Account account) {
         super(
-                options.shuffles() ? shuffled(options.urls(), nodes.random()) : options.urls(),
+                urlsOf(setup.options(), nodes.random()),
                 nodes.dialers(),
                 nodes.options().reconnect().toNanos(),
                 false);
         this.nodes = nodes;
-        this.options = options;
+        this.setup = setup;
         this.account = account;
-        this.credentials = credentials;
-        String seed = credentials == null ? options.seed() : credentials.seed();
-        this.key = seed == null ? null : NKey.ofSeed(seed);
-        this.tls = tls;
-        this.compression = options.compression();
+    }
+
+    private static List<ServerUrl> urlsOf(LeafRemoteOptions options, RandomGenerator random) {
+        return options.shuffles() ? shuffled(options.urls(), random) : options.urls();
     }
 
     private static List<ServerUrl> shuffled(List<ServerUrl> urls, RandomGenerator random) {
@@ -68,10 +60,48 @@ final class LeafRemote extends ServerPool {
         return shuffled;
     }
 
+    // ---- life cycle; any thread ----
+
+    void start() {
+        nodes.onOwner(() -> dialer().start(0));
+    }
+
+    /** Applies new certificates to future connections, and makes a new compression known. */
+    void use(RemoteSetup changed) {
+        setup = changed;
+    }
+
+    /** Stops dialing, and closes the connection, also one that is still being opened. */
+    void stop(CloseReason reason) {
+        nodes.onOwner(() -> {
+            end = reason;
+            dialer().stop();
+            closeIfStopped();
+        });
+    }
+
+    /** Takes note of a new connection, once it can be closed. */
+    void attach(PeerConnection made) {
+        nodes.onOwner(() -> {
+            connection = made;
+            closeIfStopped();
+        });
+    }
+
+    private void closeIfStopped() {
+        if (connection != null && end != null) {
+            connection.requestClose(end);
+        }
+    }
+
     // ---- queries of the connection; any thread ----
 
+    RemoteSetup setup() {
+        return setup;
+    }
+
     LeafRemoteOptions options() {
-        return options;
+        return setup.options();
     }
 
     Account account() {
@@ -80,7 +110,7 @@ final class LeafRemote extends ServerPool {
 
     /** The common limits of leaf node connections, with this remote's timeout for the first INFO. */
     PeerLimits limits(PeerLimits all) {
-        Duration first = options.firstInfoTimeout();
+        Duration first = options().firstInfoTimeout();
         return first == null
                 ? all
                 : new PeerLimits(all.link(), all.pingNanos(), all.pingMax(), all.handshakeNanos() + first.toNanos());
@@ -89,29 +119,17 @@ final class LeafRemote extends ServerPool {
     /** The key that signs the nonce; null for none. */
     @Nullable
     NKey key() {
-        return key;
+        return setup.key();
     }
 
     /** The user JWT of this server; empty for none. */
     String jwt() {
+        CredentialsFile credentials = setup.credentials();
         return credentials == null ? "" : credentials.jwt();
     }
 
-    /** Applies new certificates to future connections. */
-    void use(TlsDialer changed) {
-        tls = changed;
-    }
-
-    CompressionOptions compression() {
-        return compression;
-    }
-
-    void compression(CompressionOptions changed) {
-        compression = changed;
-    }
-
     boolean wantsTls() {
-        return options.tls() != null || "tls".equals(url().scheme()) || "wss".equals(url().scheme());
+        return options().tls() != null || "tls".equals(url().scheme()) || "wss".equals(url().scheme());
     }
 
     /** Whether the TLS handshake comes before the other server's INFO. Only a listener has a fallback. */
@@ -119,7 +137,7 @@ final class LeafRemote extends ServerPool {
         if (url().isWebSocket()) {
             return wantsTls();
         }
-        TlsOptions wanted = options.tls();
+        TlsOptions wanted = options().tls();
         return wanted != null && wanted.handshakeFirst().mode() != HandshakeFirst.Mode.OFF;
     }
 
@@ -131,7 +149,7 @@ final class LeafRemote extends ServerPool {
 
     void startTls(PeerConnection connection) {
         ServerUrl url = url();
-        connection.startTls(tls, certificateNameOf(url), url.port());
+        connection.startTls(setup.tls(), certificateNameOf(url), url.port());
     }
 
     /** A hub advertises IP addresses, while certificates contain host names: the name of a configured server is used for all. */
@@ -152,7 +170,7 @@ final class LeafRemote extends ServerPool {
 
     /** The hub has advertised the addresses of its cluster. */
     void discovered(List<String> addresses) {
-        if (options.ignoresDiscovered()) {
+        if (options().ignoresDiscovered()) {
             return;
         }
         List<ServerUrl> valid = addresses.stream()
@@ -185,12 +203,12 @@ final class LeafRemote extends ServerPool {
 
     @Override
     public Duration dialTimeout() {
-        return Objects.requireNonNullElse(options.dialTimeout(), super.dialTimeout());
+        return Objects.requireNonNullElse(options().dialTimeout(), super.dialTimeout());
     }
 
     @Override
     public @Nullable HttpProxyOptions proxy() {
-        return options.proxy();
+        return options().proxy();
     }
 
     @Override

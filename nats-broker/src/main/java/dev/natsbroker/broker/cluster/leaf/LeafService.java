@@ -1,9 +1,7 @@
 package dev.natsbroker.broker.cluster.leaf;
 
-import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.auth.ConnectionAdmission;
-import dev.natsbroker.broker.auth.CredentialsFile;
 import dev.natsbroker.broker.cluster.PeerHandshake;
 import dev.natsbroker.broker.cluster.PeerHost;
 import dev.natsbroker.broker.cluster.PeerLimits;
@@ -11,21 +9,14 @@ import dev.natsbroker.broker.cluster.PeerPort;
 import dev.natsbroker.broker.config.AccountLimits;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.LeafNodeOptions;
-import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.link.LinkLimits;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.Network;
-import dev.natsbroker.broker.transport.TlsDialer;
 import dev.natsbroker.broker.transport.TlsSetup;
-import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +28,9 @@ public final class LeafService implements AutoCloseable {
     private final @Nullable PeerPort port;
     private final PeerHost host;
     private final LeafNodes nodes;
-    private final List<LeafRemote> remotes;
+    private final LeafRemotes remotes;
 
-    private LeafService(@Nullable PeerPort port, PeerHost host, LeafNodes nodes, List<LeafRemote> remotes) {
+    private LeafService(@Nullable PeerPort port, PeerHost host, LeafNodes nodes, LeafRemotes remotes) {
         this.port = port;
         this.host = host;
         this.nodes = nodes;
@@ -89,13 +80,7 @@ public final class LeafService implements AutoCloseable {
                         options.limits().maxPayloadBytes(),
                         maxSubscriptions > 0 ? maxSubscriptions : AccountLimits.UNLIMITED),
                 tlsOfPort(options, host));
-        return new LeafService(
-                port,
-                host,
-                nodes,
-                leafs.remotes().stream()
-                        .map(remote -> remote(nodes, remote, accounts, host))
-                        .toList());
+        return new LeafService(port, host, nodes, new LeafRemotes(options, nodes, accounts));
     }
 
     private static @Nullable TlsSetup tlsOfPort(BrokerOptions options, PeerHost host) {
@@ -103,27 +88,20 @@ public final class LeafService implements AutoCloseable {
         return tls == null ? null : new TlsSetup(tls, false, host.clock(), host.log());
     }
 
-    private static TlsDialer tlsOf(LeafRemoteOptions remote, PeerHost host) {
-        return new TlsDialer(Objects.requireNonNullElseGet(remote.tls(), TlsOptions::defaults), host.clock());
-    }
-
     /**
-     * Loads the reloadable settings: certificates and compression.
+     * Loads the reloadable settings: certificates, compression and remotes.
      *
      * @return the action that applies them
      */
     public Runnable prepare(BrokerOptions options) {
         TlsSetup ofPort = tlsOfPort(options, host);
-        Map<LeafRemote, TlsDialer> ofRemotes = new HashMap<>();
-        // A reload that adds, removes or moves a remote has already been rejected.
-        for (int i = 0; i < remotes.size(); i++) {
-            ofRemotes.put(remotes.get(i), tlsOf(options.leafNodes().remotes().get(i), host));
-        }
+        List<RemoteSetup> wanted = remotes.load(options);
         return () -> {
             nodes.use(ofPort);
             nodes.refresh();
-            ofRemotes.forEach(LeafRemote::use);
-            nodes.reloadCompression(options.leafNodes(), remotes);
+            remotes.apply(wanted);
+            nodes.reloadCompression(options.leafNodes().compression());
+            nodes.followExtension();
         };
     }
 
@@ -143,35 +121,15 @@ public final class LeafService implements AutoCloseable {
                 timeout.toNanos());
     }
 
-    private static LeafRemote remote(LeafNodes nodes, LeafRemoteOptions options, Accounts accounts, PeerHost host) {
-        String name = Objects.requireNonNullElse(options.account(), Account.DEFAULT_NAME);
-        Account account = accounts.find(name);
-        if (account == null) {
-            throw new IllegalArgumentException("leafnodes remote " + options.urls() + ": there is no account \"" + name
-                    + "\"; define it in accounts");
-        }
-        return new LeafRemote(nodes, options, account, credentials(options.credentials()), tlsOf(options, host));
-    }
-
-    private static @Nullable CredentialsFile credentials(@Nullable Path file) {
-        if (file == null) {
-            return null;
-        }
-        try {
-            return CredentialsFile.parse(Files.readString(file));
-        } catch (IOException | IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "leafnodes credentials " + file + " cannot be used: " + e.getMessage(), e);
-        }
-    }
-
     /**
      * Starts accepting leaf nodes, and connects to the configured remotes.
      *
      * @param addresses where leaf nodes reach this server
      */
     public void start(List<String> addresses) {
-        nodes.start(remotes, addresses);
+        nodes.start(addresses);
+        remotes.start();
+        nodes.followExtension();
         if (port != null) {
             port.accept(socket -> nodes.opened(socket, null));
         }
@@ -193,6 +151,7 @@ public final class LeafService implements AutoCloseable {
         if (port != null) {
             port.close();
         }
+        remotes.stop();
         nodes.stop();
     }
 }

@@ -22,6 +22,7 @@ final class SolicitedLeafNode extends LeafNode {
     private static final int NO_LIMIT = -1;
 
     private final LeafRemote remote;
+    private final boolean isWebSocket;
     private final LeafEvents events;
     /** The first INFO of the other server; null before it has arrived. */
     private @Nullable PeerHandshake first;
@@ -34,6 +35,7 @@ final class SolicitedLeafNode extends LeafNode {
     SolicitedLeafNode(PeerConnection connection, LeafNodes nodes, LeafRemote remote) {
         super(connection, nodes);
         this.remote = remote;
+        this.isWebSocket = remote.url().isWebSocket();
         this.events = new LeafEvents(connection, nodes);
     }
 
@@ -44,6 +46,11 @@ final class SolicitedLeafNode extends LeafNode {
     @Override
     boolean isSolicited() {
         return true;
+    }
+
+    @Override
+    boolean isWebSocket() {
+        return isWebSocket;
     }
 
     @Override
@@ -58,7 +65,7 @@ final class SolicitedLeafNode extends LeafNode {
 
     @Override
     public CompressionOptions compressionOptions() {
-        return remote.compression();
+        return remote.options().compression();
     }
 
     @Override

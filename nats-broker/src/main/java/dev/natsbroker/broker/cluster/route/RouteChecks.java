@@ -16,6 +16,11 @@ final class RouteChecks {
 
     /** The name of such a server if it replicates streams with the others. */
     static final String REPLICA_FIELD = "jvm_replica";
+    /**
+     * Marks a server that, as a leaf node, serves the queue groups of a mapped message only if the hub chooses it. Any other serves its own
+     * members from its own copy.
+     */
+    static final String IMPORT_GROUP_FIELD = "jvm_import_group";
 
     private RouteChecks() {}
 

@@ -44,6 +44,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
     private final MessageSource source;
     private final QueueNames arrivedQueues;
     private final boolean supportsQueueRetry;
+    private final boolean leavesMappedGroups;
     private final boolean verifiesSenders;
     private final MatchCache receivers;
     private volatile @Nullable OfLeaf lastLeaf;
@@ -62,6 +63,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         this.arrivedQueues = queues;
         PeerHandshake said = route.peer();
         this.supportsQueueRetry = said != null && QueueRetry.isKnownTo(said);
+        this.leavesMappedGroups = said != null && said.is(RouteChecks.IMPORT_GROUP_FIELD);
         this.verifiesSenders = said != null && said.is(PeerHandshake.VERIFIES_SENDERS);
         this.receivers = link.loop().router().cacheOf(account);
     }
@@ -97,9 +99,13 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
 
     /** The cluster is a full mesh, so a message crosses at most one route, unless a queue member has unsubscribed meanwhile. */
     @Override
-    public boolean takesFrom(MessageSource from, boolean directed) {
-        // Each server of a leaf node cluster has its own connection to the hub.
-        return (from.kind() != ConnectionKind.ROUTE || directed) && !from.isHub();
+    public boolean takesFrom(MessageSource from, boolean isForGroup) {
+        if (from.isHub()) {
+            // Each server of a leaf node cluster has its own connection to the hub, which names the groups of an
+            // unmapped message.
+            return isForGroup && from.queues() == null && leavesMappedGroups;
+        }
+        return from.kind() != ConnectionKind.ROUTE || isForGroup;
     }
 
     @Override
@@ -136,7 +142,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         if (from.hidesReply()) {
             GatewayReplies.restore(message);
         }
-        if (from.kind() == ConnectionKind.ROUTE && supportsQueueRetry) {
+        if ((from.kind() == ConnectionKind.ROUTE || from.isHub()) && supportsQueueRetry) {
             QueueRetry.mark(queues);
         }
         byte[] origin = from.origin();

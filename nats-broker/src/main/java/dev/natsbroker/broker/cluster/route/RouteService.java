@@ -118,6 +118,7 @@ public final class RouteService implements AutoCloseable {
                 .with("export", cluster.exportSubjects())
                 .with(RouteChecks.JETSTREAM_FIELD, options.jetStream().enabled())
                 .with(RouteChecks.REPLICA_FIELD, options.hasJetStreamCluster() ? self.serverName() : "")
+                .with(RouteChecks.IMPORT_GROUP_FIELD, true)
                 .with("lnoc", true)
                 .with("lnocu", true)
                 .with("route_pool_size", Math.max(0, cluster.poolSize()));
@@ -130,11 +131,15 @@ public final class RouteService implements AutoCloseable {
         Duration deadline = Objects.requireNonNullElse(cluster.writeDeadline(), timing.writeDeadline());
         Duration handshake = Objects.requireNonNullElse(
                 cluster.timeout(), cluster.login() == null ? SILENCE_TIMEOUT : LOGIN_TIMEOUT);
+        long pingNanos = (ping.compareTo(PING_INTERVAL_MAX) > 0 ? PING_INTERVAL_MAX : ping).toNanos();
+        int pingMax = cluster.pingMax() > 0 ? cluster.pingMax() : timing.pingMax();
+        // No PING is sent during the handshake, but a silent peer gets no more time than it would afterward.
+        long staleNanos = pingNanos * (Math.min(pingMax, Short.MAX_VALUE) + 1);
         return new PeerLimits(
                 new LinkLimits(options.limits().maxPendingBytes(), deadline.toNanos(), true, true),
-                (ping.compareTo(PING_INTERVAL_MAX) > 0 ? PING_INTERVAL_MAX : ping).toNanos(),
-                cluster.pingMax() > 0 ? cluster.pingMax() : timing.pingMax(),
-                handshake.toNanos());
+                pingNanos,
+                pingMax,
+                Math.min(handshake.toNanos(), staleNanos));
     }
 
     private static RouteRequest request(ServerUrl url, @Nullable ServerLogin own) {

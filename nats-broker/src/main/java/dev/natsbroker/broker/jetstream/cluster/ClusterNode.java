@@ -245,6 +245,7 @@ public final class ClusterNode {
             return;
         }
         if (from.equals(self)) {
+            bootstrap.heardNamesake();
             warn(
                     from,
                     "another server is named '" + self + "', too: stop it, and give each server its own server_name");

@@ -21,6 +21,8 @@ public final class Bootstrap {
     private static final Duration CALM = Duration.ofMillis(200);
     /** The quiet period if there may be JetStream servers that no route reveals. */
     private static final Duration CALM_IN_DOUBT = Duration.ofSeconds(2);
+    /** How long a server waits after a heartbeat of another one with its name. */
+    private static final Duration AFTER_NAMESAKE = Duration.ofSeconds(3);
 
     private final String self;
     private final ClusterClock clusterClock;
@@ -28,6 +30,7 @@ public final class Bootstrap {
     private String backs;
     private Set<String> backers = Set.of();
     private long calmSince;
+    private @Nullable Long namesakeHeardAt;
 
     /** At first a server backs itself. */
     public Bootstrap(String self, ClusterClock clusterClock, RandomGenerator random) {
@@ -42,12 +45,21 @@ public final class Bootstrap {
         return backs;
     }
 
+    /** Another server has the name of this one. Both would count the same backers, or join as the same member, so both wait. */
+    public void heardNamesake() {
+        namesakeHeardAt = clusterClock.nanoTime();
+        backers = Set.of();
+    }
+
     /**
      * The cluster to belong to, or null if there is none yet.
      *
      * @param online the online servers, this one included
      */
     public @Nullable BootstrapRecord consider(SortedMap<String, Heartbeat> online, Topology around) {
+        if (namesakeHeardAt != null && !clusterClock.hasPassed(AFTER_NAMESAKE, namesakeHeardAt)) {
+            return null;
+        }
         List<BootstrapRecord> heard = bootstrapRecordsOf(online);
         if (!heard.isEmpty()) {
             return heard.size() == 1 ? heard.get(0) : null;

@@ -30,5 +30,6 @@ record Leafz(String serverId, Instant now, int leafnodes, List<Connection> leafs
             int subscriptions,
             @OmitEmpty List<String> subscriptionsList,
             String compression,
+            @OmitEmpty boolean websocket,
             @OmitEmpty @Nullable ProxyKey proxy) {}
 }

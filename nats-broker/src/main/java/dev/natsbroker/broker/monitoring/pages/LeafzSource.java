@@ -51,6 +51,7 @@ final class LeafzSource {
                 peer.subscriptionCount(),
                 peer.subscriptions().stream().map(PeerSubscription::subject).toList(),
                 peer.compression(),
+                leaf.isWebSocket(),
                 proxy == null ? null : new ProxyKey(proxy));
     }
 }

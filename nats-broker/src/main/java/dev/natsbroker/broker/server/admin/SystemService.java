@@ -42,7 +42,7 @@ public final class SystemService implements Service {
 
     @Override
     public Runnable prepareReload(ServerConfiguration next) {
-        return services::serveAccounts;
+        return services::reload;
     }
 
     @Override

@@ -37,6 +37,7 @@ import dev.natsbroker.broker.server.service.Environment;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
 import dev.natsbroker.broker.server.service.Service;
+import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.transport.Network;
 import dev.natsbroker.broker.websocket.WebSocketListener;
 import java.net.InetSocketAddress;
@@ -49,7 +50,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Manages the connections to other servers: routes, gateways and leaf nodes. Not created for a standalone server. */
+/** Manages the connections to other servers: routes, gateways and leaf nodes. A standalone server has none until a reload adds a leaf node remote. */
 public final class ClusterService implements RouteEvents, GatewayEvents, ServersView, Service {
     /** In the INFO of routes: the name of a server that has joined the JetStream cluster of its hub, or is about to. */
     private static final String EXTENDS_FIELD = "jvm_extends";
@@ -59,7 +60,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     private final PeerHost host;
     private final JetStreamExtension extension;
     private final @Nullable RouteService routes;
-    private final @Nullable LeafService leafNodes;
+    private final LeafService leafNodes;
     private final @Nullable GatewayService gateways;
     /** Where other clusters reach this server. */
     private volatile List<String> ownGatewayUrls = List.of();
@@ -83,7 +84,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
                 environment.clock(), server.log(), environment.random(), broker.clients()::nextId, slowLogins);
         this.extension = new JetStreamExtension(broker::options, this::eligibility, server.log());
         this.routes = options.cluster().enabled() ? openRoutes(server.network()) : null;
-        this.leafNodes = options.leafNodes().enabled() ? openLeafNodes(server.network(), admission) : null;
+        this.leafNodes = openLeafNodes(server.network(), admission);
         this.gateways = options.gateway().enabled() ? openGateways(server.network()) : null;
         if (gateways != null && routes != null) {
             routes.routes().gatewayReplies(gateways.gateways().replies());
@@ -92,14 +93,12 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
 
     /** Reports the leaf nodes that connect and disconnect. */
     public void watchLeafNodes(LeafWatcher watcher) {
-        if (leafNodes != null) {
-            leafNodes.nodes().watch(watcher);
-        }
+        leafNodes.nodes().watch(watcher);
     }
 
     /** Accepts leaf nodes at the WebSocket port, too, if this server accepts any. */
     public void acceptLeafNodesAt(WebSocketListener webSocket) {
-        if (leafNodes != null && leafNodes.address() != null) {
+        if (leafNodes.address() != null) {
             webSocket.acceptLeafNodes(leafNodes.nodes()::accept);
         }
     }
@@ -185,9 +184,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
             }
             gateways.start();
         }
-        if (leafNodes != null) {
-            leafNodes.start(ownLeafNodeUrls());
-        }
+        leafNodes.start(ownLeafNodeUrls());
     }
 
     private List<String> ownLeafNodeUrls() {
@@ -206,9 +203,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         if (gateways != null) {
             changes.add(gateways.prepare(options));
         }
-        if (leafNodes != null) {
-            changes.add(leafNodes.prepare(options));
-        }
+        changes.add(leafNodes.prepare(options));
         return () -> changes.forEach(Runnable::run);
     }
 
@@ -291,14 +286,14 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
                 && clients.urls().advertiseOthers(new ConnectUrls.Addresses(urls, webSocketUrls))) {
             clients.announce();
         }
-        if (leafNodes != null && !broker.options().leafNodes().noAdvertise()) {
+        if (!broker.options().leafNodes().noAdvertise()) {
             leafNodes.nodes().advertiseWebSockets(webSocketUrls);
         }
     }
 
     @Override
     public void leafNodeUrlsChanged(List<String> urls) {
-        if (leafNodes != null && !broker.options().leafNodes().noAdvertise()) {
+        if (!broker.options().leafNodes().noAdvertise()) {
             leafNodes.nodes().advertise(urls);
         }
     }
@@ -315,6 +310,11 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     public void clusterHeard(String name, List<String> urls) {
         if (gateways != null) {
             gateways.gateways().heard(name, urls);
+        } else {
+            host.log()
+                    .error("Received information about gateway " + Subjects.quote(name)
+                            + ", but gateway is not configured: what clients publish here does not reach that cluster."
+                            + " Give all servers of a cluster a gateway block");
         }
     }
 
@@ -323,6 +323,13 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         return Stream.concat(ownGatewayUrls.stream(), othersGatewayUrls.stream())
                 .distinct()
                 .toList();
+    }
+
+    @Override
+    public boolean isTaken(String serverName) {
+        return broker.options().hasJetStreamCluster()
+                && (serverName.equals(broker.serverName())
+                        || routedServers(false).contains(serverName));
     }
 
     @Override
@@ -358,9 +365,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
     @Override
     public void clusterNamed(String name) {
         clients.announce();
-        if (leafNodes != null) {
-            leafNodes.nodes().refresh();
-        }
+        leafNodes.nodes().refresh();
     }
 
     @Override
@@ -370,7 +375,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
 
     @Override
     public @Nullable InetSocketAddress leafNodeAddress() {
-        return leafNodes == null ? null : leafNodes.address();
+        return leafNodes.address();
     }
 
     @Override
@@ -399,7 +404,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
 
     @Override
     public List<LeafFigures> leafNodes(boolean withSubscriptions) {
-        return leafNodes == null ? List.of() : leafNodes.nodes().figures(withSubscriptions);
+        return leafNodes.nodes().figures(withSubscriptions);
     }
 
     @Override
@@ -424,7 +429,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
 
     @Override
     public List<ClosedLeafNode> closedLeafNodes() {
-        return leafNodes == null ? List.of() : leafNodes.nodes().closed();
+        return leafNodes.nodes().closed();
     }
 
     @Override
@@ -442,9 +447,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
         if (gateways != null) {
             gateways.close();
         }
-        if (leafNodes != null) {
-            leafNodes.close();
-        }
+        leafNodes.close();
         if (routes != null) {
             routes.close();
         }

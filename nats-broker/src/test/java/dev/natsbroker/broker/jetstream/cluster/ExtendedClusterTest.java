@@ -84,6 +84,20 @@ class ExtendedClusterTest {
     }
 
     @Test
+    void shouldPlaceAStreamByAClusterNameWithoutAPort() {
+        startLeafNode("L1", "S1", "extension_hint: will_extend", "cluster { name: EDGE }");
+        awaitHealthy("L1");
+        ClusterClient atHub = cluster.connect("S3");
+
+        cluster.await(
+                "a place at the edge",
+                () -> codeOf(atHub.api("STREAM.CREATE.edge", config("edge", 1, "'placement':{'cluster':'EDGE'}")))
+                        == 0);
+
+        assertThat(atHub.serversOf("edge")).containsExactly("L1");
+    }
+
+    @Test
     void shouldHaveOneJetStreamWithAClusterOfLeafNodes() {
         startLeafCluster("");
         awaitHealthy("L1", "L2");
