@@ -332,6 +332,20 @@
                 </oldVersion>
               </configuration>
             </execution>
+            <execution>
+              <id>api-0.3.0</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${project.basedir}/src/api/${project.artifactId}-0.3.0.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
           </executions>
         </plugin>
         <plugin>

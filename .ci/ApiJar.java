@@ -20,15 +20,15 @@ import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
 
 /**
- * Extracts the API of a released jar: its public types without code and without private members. The build compares later versions with it.
+ * Extracts the API of released jars: their public types without code and without private members. The build compares later versions with it.
  *
- * <p>{@code java -cp spring-core.jar .ci/ApiJar.java released.jar MODULE/src/api/MODULE-VERSION.jar}
+ * <p>{@code java -cp spring-core.jar .ci/ApiJar.java released.jar... MODULE/src/api/MODULE-VERSION.jar}
  */
 final class ApiJar {
 
     public static void main(String[] arguments) throws IOException {
-        try (JarFile released = new JarFile(arguments[0]);
-                OutputStream file = Files.newOutputStream(Path.of(arguments[1]));
+        List<String> released = List.of(arguments).subList(0, arguments.length - 1);
+        try (OutputStream file = Files.newOutputStream(Path.of(arguments[released.size()]));
                 ZipOutputStream api = new ZipOutputStream(file)) {
             for (ClassReader type : usableTypes(released)) {
                 ZipEntry copy = new ZipEntry(type.getClassName() + ".class");
@@ -40,19 +40,30 @@ final class ApiJar {
     }
 
     /** The public types, and the types that they inherit from. */
-    private static List<ClassReader> usableTypes(JarFile released) throws IOException {
+    private static List<ClassReader> usableTypes(List<String> released) throws IOException {
         List<ClassReader> types = new ArrayList<>();
+        for (String jar : released) {
+            types.addAll(typesIn(jar));
+        }
         Set<String> inherited = new HashSet<>();
-        for (JarEntry entry : released.stream().filter(e -> e.getName().endsWith(".class")).toList()) {
-            try (InputStream bytes = released.getInputStream(entry)) {
-                ClassReader type = new ClassReader(bytes);
-                types.add(type);
-                inherited.add(type.getSuperName());
-                inherited.addAll(List.of(type.getInterfaces()));
-            }
+        for (ClassReader type : types) {
+            inherited.add(type.getSuperName());
+            inherited.addAll(List.of(type.getInterfaces()));
         }
         types.removeIf(type -> (type.getAccess() & Opcodes.ACC_PUBLIC) == 0 && !inherited.contains(type.getClassName()));
         types.sort(Comparator.comparing(ClassReader::getClassName));
+        return types;
+    }
+
+    private static List<ClassReader> typesIn(String jar) throws IOException {
+        List<ClassReader> types = new ArrayList<>();
+        try (JarFile file = new JarFile(jar)) {
+            for (JarEntry entry : file.stream().filter(e -> e.getName().endsWith(".class")).toList()) {
+                try (InputStream bytes = file.getInputStream(entry)) {
+                    types.add(new ClassReader(bytes));
+                }
+            }
+        }
         return types;
     }
 

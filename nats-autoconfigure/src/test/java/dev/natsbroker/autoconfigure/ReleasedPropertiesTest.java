@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
 class ReleasedPropertiesTest {
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.1.0", "0.2.0"})
+    @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0"})
     void shouldKnowTheReleasedProperties(String release) throws IOException {
         JsonNode properties = JsonMapper.shared()
                 .readTree(resource("/META-INF/spring-configuration-metadata.json"))

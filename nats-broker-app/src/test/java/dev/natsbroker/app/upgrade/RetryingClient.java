@@ -52,7 +52,7 @@ final class RetryingClient implements AutoCloseable {
                 .asLong();
     }
 
-    private JsonNode json(String subject, String headers, String body) throws Exception {
+    JsonNode json(String subject, String headers, String body) throws Exception {
         return ClusterServer.eventually(() -> {
             JsonNode answer = JsonMapper.shared()
                     .readTree(once(List.of(new Request(subject, headers, body)))

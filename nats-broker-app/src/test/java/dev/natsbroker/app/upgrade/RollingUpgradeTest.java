@@ -36,6 +36,7 @@ class RollingUpgradeTest {
     private static final int SERVERS = 3;
     private static final int PUBLISHERS = 2;
     private static final int BATCH = 200;
+    private static final String PULL = "{\"batch\":1,\"expires\":1000000000}";
     /** How many messages are published and consumed in each state of the cluster, at least. */
     private static final int MESSAGES_PER_STEP = 50;
 
@@ -58,19 +59,22 @@ class RollingUpgradeTest {
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES) // the first run builds the release
-    void shouldLoseNoAcknowledgedMessage() throws Exception {
+    void shouldLoseNoAcknowledgedMessageAndNoDeadLetter() throws Exception {
         // given
-        List<String> release = List.of(LastRelease.launcher().toString());
+        List<String> release = List.of(Release.LAST.launcher().toString());
         for (int i = 0; i < SERVERS; i++) {
             servers.add(new ClusterServer(release, folder, "S" + i, servers));
         }
         awaitHealthy();
         createStream();
         startLoad();
+        createJobs();
 
         // when
         for (int i = 0; i < SERVERS; i++) {
+            failJob(i);
             replace(i);
+            redriveJob(i);
         }
         loaded = false;
         for (Future<?> client : load) {
@@ -82,7 +86,7 @@ class RollingUpgradeTest {
             consumeRest(client);
             assertThat(consumed).isEqualTo(acknowledged.keySet());
             for (int i = 0; i < SERVERS; i++) {
-                makeLeader(client, "S" + i);
+                makeLeader(client, "ORDERS", "S" + i);
                 assertThat(stored(client)).as("messages on S%d", i).isEqualTo(acknowledged);
             }
         }
@@ -95,7 +99,8 @@ class RollingUpgradeTest {
         for (int i = 0; i < SERVERS - 1; i++) {
             servers.add(new ClusterServer(ClusterServer.current(), folder, "S" + i, servers));
         }
-        servers.add(new ClusterServer(List.of(LastRelease.launcher().toString()), folder, "S2", servers));
+        servers.add(new ClusterServer(
+                List.of(Release.WITHOUT_DEAD_LETTERS.launcher().toString()), folder, "S2", servers));
         awaitHealthy();
         createStream();
         startLoad();
@@ -104,7 +109,7 @@ class RollingUpgradeTest {
                 {"stream_name":"ORDERS","config":{"durable_name":"strict","ack_policy":"explicit","metadata":{"broker.dead_letter":"dead"}}}""";
 
         try (RetryingClient client = new RetryingClient(servers, 0)) {
-            makeLeader(client, "S0");
+            makeLeader(client, "ORDERS", "S0");
 
             // when
             Answer before = client.request(List.of(new Request("$JS.API." + create, config)))
@@ -160,6 +165,54 @@ class RollingUpgradeTest {
         }
     }
 
+    private void createJobs() throws Exception {
+        try (RetryingClient client = new RetryingClient(servers, 0)) {
+            client.api("STREAM.CREATE.DEAD", """
+                    {"name":"DEAD","subjects":["dead"],"num_replicas":3,"duplicate_window":3600000000000}""");
+            client.api("STREAM.CREATE.JOBS", """
+                    {"name":"JOBS","subjects":["jobs"],"num_replicas":3,"retention":"workqueue","metadata":{"broker.dead_letter":"dead"}}""");
+            client.api("CONSUMER.CREATE.JOBS.worker", """
+                    {"stream_name":"JOBS","config":{"durable_name":"worker","ack_policy":"explicit","ack_wait":2000000000}}""");
+        }
+    }
+
+    private void failJob(int number) throws Exception {
+        try (RetryingClient client = new RetryingClient(servers, 0)) {
+            client.publish("jobs", "job " + number);
+            answerJob(client, number, "+TERM");
+            awaitState(client, "DEAD", "last_seq", number + 1);
+        }
+    }
+
+    /** The two streams are led by different versions while there are two: first the new one leads the jobs, then the old one. */
+    private void redriveJob(int number) throws Exception {
+        try (RetryingClient client = new RetryingClient(servers, 0)) {
+            makeLeader(client, "JOBS", number == 0 ? "S0" : "S2");
+            makeLeader(client, "DEAD", "S1");
+            client.json("$BROKER.API.REDRIVE.START.DEAD", "", "{}");
+            answerJob(client, number, "+ACK");
+            awaitState(client, "JOBS", "messages", 0);
+            awaitState(client, "DEAD", "messages", 0);
+        }
+    }
+
+    private static void answerJob(RetryingClient client, int number, String ack) throws Exception {
+        Answer job = client.request(List.of(new Request("$JS.API.CONSUMER.MSG.NEXT.JOBS.worker", PULL)))
+                .get(0);
+        assertThat(job.body()).isEqualTo("job " + number);
+        client.request(List.of(new Request(job.replyTo(), ack)));
+    }
+
+    private static void awaitState(RetryingClient client, String stream, String field, long expected) throws Exception {
+        eventually(() -> {
+            JsonNode state = client.api("STREAM.INFO." + stream, "").path("state");
+            if (state.path(field).asLong() != expected) {
+                throw new IOException(field + " of " + stream + " is not " + expected + ": " + state);
+            }
+            return true;
+        });
+    }
+
     private void startLoad() throws Exception {
         for (int i = 0; i < PUBLISHERS; i++) {
             int publisher = i;
@@ -186,7 +239,7 @@ class RollingUpgradeTest {
 
     private void consume(RetryingClient client) throws Exception {
         int count = Math.max(1, Math.min(BATCH, acknowledged.size() - consumed.size()));
-        Request pull = new Request("$JS.API.CONSUMER.MSG.NEXT.ORDERS.worker", "{\"batch\":1,\"expires\":1000000000}");
+        Request pull = new Request("$JS.API.CONSUMER.MSG.NEXT.ORDERS.worker", PULL);
         List<Answer> messages = client.request(Collections.nCopies(count, pull));
         messages.forEach(message -> consumed.add(message.body()));
         client.request(messages.stream()
@@ -218,13 +271,14 @@ class RollingUpgradeTest {
     }
 
     /** Only the leader answers for a stream, so this is how a client reads the replica of each server. */
-    private static void makeLeader(RetryingClient client, String server) throws Exception {
+    private static void makeLeader(RetryingClient client, String stream, String server) throws Exception {
         eventually(() -> {
-            String leader =
-                    client.api("STREAM.INFO.ORDERS", "").at("/cluster/leader").asString("");
+            String leader = client.api("STREAM.INFO." + stream, "")
+                    .at("/cluster/leader")
+                    .asString("");
             if (!leader.equals(server)) {
                 client.request(List.of(new Request(
-                        "$JS.API.STREAM.LEADER.STEPDOWN.ORDERS",
+                        "$JS.API.STREAM.LEADER.STEPDOWN." + stream,
                         "{\"placement\":{\"preferred\":\"" + server + "\"}}")));
                 throw new IOException("the leader is " + leader + ", not " + server);
             }

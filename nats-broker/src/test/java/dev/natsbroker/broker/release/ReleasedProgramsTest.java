@@ -19,6 +19,7 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A program for a released version runs on this one, both as it was compiled then and compiled again. The programs are the resources
@@ -57,6 +58,27 @@ class ReleasedProgramsTest {
                         entry("/healthz", 200),
                         entry("/healthz over HTTP", 200),
                         entry("syslog closed", true));
+    }
+
+    @ParameterizedTest(name = "compiled again: {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldRunAProgramThatUsesTheOptionsOfRelease030(boolean compiledAgain) throws Exception {
+        // given
+        Path classes = compile("0.3.0", compiledAgain ? CLASS_PATH : classPathOf("0.3.0"));
+
+        // when
+        Map<String, Object> seen = run(classes);
+
+        // then
+        assertThat(seen)
+                .containsOnly(
+                        entry("stored before the change of key", 1L),
+                        entry("MQTT return code", 0),
+                        entry("WebSocket scheme", "ws"),
+                        entry("max_payload after a reload", 2048L),
+                        entry("used its disk", true),
+                        entry("problems", List.of()),
+                        entry("rejected without the key", true));
     }
 
     /** The released API in place of this module's folders of classes. */

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Stores that released servers have left, stopped or killed, open whole. {@link StoreRecorder} made them. */
 class ReleasedStoresTest {
@@ -46,31 +46,49 @@ class ReleasedStoresTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.2.0/single-stopped.zip", "0.2.0/single-killed.zip"})
-    void shouldOpenTheStoreOfASingleServer(String store) throws Exception {
-        openAndContinue(store, 1);
+    @CsvSource({
+        "0.2.0, SINGLE_STOPPED",
+        "0.2.0, SINGLE_KILLED",
+        "0.3.0, SINGLE_STOPPED",
+        "0.3.0, SINGLE_INDEXED_KILLED",
+        "0.3.0, SINGLE_ENCRYPTED_STOPPED"
+    })
+    void shouldOpenTheStoreOfASingleServer(String release, StoreKind kind) throws Exception {
+        openAndContinue(release, kind);
     }
 
     @Tag("full")
     @ParameterizedTest
-    @ValueSource(strings = {"0.2.0/cluster-stopped.zip", "0.2.0/cluster-killed.zip"})
-    void shouldOpenTheStoresOfACluster(String store) throws Exception {
-        openAndContinue(store, 3);
+    @CsvSource({
+        "0.2.0, CLUSTER_STOPPED",
+        "0.2.0, CLUSTER_KILLED",
+        "0.3.0, CLUSTER_KILLED",
+        "0.3.0, CLUSTER_ENCRYPTED_STOPPED"
+    })
+    void shouldOpenTheStoresOfACluster(String release, StoreKind kind) throws Exception {
+        openAndContinue(release, kind);
     }
 
-    private void openAndContinue(String store, int count) throws Exception {
-        unzip(store);
+    private void openAndContinue(String release, StoreKind kind) throws Exception {
+        unzip(release + '/' + kind.fileName());
         List<String> changed;
-        try (StoreContents client = start(count)) {
+        try (StoreContents client = start(kind)) {
             assertThat(client.describe()).isEqualTo(Files.readAllLines(folder.resolve(StoreRecorder.CONTENTS)));
             assertThatWorkContinues(client);
+            if (!release.equals("0.2.0")) {
+                new RecordedDeadLetters(client).assertThatWorkContinues();
+                new RecordedSessions(servers.get(0).mqttPort()).assertThatWorkContinues();
+            }
+            if (kind.hasIndexesOnDisk()) {
+                new RecordedIndexes(client).assertThatWorkContinues(folder);
+            }
             changed = client.describe();
         }
         assertThat(errors).isEmpty();
 
         stop();
 
-        try (StoreContents client = start(count)) {
+        try (StoreContents client = start(kind)) {
             assertThat(client.describe()).isEqualTo(changed);
         }
     }
@@ -82,9 +100,7 @@ class ReleasedStoresTest {
 
         // A rejected message comes again only if it was pending.
         for (long sequence : List.of(3L, 8L, 13L, 18L)) {
-            String subject = "$JS.ACK.ORDERS.all.1." + sequence + '.' + (sequence - 1) + ".0.0";
-            assertThat(connection.request(subject, "-NAK".getBytes(UTF_8), Await.LIMIT))
-                    .isNotNull();
+            client.acknowledge("ORDERS.all", sequence, sequence - 1, "-NAK");
         }
         Subscription inbox = connection.subscribe(connection.createInbox());
         connection.publish("$JS.API.CONSUMER.MSG.NEXT.ORDERS.all", inbox.getSubject(), "5".getBytes(UTF_8));
@@ -95,12 +111,13 @@ class ReleasedStoresTest {
         }
     }
 
-    private StoreContents start(int count) throws Exception {
+    private StoreContents start(StoreKind kind) throws Exception {
+        int count = kind.servers();
         for (int i = 1; i <= count; i++) {
             List<String> routes = servers.stream()
                     .map(server -> String.valueOf(server.clusterUri()))
                     .toList();
-            String text = StoreContents.configuration("S" + i, folder.resolve("S" + i), count > 1, routes);
+            String text = StoreContents.configuration(kind, "S" + i, folder.resolve("S" + i), routes);
             BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)
                     .loadText(text, BrokerOptions.defaults())
                     .options();
@@ -148,7 +165,7 @@ class ReleasedStoresTest {
             if (isEnabled(level)
                     && (level != Level.WARN
                             || line.matches(
-                                    ".*(damaged|cannot trust|old copy|has failed|waits for the checkpoint|replica lacks).*"))) {
+                                    ".*(damaged|is rebuilt|cannot trust|old copy|has failed|waits for the checkpoint|replica lacks).*"))) {
                 errors.add(line);
             }
         }

@@ -12,6 +12,7 @@ import io.nats.client.Subscription;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,35 +26,35 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Has a release write the stores for {@link ReleasedStoresTest}. The arguments are its launcher and the folder for the ZIP files. Half of the
- * work is followed by a restart, so that a killed server leaves both checkpoints and a journal.
+ * Has a release write the stores for {@link ReleasedStoresTest}. The arguments are its launcher, the folder for the ZIP files, and the
+ * {@link StoreKind}s. Half of the work is followed by a restart, so that a killed server leaves both checkpoints and a journal.
  */
 final class StoreRecorder implements AutoCloseable {
     static final String CONTENTS = "contents.txt";
 
     private final Path launcher;
+    private final StoreKind kind;
     private final int count;
     private final Path folder = Files.createTempDirectory("store-recorder");
     private final Path stores = folder.resolve("stores");
     private final List<Process> servers = new ArrayList<>();
 
-    private StoreRecorder(Path launcher, int count) throws IOException {
+    private StoreRecorder(Path launcher, StoreKind kind) throws IOException {
         this.launcher = launcher;
-        this.count = count;
+        this.kind = kind;
+        this.count = kind.servers();
     }
 
     public static void main(String[] arguments) throws Exception {
-        for (int count : new int[] {1, 3}) {
-            for (boolean killed : new boolean[] {false, true}) {
-                String name = (count == 1 ? "single" : "cluster") + (killed ? "-killed.zip" : "-stopped.zip");
-                try (StoreRecorder recorder = new StoreRecorder(Path.of(arguments[0]), count)) {
-                    recorder.record(killed, Path.of(arguments[1], name));
-                }
+        for (String name : List.of(arguments).subList(2, arguments.length)) {
+            StoreKind kind = StoreKind.valueOf(name);
+            try (StoreRecorder recorder = new StoreRecorder(Path.of(arguments[0]), kind)) {
+                recorder.record(Path.of(arguments[1], kind.fileName()));
             }
         }
     }
 
-    private void record(boolean killed, Path target) throws Exception {
+    private void record(Path target) throws Exception {
         try (StoreContents client = start()) {
             create(client);
             work(client, 0);
@@ -64,19 +65,19 @@ final class StoreRecorder implements AutoCloseable {
             work(client, 1);
             Files.write(stores.resolve(CONTENTS), client.describe());
         }
-        stop(killed);
+        stop(kind.isKilled());
         zip(target);
     }
 
     private void create(StoreContents client) throws Exception {
-        stream(client, "ORDERS", count, "\"subjects\":[\"orders.>\"]");
-        stream(client, "JOBS", count, "\"subjects\":[\"jobs\"],\"retention\":\"workqueue\"");
-        stream(client, "LOG", 1, "\"subjects\":[\"log\"],\"compression\":\"s2\",\"max_msgs\":15");
-        stream(client, "GONE", count, "\"subjects\":[\"gone\"]");
-        consumer(client, "ORDERS", "all", "orders.>");
-        consumer(client, "ORDERS", "idle", "orders.1");
-        consumer(client, "ORDERS", "gone", "orders.2");
-        consumer(client, "JOBS", "worker", "jobs");
+        client.createStream("ORDERS", count, "\"subjects\":[\"orders.>\"]");
+        client.createStream("JOBS", count, "\"subjects\":[\"jobs\"],\"retention\":\"workqueue\"");
+        client.createStream("LOG", 1, "\"subjects\":[\"log\"],\"compression\":\"s2\",\"max_msgs\":15");
+        client.createStream("GONE", count, "\"subjects\":[\"gone\"]");
+        client.createConsumer("ORDERS", "all", "\"filter_subject\":\"orders.>\"");
+        client.createConsumer("ORDERS", "idle", "\"filter_subject\":\"orders.1\"");
+        client.createConsumer("ORDERS", "gone", "\"filter_subject\":\"orders.2\"");
+        client.createConsumer("JOBS", "worker", "\"filter_subject\":\"jobs\"");
         client.connection()
                 .keyValueManagement()
                 .create(KeyValueConfiguration.builder()
@@ -84,21 +85,20 @@ final class StoreRecorder implements AutoCloseable {
                         .maxHistoryPerKey(2)
                         .replicas(count)
                         .build());
+        new RecordedDeadLetters(client).create(count);
     }
 
-    private static void stream(StoreContents client, String name, int replicas, String more) throws Exception {
-        client.api("STREAM.CREATE." + name, "{\"name\":\"%s\",\"num_replicas\":%d,%s}".formatted(name, replicas, more));
-    }
-
-    /** The ack wait is a century, so that what is pending stays pending whenever the store is opened. */
-    private static void consumer(StoreContents client, String stream, String name, String filter) throws Exception {
-        client.api("CONSUMER.CREATE." + stream + '.' + name, """
-                {"stream_name":"%s","config":{"durable_name":"%s","filter_subject":"%s","ack_policy":"explicit","ack_wait":3153600000000000000}}
-                """.formatted(stream, name, filter));
+    private void work(StoreContents client, int half) throws Exception {
+        useStreams(client, half);
+        new RecordedDeadLetters(client).write(half);
+        new RecordedSessions(URI.create(listening("S1", "MQTT clients")).getPort()).write(half);
+        if (kind.hasIndexesOnDisk()) {
+            new RecordedIndexes(client).write(half);
+        }
     }
 
     /** Leaves the messages 3, 8, 13 and 18 of {@code ORDERS.all} pending after both halves, and those from 21 undelivered. */
-    private static void work(StoreContents client, int half) throws Exception {
+    private static void useStreams(StoreContents client, int half) throws Exception {
         Connection connection = client.connection();
         JetStream jetStream = connection.jetStream();
         KeyValue bucket = connection.keyValue("settings");
@@ -138,22 +138,23 @@ final class StoreRecorder implements AutoCloseable {
             String name = "S" + i;
             Path file = Files.writeString(
                     folder.resolve(name + ".conf"),
-                    StoreContents.configuration(name, stores.resolve(name), count > 1, routes));
-            servers.add(new ProcessBuilder(launcher.toString(), "-c", file.toString())
-                    .redirectErrorStream(true)
+                    StoreContents.configuration(kind, name, stores.resolve(name), routes));
+            ProcessBuilder server = new ProcessBuilder(launcher.toString(), "-c", file.toString());
+            server.environment().put("NATS_SERVER_JAVA_OPTS", kind.hasIndexesOnDisk() ? RecordedIndexes.HEAP : "");
+            servers.add(server.redirectErrorStream(true)
                     .redirectOutput(folder.resolve(name + ".log").toFile())
                     .start());
             if (count > 1) {
-                routes.add(listening(name, "route"));
+                routes.add(listening(name, "route connections"));
             }
         }
-        return StoreContents.at(listening("S1", "client"));
+        return StoreContents.at(listening("S1", "client connections"));
     }
 
-    private String listening(String server, String kind) throws Exception {
+    private String listening(String server, String what) throws Exception {
         return eventually(() -> {
             String log = Files.readString(folder.resolve(server + ".log"));
-            Matcher line = Pattern.compile("Listening for " + kind + " connections on (\\S+)\n")
+            Matcher line = Pattern.compile("Listening for " + what + " on (?:mqtt://)?(\\S+)\n")
                     .matcher(log);
             if (!line.find()) {
                 throw new IOException(server + " does not listen: " + log);
@@ -168,11 +169,15 @@ final class StoreRecorder implements AutoCloseable {
         servers.clear();
     }
 
+    /** Leaves out the spare journal files, which hold nothing and do not compress if they are encrypted. */
     private void zip(Path target) throws IOException {
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(target));
                 Stream<Path> paths = Files.walk(stores)) {
             zip.setLevel(Deflater.BEST_COMPRESSION);
-            for (Path path : paths.skip(1).sorted().toList()) {
+            for (Path path : paths.skip(1)
+                    .filter(path -> !path.toString().endsWith(".spare"))
+                    .sorted()
+                    .toList()) {
                 boolean isFile = Files.isRegularFile(path);
                 ZipEntry entry =
                         new ZipEntry(stores.relativize(path).toString().replace('\\', '/') + (isFile ? "" : "/"));

@@ -10,39 +10,37 @@ import java.nio.file.StandardCopyOption;
 import java.util.Objects;
 import org.springframework.util.FileSystemUtils;
 
-/** The launcher of the last release: the one that a system property names, or one that is built from the history, once for each user. */
-final class LastRelease {
-    static final String VERSION = "0.2.0";
+/** The launcher of a release: the one that a system property names, or one that is built from the history, once for each user. */
+record Release(String version, String commit) {
+    static final Release LAST = new Release("0.3.0", "ed18f7048e54b381370f4ca92628c6f5d0f6aebb");
+    static final Release WITHOUT_DEAD_LETTERS = new Release("0.2.0", "7a3e936875c75eb10184f6926eec690e84c4846f");
 
-    private static final String COMMIT = "7a3e936875c75eb10184f6926eec690e84c4846f";
-    private static final String PROPERTY = "natsbroker.test.release";
     private static final String LAUNCHER = "nats-server";
     private static final String APPLICATION = "nats-broker-app/target/server";
 
-    private LastRelease() {}
-
     /** Skips the test if there is no way to get it. */
-    static Path launcher() throws IOException, InterruptedException {
-        String named = System.getProperty(PROPERTY, "");
+    Path launcher() throws IOException, InterruptedException {
+        String property = "natsbroker.test.release." + version;
+        String named = System.getProperty(property, "");
         if (!named.isEmpty()) {
             assertThat(Path.of(named))
-                    .as("the launcher of %s that -D%s names", VERSION, PROPERTY)
+                    .as("the launcher of %s that -D%s names", version, property)
                     .isExecutable();
             return Path.of(named).toAbsolutePath();
         }
         String caches = Objects.requireNonNullElse(System.getenv("XDG_CACHE_HOME"), "");
         Path cache = (caches.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(caches))
                 .resolve("nats-broker");
-        Path release = cache.resolve(COMMIT);
+        Path release = cache.resolve(commit);
         if (!Files.exists(release)) {
-            String advice = "; or name a launcher of " + VERSION + " by -D" + PROPERTY + "=/path/to/nats-server";
+            String advice = "; or name a launcher of " + version + " by -D" + property + "=/path/to/nats-server";
             assumeTrue(
-                    succeeds("git", "cat-file", "-e", COMMIT + "^{commit}"),
-                    "Version " + VERSION + " cannot be built: git does not find the commit " + COMMIT
+                    succeeds("git", "cat-file", "-e", commit + "^{commit}"),
+                    "Version " + version + " cannot be built: git does not find the commit " + commit
                             + ". Use a clone with the whole history" + advice);
             assumeTrue(
                     succeeds("tar", "--version") && succeeds("mvn", "--version"),
-                    "Version " + VERSION + " cannot be built: put tar and mvn on the PATH" + advice);
+                    "Version " + version + " cannot be built: put tar and mvn on the PATH" + advice);
             build(Files.createTempDirectory(Files.createDirectories(cache), "build"), release);
         }
         return release.resolve(LAUNCHER);
@@ -62,7 +60,7 @@ final class LastRelease {
     }
 
     /** The release appears by one rename, so that a build that was interrupted is never taken for it. */
-    private static void build(Path work, Path release) throws IOException, InterruptedException {
+    private void build(Path work, Path release) throws IOException, InterruptedException {
         try {
             Path log = work.resolve("build.log");
             run(
@@ -72,7 +70,7 @@ final class LastRelease {
                     "archive",
                     "-o",
                     work.resolve("source.tar").toString(),
-                    COMMIT);
+                    commit);
             run(work, log, "tar", "-xf", "source.tar");
             run(
                     work,
@@ -89,6 +87,7 @@ final class LastRelease {
                     "package",
                     "-Dmaven.test.skip",
                     "-Denforcer.skip",
+                    "-Dmaven.antrun.skip",
                     "-Dmaven.source.skip",
                     "-Dmaven.javadoc.skip",
                     "-Dlicense.skipAddThirdParty",

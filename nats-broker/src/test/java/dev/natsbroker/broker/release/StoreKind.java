@@ -1,0 +1,34 @@
+package dev.natsbroker.broker.release;
+
+import java.util.Locale;
+
+/** How a recorded store was written and left. Each word of a constant is one property. None is encrypted and killed, because the preallocated journal would not compress. */
+enum StoreKind {
+    SINGLE_STOPPED,
+    SINGLE_KILLED,
+    SINGLE_INDEXED_KILLED,
+    SINGLE_ENCRYPTED_STOPPED,
+    CLUSTER_STOPPED,
+    CLUSTER_KILLED,
+    CLUSTER_ENCRYPTED_STOPPED;
+
+    int servers() {
+        return name().contains("CLUSTER") ? 3 : 1;
+    }
+
+    boolean isKilled() {
+        return name().contains("KILLED");
+    }
+
+    boolean isEncrypted() {
+        return name().contains("ENCRYPTED");
+    }
+
+    boolean hasIndexesOnDisk() {
+        return name().contains("INDEXED");
+    }
+
+    String fileName() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-') + ".zip";
+    }
+}
