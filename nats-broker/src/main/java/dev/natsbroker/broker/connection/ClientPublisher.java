@@ -76,7 +76,11 @@ final class ClientPublisher {
                 tracing.isSampled(message, matchCache) ? tracing.begin(message, matchCache, connection.traced()) : null;
         if (trace == null) {
             publish(tracing.disabled(message), matchCache, null); // otherwise other servers would trace it
-        } else if (trace.isOfAccount() || mayReportTo(trace.destination())) {
+        } else if (!tracing.accepts(trace)) {
+            if (!trace.isOnly()) {
+                publish(tracing.disabled(message), matchCache, null);
+            }
+        } else if (mayReportTo(trace.destination())) {
             publish(message, matchCache, trace);
             trace.end();
         }

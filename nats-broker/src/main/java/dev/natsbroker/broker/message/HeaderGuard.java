@@ -39,12 +39,17 @@ public final class HeaderGuard {
 
     /** Guards the headers with these names. */
     public static HeaderGuard of(String... names) {
-        return new HeaderGuard(lowerCase(Stream.of(names).map(name -> name + ':')), new byte[0][]);
+        return new HeaderGuard(new byte[0][], new byte[0][]).and(names);
     }
 
     /** Guards every line that contains {@code name}. That is for a header that servers read, since old ones search the whole block for it. */
     public static HeaderGuard ofMentions(String name) {
         return new HeaderGuard(new byte[0][], lowerCase(Stream.of(name)));
+    }
+
+    /** Returns a guard that also covers the headers with these names. */
+    public HeaderGuard and(String... names) {
+        return andPrefixes(Stream.of(names).map(name -> name + ':').toArray(String[]::new));
     }
 
     /** Returns a guard that also covers all headers whose name starts with one of {@code prefixes}. */

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.trace.Trace;
 import dev.natsbroker.broker.trace.TraceHeaders;
 import dev.natsbroker.broker.trace.TraceReports;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -61,12 +62,25 @@ public final class Tracing {
                 : new Trace(message, from, matchCache.account(), destination, publisher);
     }
 
+    /** Whether a trace that was begun may go on. If not, its message continues as {@link #disabled}, unless it is only traced. */
+    public boolean accepts(Trace trace) {
+        String origin = trace.originAccount();
+        if (!origin.isEmpty()) {
+            Objects.requireNonNull(reports).rejectOrigin(origin);
+        }
+        return origin.isEmpty();
+    }
+
     /** Traces and publishes a message from a route or gateway; the origin server has already checked and mapped it. */
     public void publish(Message message, MatchCache matchCache, MessageSource source, TracedConnection from) {
         Trace trace = begin(message, matchCache, from);
-        router.publish(message, matchCache, source, trace);
-        if (trace != null) {
+        if (trace == null) {
+            router.publish(message, matchCache, source, null);
+        } else if (accepts(trace)) {
+            router.publish(message, matchCache, source, trace);
             trace.end();
+        } else if (!trace.isOnly()) {
+            router.publish(disabled(message), matchCache, source, null);
         }
     }
 }

@@ -19,6 +19,7 @@ final class TraceReporter implements TraceReports {
     private static final long WAITING_BYTES_MAX = 32L << 20;
 
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int LOGGED_LENGTH = 256;
 
     private final BrokerView view;
     private final ServerIdentity server;
@@ -54,6 +55,12 @@ final class TraceReporter implements TraceReports {
             waitingBytes.addAndGet(-weight);
             send(trace);
         });
+    }
+
+    @Override
+    public void rejectOrigin(String account) {
+        log.error("Message tracing disabled because of header " + Subjects.quote(TraceHeaders.ORIGIN_ACCOUNT)
+                + " with value=" + Subjects.quote(account.substring(0, Math.min(account.length(), LOGGED_LENGTH))));
     }
 
     private void send(Trace trace) {

@@ -35,7 +35,9 @@ public final class Trace {
     private final TraceReports reports;
     private final Account account;
     private final byte[] destination;
+    /** Whether the destination comes from the account's configuration rather than from the publisher. */
     private final boolean isOfAccount;
+
     private final Map<String, List<String>> headers;
     private final int headersLength;
     private final int size;
@@ -73,9 +75,9 @@ public final class Trace {
         return destination;
     }
 
-    /** Whether the destination comes from the account's configuration rather than from the publisher. */
-    public boolean isOfAccount() {
-        return isOfAccount;
+    /** The account that the message names for the report, as old servers did; empty for none. */
+    public String originAccount() {
+        return header(TraceHeaders.ORIGIN_ACCOUNT);
     }
 
     /** Whether the message is only traced, and not delivered. */

@@ -21,6 +21,9 @@ public final class TraceHeaders {
     /** Identifies the path by which a message reached a server. */
     public static final String HOP = "Nats-Trace-Hop";
 
+    /** Would have the report published in another account. It is never obeyed. */
+    public static final String ORIGIN_ACCOUNT = "Nats-Trace-Origin-Account";
+
     static final String ONLY = "Nats-Trace-Only";
 
     /** Far below the control line length that would close a connection between servers. */

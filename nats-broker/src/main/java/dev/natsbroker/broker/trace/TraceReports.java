@@ -7,6 +7,9 @@ public interface TraceReports {
     /** The timestamp for an event. */
     Instant now();
 
+    /** Logs that a message is not traced, because it names an origin account. */
+    void rejectOrigin(String account);
+
     /** Publishes a completed trace; must not block. */
     void publish(Trace trace);
 }

@@ -85,6 +85,41 @@ class ForgedHeadersTest {
                 .containsExactly("-ERR 'Permissions Violation for Publish to \"" + subject + "\"'");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"reports", "$NRG.trace", "_GR_.trace"})
+    void shouldNeedThePermissionForTheDestinationOfTheAccount(String destination) {
+        try (TestServer sampling = TestServer.start("""
+                        accounts { A { trace_dest: "%s", users: [
+                          {user: a, password: p}
+                          {user: limited, password: p, permissions: {publish: {deny: reports}}}
+                        ] } }""".formatted(destination));
+                TraceClient subscriber = new TraceClient(sampling, "a", "x");
+                TraceClient limited = new TraceClient(sampling, "limited")) {
+            assertThat(limited.publish("x", "traceparent: 00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"))
+                    .containsExactly("-ERR 'Permissions Violation for Publish to \"" + destination + "\"'");
+
+            limited.publish("x", "Marker: done");
+            assertThat(subscriber.next()).contains("Marker: done");
+        }
+    }
+
+    @Test
+    void shouldNotTraceAMessageThatNamesAnOriginAccount() {
+        String origin = "Nats-Trace-Origin-Account: B";
+        try (TraceClient subscriber = new TraceClient(server, "a", "x", "reports");
+                LeafPeer leaf = leafNode()) {
+            client.publish("x", TraceClient.TRACED, TraceClient.ONLY, origin, "From: nobody");
+            client.publish("x", TraceClient.TRACED, origin, "From: client");
+            leaf.send("HMSG x" + TraceClient.body(TraceClient.TRACED, origin, "From: leaf"))
+                    .sync();
+            client.publish("marker", TraceClient.TRACED);
+
+            assertThat(subscriber.next()).contains("From: client", origin, TraceClient.DISABLED);
+            assertThat(subscriber.next()).contains("From: leaf", origin, TraceClient.DISABLED);
+            assertThat(subscriber.next()).contains("\"subj\":\"marker\"");
+        }
+    }
+
     @Test
     void shouldNotReportATraceByThePermissionToRespond() {
         try (TraceClient responder = new TraceClient(server, "responder", "ask")) {

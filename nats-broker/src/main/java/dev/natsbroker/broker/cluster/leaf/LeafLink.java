@@ -227,7 +227,7 @@ final class LeafLink implements LinkedSink {
                 Tracing.isAskedFor(message, receivers) ? router.tracing().begin(message, receivers, traced()) : null;
         if (trace == null) {
             publish(message, router, null);
-        } else if (mayHaveReports(trace)) {
+        } else if (router.tracing().accepts(trace) && mayHaveReports(trace)) {
             publish(message, router, trace);
             trace.end();
         } else if (!trace.isOnly()) {
@@ -238,9 +238,7 @@ final class LeafLink implements LinkedSink {
     /** A trace must not publish to a subject that the leaf node itself may not publish to. Only a hub that this server solicited is trusted. */
     private boolean mayHaveReports(Trace trace) {
         byte[] subject = trace.destination();
-        return peer.isHub() && node.isSolicited()
-                || trace.isOfAccount()
-                || LeafNode.mayReceive(peer, subject, 0, subject.length);
+        return peer.isHub() && node.isSolicited() || LeafNode.mayReceive(peer, subject, 0, subject.length);
     }
 
     private void publish(Message message, Router router, @Nullable Trace trace) {

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.OutboundMessage;
 import org.jspecify.annotations.Nullable;
 
@@ -9,14 +10,18 @@ import org.jspecify.annotations.Nullable;
  * by the lane.
  */
 final class DeliveryWriter {
-    private static final byte[] EMPTY_BLOCK = AsciiBuffer.of("NATS/1.0\r\n");
     private static final byte[] LINE_END = AsciiBuffer.of("\r\n");
     private static final byte[] SIZE = AsciiBuffer.of("Nats-Msg-Size: ");
     private static final byte[] PIN = AsciiBuffer.of("Nats-Pin-Id: ");
+    private static final HeaderGuard OF_SIZE = HeaderGuard.of("Nats-Msg-Size");
+    private static final HeaderGuard OF_PIN = HeaderGuard.of("Nats-Pin-Id");
+    private static final HeaderGuard OF_BOTH = OF_SIZE.and("Nats-Pin-Id");
 
     private final ConsumerContext context;
     private final AckReply ackReply;
     private final AsciiBuffer added = new AsciiBuffer();
+    /** Guards the names in {@link #added}. */
+    private HeaderGuard guard = OF_SIZE;
 
     DeliveryWriter(ConsumerContext context, @Nullable String v2Scope) {
         this.context = context;
@@ -28,6 +33,7 @@ final class DeliveryWriter {
         ackReply.write(
                 deliveries, message.sequence(), context.state.deliveredConsumer() + 1, message.timeNanos(), pending);
         added.clear();
+        guard = OF_SIZE;
         if (context.config().headersOnly()) {
             added.put(SIZE).put(message.payloadLength()).put(LINE_END);
         }
@@ -36,6 +42,7 @@ final class DeliveryWriter {
 
     /** Adds the pin id header for a pinned client. */
     void addPin(String pin) {
+        guard = added.length() == 0 ? OF_PIN : OF_BOTH;
         added.put(PIN).put(pin).put(LINE_END);
     }
 
@@ -55,13 +62,10 @@ final class DeliveryWriter {
         if (added.length() == 0) {
             out.openBody(message.headersLength(), payload).put(bytes, message.headersOffset(), message.headersLength());
         } else {
-            out.openBody(headersLength(message), payload);
-            if (message.headersLength() == 0) {
-                out.put(EMPTY_BLOCK);
-            } else {
-                out.put(bytes, message.headersOffset(), message.headersLength() - LINE_END.length);
-            }
-            out.put(added.bytes(), 0, added.length()).put(LINE_END);
+            out.openBody(headersLength(message), payload)
+                    .putLines(guard, bytes, message.headersOffset(), message.headersLength())
+                    .put(added.bytes(), 0, added.length())
+                    .put(LINE_END);
         }
         out.put(bytes, message.payloadOffset(), payload).close();
         return context.host.publisher().publish(out) > 0;
@@ -75,7 +79,7 @@ final class DeliveryWriter {
         if (added.length() == 0) {
             return message.headersLength();
         }
-        int before = message.headersLength() == 0 ? EMPTY_BLOCK.length : message.headersLength() - LINE_END.length;
+        int before = guard.linesLength(message.buffer(), message.headersOffset(), message.headersLength());
         return before + added.length() + LINE_END.length;
     }
 }

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamCommit;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.HeaderBlock;
 import dev.natsbroker.broker.jetstream.stream.message.TimeText;
+import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.subject.SubjectTransform;
 import dev.natsbroker.broker.subject.Subjects;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Republishes stored messages to another subject as soon as they are durable (ADR-28). Owned by the lane. */
 final class Republisher {
+    private static final HeaderGuard ADDED =
+            HeaderGuard.of("Nats-Stream", "Nats-Subject", "Nats-Sequence", "Nats-Time-Stamp", "Nats-Last-Sequence");
+
     private final StreamContext context;
     private final StreamCommit commit;
     private final TimeText time = new TimeText();
@@ -73,14 +77,14 @@ final class Republisher {
 
     private byte[] headers(NewMessage message, long lastOfSubject) {
         HeaderBlock block = new HeaderBlock()
-                .copy(message.headers, message.headersOffset, message.headersLength)
+                .copy(message.headers, message.headersOffset, message.headersLength, ADDED)
                 .add("Nats-Stream", context.config().name())
                 .add("Nats-Subject", text(message.subject, message.subjectOffset, message.subjectLength))
                 .add("Nats-Sequence", Long.toString(message.sequence))
                 .add("Nats-Time-Stamp", time.format(message.timeNanos).toString())
                 .add("Nats-Last-Sequence", Long.toString(lastOfSubject));
         if (headersOnly) {
-            block.add("Nats-Msg-Size", Integer.toString(message.payloadLength));
+            block.set("Nats-Msg-Size", Integer.toString(message.payloadLength));
         }
         return block.toByteArray();
     }

@@ -120,7 +120,7 @@ final class AtomicBatches {
                 commit.refused(JetStreamError.REQUIRED_API_LEVEL.toError(), incoming);
                 return;
             }
-            incoming.rewrite(incoming.edit().remove(PublishHeader.REQUIRED_API_LEVEL.headerName()));
+            incoming.rewrite(incoming.edit().remove(PublishHeader.REQUIRED_API_LEVEL.guard()));
         }
         batch.activeNanos = context.services().clock().nanoTime();
         batch.sequence++;

@@ -109,7 +109,7 @@ final class FastBatches {
                 commit.refused(JetStreamError.REQUIRED_API_LEVEL.toError(), incoming);
                 return;
             }
-            incoming.rewrite(incoming.edit().remove(PublishHeader.REQUIRED_API_LEVEL.headerName()));
+            incoming.rewrite(incoming.edit().remove(PublishHeader.REQUIRED_API_LEVEL.guard()));
         }
         batch.activeNanos = context.services().clock().nanoTime();
         if (reply.isPing()) {

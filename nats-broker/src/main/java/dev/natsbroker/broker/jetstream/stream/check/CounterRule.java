@@ -119,6 +119,9 @@ final class CounterRule {
         incoming.counterTotal(text);
         if (!sources.isEmpty()) {
             incoming.rewrite(incoming.edit().replace(PublishHeader.COUNTER_SOURCES.headerName(), sources));
+        } else if (incoming.claims(PublishHeader.COUNTER_SOURCES)) {
+            // The next sourced message would be counted from the publisher's figures.
+            incoming.rewrite(incoming.edit().remove(PublishHeader.COUNTER_SOURCES.guard()));
         }
     }
 

@@ -123,6 +123,9 @@ public final class PublishChecks {
                 return reject(rejection);
             }
         }
+        if (claimsSource(incoming, config)) {
+            return reject(JetStreamError.MESSAGE_SOURCE_HEADER_NOT_ALLOWED);
+        }
         if (config.allowMsgCounter()) {
             ApiError rejection = counter.apply(incoming);
             if (rejection != null) {
@@ -168,6 +171,11 @@ public final class PublishChecks {
             }
         }
         return rejection;
+    }
+
+    /** In a stream with sources, readers take any spelling of the header for the server's. */
+    private static boolean claimsSource(IncomingMessage incoming, StreamConfig config) {
+        return !incoming.isSourced() && !config.sources().isEmpty() && incoming.claims(PublishHeader.STREAM_SOURCE);
     }
 
     private @Nullable ApiError expectedSequences(IncomingMessage incoming) {

@@ -48,46 +48,31 @@ public final class HeaderBlock {
         return copy(bytes, 0, length, guard);
     }
 
-    /** Removes all lines with that name. */
-    public HeaderBlock remove(String name) {
-        return remove(HeaderGuard.of(name));
-    }
-
-    /** Removes all lines whose name starts with {@code prefix}. */
-    public HeaderBlock removePrefix(String prefix) {
-        return remove(NO_NAMES.andPrefixes(prefix));
-    }
-
-    private boolean startsWith(int line, int next, byte[] name) {
-        return next - line >= name.length && Arrays.equals(bytes, line, line + name.length, name, 0, name.length);
-    }
-
-    /** Adds a line at the end. */
+    /** Adds a line at the end. A guard must have removed the publisher's lines with that name. */
     public HeaderBlock add(String name, String value) {
         length -= 2;
         byte[] line = (HeaderLines.line(name, value) + "\r\n").getBytes(StandardCharsets.UTF_8);
         return append(line, 0, line.length);
     }
 
-    /** Replaces the value of the first line with that name; adds a line at the end if there is none. */
+    /** Replaces all lines with that name by one in the place of the first, or at the end if there is none. */
     public HeaderBlock replace(String name, String value) {
-        byte[] key = (name + ':').getBytes(StandardCharsets.UTF_8);
-        for (int line = HeaderLines.lineEnd(bytes, 0, length) + 2; line < length; ) {
-            int next = Math.min(length, HeaderLines.lineEnd(bytes, line, length) + 2);
-            if (startsWith(line, next, key)) {
-                byte[] rest = Arrays.copyOfRange(bytes, next, length);
-                byte[] changed = HeaderLines.line(name, value).getBytes(StandardCharsets.UTF_8);
-                length = line;
-                return append(changed, 0, changed.length).append(rest, 0, rest.length);
-            }
-            line = next;
+        int found = HeaderLines.find(bytes, 0, length, (name + ':').getBytes(StandardCharsets.UTF_8));
+        if (found < 0) {
+            return set(name, value);
         }
-        return add(name, value);
+        HeaderGuard guard = HeaderGuard.of(name);
+        int end = HeaderLines.lineEnd(bytes, found, length);
+        HeaderBlock rest = new HeaderBlock().copy(bytes, end, length - end, guard);
+        copy(bytes, 0, end, guard).add(name, value);
+        length -= LINE_END.length;
+        int firstField = VERSION.length + LINE_END.length;
+        return append(rest.bytes, firstField, rest.length - firstField);
     }
 
     /** Replaces all lines with that name by one at the end. */
     public HeaderBlock set(String name, String value) {
-        return remove(name).add(name, value);
+        return remove(HeaderGuard.of(name)).add(name, value);
     }
 
     /** The bytes; the block starts at 0. */

@@ -77,7 +77,7 @@ public final class IncomingMessage {
         if (headers.has(PublishHeader.DEAD_LETTER_PATH)) {
             deadLetter = replyHas(DEAD_LETTER_REPLY_BYTES, replyHas(GATEWAY_REPLY, 0) ? GATEWAY_PREFIX_LENGTH : 0);
             if (!deadLetter) {
-                rewrite(edit().remove(PublishHeader.DEAD_LETTER_PATH.headerName())); // consumers detect loops by it
+                rewrite(edit().remove(PublishHeader.DEAD_LETTER_PATH.guard())); // consumers detect loops by it
             }
         }
     }
@@ -142,7 +142,7 @@ public final class IncomingMessage {
         if (headers.has(PublishHeader.REQUEST_INFO)) {
             importedBatchReply = mayBeOfImportedBatch() ? batchReplyIn(headers.text(PublishHeader.REQUEST_INFO)) : null;
             if (!keepsSender) {
-                rewrite(edit().remove(PublishHeader.REQUEST_INFO.headerName()));
+                rewrite(edit().remove(PublishHeader.REQUEST_INFO.guard()));
             }
         }
     }
@@ -181,6 +181,11 @@ public final class IncomingMessage {
     /** The reply subject of a fast batch before a service import replaced it; null if there is none. */
     public byte @Nullable [] importedBatchReply() {
         return importedBatchReply;
+    }
+
+    /** Whether some client library may read {@code header} in this message, however it is spelled. */
+    public boolean claims(PublishHeader header) {
+        return header.guard().isClaimedIn(message.headers, message.headersOffset, message.headersLength);
     }
 
     /** An editable copy of the headers; to be followed by {@link #rewrite}. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.message;
 
+import dev.natsbroker.broker.message.HeaderGuard;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -75,9 +76,18 @@ public enum PublishHeader {
     private final String headerName;
     private final byte[] bytes;
 
+    @SuppressWarnings("ImmutableEnumChecker") // it is immutable
+    private final HeaderGuard guard;
+
     PublishHeader(String headerName) {
         this.headerName = headerName;
         this.bytes = headerName.getBytes(StandardCharsets.US_ASCII);
+        this.guard = HeaderGuard.of(headerName);
+    }
+
+    /** Guards this header alone. */
+    public HeaderGuard guard() {
+        return guard;
     }
 
     /** The name on the wire. */

@@ -69,7 +69,7 @@ public final class StagedMessage {
     public void add(PublishHeader header, String value) {
         headers = new HeaderBlock()
                 .copy(headers, 0, headers.length)
-                .add(header.headerName(), value)
+                .set(header.headerName(), value)
                 .toByteArray();
     }
 }

@@ -18,6 +18,7 @@ import dev.natsbroker.broker.jetstream.stream.message.DeliveryReply;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
+import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.Message;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Mirrors another stream, preserving its sequences and timestamps; messages that the origin lacks become gaps. Owned by the lane. */
 final class MirrorLink extends OriginLink {
+    private static final HeaderGuard CHECKED = HeaderGuard.of().andPrefixes("Nats-Expected-", "Nats-Batch-");
     private static final int API_LEVEL = 4;
 
     /** With fewer pending messages than this, the mirror serves Direct Get for its origin. */
@@ -161,7 +163,7 @@ final class MirrorLink extends OriginLink {
                 || headers.has(PublishHeader.EXPECTED_LAST_SUBJECT_SEQUENCE_SUBJECT)
                 || headers.has(PublishHeader.EXPECTED_LAST_MSG_ID);
         if (any) {
-            incoming.rewrite(incoming.edit().removePrefix("Nats-Expected-").removePrefix("Nats-Batch-"));
+            incoming.rewrite(incoming.edit().remove(CHECKED));
         }
     }
 

@@ -185,7 +185,7 @@ final class SourceLink extends OriginLink {
         NewMessage target = incoming.message();
         MirrorLink.stripHeaders(incoming);
         incoming.rewrite(incoming.edit()
-                .remove(PublishHeader.STREAM_SOURCE.headerName())
+                .remove(PublishHeader.STREAM_SOURCE.guard())
                 .add(PublishHeader.STREAM_SOURCE.headerName(), headerOf(target, sequence)));
         transforms.apply(target, context.services().random());
         ingest.transform(incoming);

@@ -5,12 +5,15 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.jetstream.stream.message.TimeText;
 import dev.natsbroker.broker.message.Digits;
+import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.message.OutboundMessage;
 import java.nio.charset.StandardCharsets;
 
 /** Writes responses to direct gets: the stored headers, the stream's headers and the payload. Nothing is allocated. Owned by the lane. */
 final class DirectReply {
-    private static final byte[] VERSION = ascii("NATS/1.0\r\n");
+    private static final HeaderGuard ADDED =
+            HeaderGuard.of("Nats-Stream", "Nats-Subject", "Nats-Sequence", "Nats-Time-Stamp");
+    private static final HeaderGuard ADDED_IN_BATCH = ADDED.and("Nats-Num-Pending", "Nats-Last-Sequence");
     private static final byte[] SEQUENCE = ascii("\r\nNats-Sequence: ");
     private static final byte[] TIME = ascii("\r\nNats-Time-Stamp: ");
     private static final byte[] PENDING = ascii("\r\nNats-Num-Pending: ");
@@ -19,7 +22,6 @@ final class DirectReply {
     private static final byte[] END_OF_BATCH = ascii("NATS/1.0 204 EOB");
     private static final byte[] END = ascii("\r\n\r\n");
     private static final byte[] NOTHING = {};
-    private static final int LINE_END = 2;
 
     private final StreamHost host;
     private final byte[] stream;
@@ -43,8 +45,8 @@ final class DirectReply {
     private void write(StoredMessage stored, long pending, long last, byte[] reply, int offset, int length) {
         byte[] bytes = stored.buffer();
         time.format(stored.timeNanos());
-        int headers = stored.headersLength();
-        int size = (headers > 0 ? headers - LINE_END : VERSION.length)
+        HeaderGuard guard = pending >= 0 ? ADDED_IN_BATCH : ADDED;
+        int size = guard.linesLength(bytes, stored.headersOffset(), stored.headersLength())
                 + stream.length
                 + stored.subjectLength()
                 + SEQUENCE.length
@@ -57,12 +59,8 @@ final class DirectReply {
         }
         OutboundMessage outbound = host.outbound();
         outbound.to(reply, offset, length).openBody(size, stored.payloadLength());
-        if (headers > 0) {
-            outbound.put(bytes, stored.headersOffset(), headers - LINE_END);
-        } else {
-            outbound.put(VERSION);
-        }
-        outbound.put(stream)
+        outbound.putLines(guard, bytes, stored.headersOffset(), stored.headersLength())
+                .put(stream)
                 .put(bytes, stored.subjectOffset(), stored.subjectLength())
                 .put(SEQUENCE)
                 .putNumber(stored.sequence())

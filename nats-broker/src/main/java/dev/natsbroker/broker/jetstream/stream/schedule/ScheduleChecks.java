@@ -158,7 +158,7 @@ public final class ScheduleChecks {
     private static @Nullable JetStreamError rollUp(IncomingMessage incoming) {
         PublishHeaders headers = incoming.headers();
         if (!headers.hasValue(PublishHeader.ROLLUP)) {
-            incoming.rewrite(incoming.edit().add(PublishHeader.ROLLUP.headerName(), SUBJECT_ROLLUP));
+            incoming.rewrite(incoming.edit().set(PublishHeader.ROLLUP.headerName(), SUBJECT_ROLLUP));
             return null;
         }
         return headers.isIgnoringCase(PublishHeader.ROLLUP, SUBJECT_ROLLUP)

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.jetstream.stream.message.TimeText;
+import dev.natsbroker.broker.message.HeaderGuard;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -20,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the message of a schedule that is due, and stores it in the stream. Owned by the lane. */
 final class ScheduledPublish {
+    private static final HeaderGuard NOT_COPIED = HeaderGuard.of(
+                    PublishHeader.MSG_ID.headerName(),
+                    PublishHeader.TTL.headerName(),
+                    PublishHeader.ROLLUP.headerName())
+            .andPrefixes(PublishHeader.SCHEDULE.headerName(), "Nats-Expected-");
     private static final DateTimeFormatter LOCAL_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssXXX");
     private static final byte[] NOTHING = {};
 
@@ -72,12 +78,7 @@ final class ScheduledPublish {
     private byte[] headers(ScheduleTable.Entry entry, StoredMessage content, String following) {
         String ttl = headers.text(PublishHeader.SCHEDULE_TTL);
         String rollup = headers.text(PublishHeader.SCHEDULE_ROLLUP);
-        block.copy(content.buffer(), content.headersOffset(), content.headersLength())
-                .removePrefix(PublishHeader.SCHEDULE.headerName())
-                .removePrefix("Nats-Expected-")
-                .remove(PublishHeader.MSG_ID.headerName())
-                .remove(PublishHeader.TTL.headerName())
-                .remove(PublishHeader.ROLLUP.headerName());
+        block.copy(content.buffer(), content.headersOffset(), content.headersLength(), NOT_COPIED);
         add(PublishHeader.SCHEDULER, new String(bytes(entry.subject()), StandardCharsets.UTF_8));
         add(PublishHeader.SCHEDULE_NEXT, following);
         add(PublishHeader.TTL, ttl);

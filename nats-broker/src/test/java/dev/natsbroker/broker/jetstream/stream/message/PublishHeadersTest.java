@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.stream.message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.message.HeaderGuard;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Random;
@@ -53,7 +54,7 @@ class PublishHeadersTest {
                 bytes[at] = alphabet[random.nextInt(alphabet.length)];
             }
             headers.scan(bytes, 0, bytes.length);
-            block.copy(bytes, 0, bytes.length).remove("Nats-TTL");
+            block.copy(bytes, 0, bytes.length).remove(HeaderGuard.of("Nats-TTL"));
             HeaderBlock.hasStatus(bytes, 0, bytes.length);
         }
         assertThat(headers).isNotNull();
@@ -63,13 +64,25 @@ class PublishHeadersTest {
     void shouldRewriteABlock() {
         byte[] bytes = "NATS/1.0\r\nA: 1\r\nNats-X: 2\r\nNats-Y: 3\r\nA: 4\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
         HeaderBlock block = new HeaderBlock().copy(bytes, 0, bytes.length);
-        assertThat(block.remove("A").set("B", "5").toByteArray())
+        assertThat(block.remove(HeaderGuard.of("A")).set("B", "5").toByteArray())
                 .asString()
                 .isEqualTo("NATS/1.0\r\nNats-X: 2\r\nNats-Y: 3\r\nB: 5\r\n\r\n");
-        assertThat(block.removePrefix("Nats-").remove("B").length()).isZero();
+        assertThat(block.remove(HeaderGuard.of().andPrefixes("Nats-"))
+                        .remove(HeaderGuard.of("B"))
+                        .length())
+                .isZero();
         assertThat(new HeaderBlock().copy(bytes, 0, 0).add("A", "b").toByteArray())
                 .asString()
                 .isEqualTo("NATS/1.0\r\nA: b\r\n\r\n");
+    }
+
+    @Test
+    void shouldReplaceAllSpellingsOfAHeaderInThePlaceOfTheFirst() {
+        byte[] bytes = "NATS/1.0\r\nb: 0\r\nA: 1\r\nB: 2\r\nC: 3\r\nB: 4\r\n\r\n".getBytes(StandardCharsets.UTF_8);
+
+        HeaderBlock block = new HeaderBlock().copy(bytes, 0, bytes.length).replace("B", "x\r\ny");
+
+        assertThat(block.toByteArray()).asString().isEqualTo("NATS/1.0\r\nA: 1\r\nB: x  y\r\nC: 3\r\n\r\n");
     }
 
     @ParameterizedTest
