@@ -33,10 +33,10 @@ public final class Permissions {
             // a user with response permissions may publish nothing else unless it is explicitly allowed
             this.publishAllow = responses == null ? null : SubjectFilters.NONE;
         }
-        this.publishDeny = SubjectFilters.ofSubjects(publish.deny());
+        this.publishDeny = SubjectFilters.ofSubjects(BrokerApiDenials.addedTo(publish.deny()));
         List<String> allowed = subscribe.allow();
         this.subscribeAllow = allowed == null ? null : SubjectFilters.ofSubjectsAndQueues(allowed);
-        this.subscribeDeny = SubjectFilters.ofSubjectsAndQueues(subscribe.deny());
+        this.subscribeDeny = SubjectFilters.ofSubjectsAndQueues(BrokerApiDenials.addedTo(subscribe.deny()));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.cluster.leaf;
 
+import dev.natsbroker.broker.auth.BrokerApiDenials;
 import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,7 @@ final class SubjectGate {
 
     private SubjectGate(@Nullable List<String> allowed, Stream<String> denied) {
         this.allowed = allowed == null ? null : filters(allowed.stream());
-        this.denied = filters(denied);
+        this.denied = filters(BrokerApiDenials.addedTo(denied.toList()).stream());
     }
 
     /** Allows what {@code rules} allow, except {@code denied}. */

@@ -22,6 +22,7 @@ public final class Topics {
 
     private static final byte[] INTERNAL = "$MQTT.".getBytes(UTF_8);
     private static final byte[] JETSTREAM = "$JS.".getBytes(UTF_8);
+    private static final byte[] BROKER = "$BROKER.".getBytes(UTF_8);
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private Topics() {}
@@ -130,7 +131,7 @@ public final class Topics {
     /** Whether the subject carries the state of sessions or names its streams, which no device may read or write. */
     public static boolean isInternal(byte[] subject, int offset, int length) {
         return startsWith(INTERNAL, subject, offset, length)
-                || (startsWith(JETSTREAM, subject, offset, length)
+                || ((startsWith(JETSTREAM, subject, offset, length) || startsWith(BROKER, subject, offset, length))
                         && new String(subject, offset, length, UTF_8).contains(".$MQTT_"));
     }
 
