@@ -97,8 +97,8 @@ class ConsumerLimitsTest {
     @ParameterizedTest
     @CsvSource({"limits, 1, 10026", "interest, 1, 10026", "limits, 3, 0", "limits, -1, 0"})
     void shouldGiveThoseALimitOfTheirOwn(String retention, int ofAccount, int errorOfThird) {
-        assumeFalse(TestServer.isReference(), "nats-server takes any number");
         start("max_consumers: " + ofAccount);
+        assumeFalse(TestServer.isReference(), "nats-server takes any number");
         js.stream("A", "'retention':'" + retention + "'");
 
         assertThat(List.of("first", "second", "third"))
@@ -108,8 +108,8 @@ class ConsumerLimitsTest {
 
     @Test
     void shouldCountAnOrdinaryConsumerThatClaimsToBeSourcing() {
-        assumeFalse(TestServer.isReference(), "nats-server takes any number");
         start("max_consumers: 1");
+        assumeFalse(TestServer.isReference(), "nats-server takes any number");
         js.stream("A", "");
         js.consumer("A", "first", "'sourcing':true");
 

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,8 @@ class ConsumerPositionsTest extends JetStreamConformance {
     @ParameterizedTest
     @CsvSource({"1, 2 3 4", "3, 1 2 4", "4, 1 2 3"})
     void shouldNotCountAPurgedLastMessageOfASubject(int purged, String left) {
+        assumeFalse(TestServer.isReference(), "nats-server stalls at the purged message");
+
         // given
         String stream = "KEYS" + purged;
         js.stream(stream, "");
@@ -62,6 +65,23 @@ class ConsumerPositionsTest extends JetStreamConformance {
 
         assertThat(info.at("/delivered/stream_seq").asInt()).isEqualTo(delivered);
         assertThat(info.path("num_pending").asInt()).isEqualTo(pending);
+    }
+
+    @Test
+    void shouldCountAMessageThatHadItsOnlyDeliveryAsRedeliveredOnceMoreAreAllowed() {
+        js.stream("ONCE", "");
+        js.publish("ONCE.a", "");
+        js.consumer("ONCE", "C", "'max_deliver':1");
+        js.ack(js.fetch("ONCE", "C"), "-NAK");
+        until("the message is given up", () -> {
+            js.next(js.pull("ONCE", "C", "{'no_wait':true}"));
+            return js.info("ONCE", "C").path("num_ack_pending").asInt() == 0;
+        });
+        assertThat(js.info("ONCE", "C").path("num_redelivered").asInt()).isZero();
+
+        JsonNode info = js.consumer("ONCE", "C", "'max_deliver':2");
+
+        assertThat(info.path("num_redelivered").asInt()).isOne();
     }
 
     @Test

@@ -109,7 +109,7 @@ public final class PendingMessages {
         return size - pending;
     }
 
-    /** The number of messages, pending or exhausted, that were delivered more than once. */
+    /** The number of messages that were delivered more than once, or are exhausted. */
     public int redeliveredCount() {
         return redelivered;
     }
@@ -270,7 +270,7 @@ public final class PendingMessages {
         places[entry] = NOWHERE;
         insertSlot(entry);
         size++;
-        redelivered += deliveryCount > 1 ? 1 : 0;
+        redelivered += deliveryCount > 1 || consumerSequence == 0 ? 1 : 0;
         if (consumerSequence != 0) {
             pending++;
             linkOrder(entry);
@@ -327,6 +327,7 @@ public final class PendingMessages {
         consumerSequences[entry] = 0;
         dues[entry] = 0;
         pending--;
+        redelivered += deliveries[entry] > 1 ? 0 : 1;
     }
 
     void remove(int entry) {
@@ -335,7 +336,7 @@ public final class PendingMessages {
             unlinkOrder(entry);
             pending--;
         }
-        redelivered -= deliveries[entry] > 1 ? 1 : 0;
+        redelivered -= deliveries[entry] > 1 || !isPending(entry) ? 1 : 0;
         removeSlot(entry);
         deliveries[entry] = 0;
         placeNext[entry] = firstFree;
