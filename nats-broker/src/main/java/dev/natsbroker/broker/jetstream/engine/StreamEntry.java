@@ -91,7 +91,7 @@ public final class StreamEntry {
     void opened(Stream made, StreamConsumers itsConsumers) {
         this.consumers = itsConsumers;
         this.stream = made;
-        made.services().lane().execute(itsConsumers::resumeRedrive);
+        made.services().lane().execute(() -> made.whenServing(itsConsumers::resumeRedrive));
         waiting.forEach(Runnable::run);
         waiting.clear();
     }
