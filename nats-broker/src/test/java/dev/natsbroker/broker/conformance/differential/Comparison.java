@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
 /** Sends each request to both servers, and throws a {@link Difference} if their responses or their states differ. */
@@ -19,8 +21,14 @@ final class Comparison {
     /** One message as each of the servers sent it. */
     record Pair(Message theirs, Message ours) {}
 
-    private static final Duration STEP = Duration.ofMillis(50);
+    private static final Pattern SOURCE = Pattern.compile("Nats-Stream-Source: \\S+ (\\d+)");
+    private static final Duration VIRTUAL_STEP = Duration.ofMillis(50);
+    private static final Duration REAL_STEP = Duration.ofNanos(25_000);
+    private static final int STEPS_MAX = 20;
     private static final int LEAST_ROUNDS = 4;
+
+    /** Half a minute of virtual time, in which a mirror reconnects. */
+    private static final int LEAST_ROUNDS_OF_TIMERS = 40;
 
     private final Endpoint reference;
     private final BrokerUnderTest broker;
@@ -93,16 +101,7 @@ final class Comparison {
         if (streams.contains(MIRROR)) {
             awaitMirror();
         }
-        long start = System.nanoTime();
-        Optional<Difference> difference = differenceOfStates(streams);
-        for (int round = 0; difference.isPresent(); round++) {
-            if (round >= LEAST_ROUNDS && System.nanoTime() - start > patience.toNanos()) {
-                throw difference.get();
-            }
-            broker.advance(STEP);
-            LockSupport.parkNanos(Math.min(STEP.toNanos(), 100_000L * round * round));
-            difference = differenceOfStates(streams);
-        }
+        awaitNone(() -> differenceOfStates(streams), LEAST_ROUNDS);
         republishedByThem.clear();
         republishedByUs.clear();
     }
@@ -131,23 +130,44 @@ final class Comparison {
     private void awaitMirror() {
         awaitOnBoth("the mirror is current", server -> {
             JsonNode mirror = server.api("STREAM.INFO." + MIRROR, "").json();
-            String filter = mirror.at("/config/mirror/filter_subject").asString(">");
-            JsonNode last = server.api(
-                            "STREAM.MSG.GET." + STREAM, "{'last_by_subj':'" + (filter.isEmpty() ? ">" : filter) + "'}")
-                    .json();
-            return mirror.at("/state/last_seq").asLong(0)
-                    >= last.at("/message/seq").asLong(0);
+            JsonNode filter = mirror.path("config").findPath("filter_subject");
+            JsonNode last = lastMessage(server, STREAM, filter.isMissingNode() ? ">" : filter.asString());
+            long copied = mirror.has("mirror") ? mirror.at("/state/last_seq").asLong() : lastSourced(server);
+            return copied >= last.path("seq").asLong(0);
         });
+    }
+
+    private static long lastSourced(Endpoint server) {
+        Matcher origin = SOURCE.matcher(
+                Observation.headersOf(lastMessage(server, MIRROR, ">").path("hdrs")));
+        return origin.find() ? Long.parseLong(origin.group(1)) : 0;
+    }
+
+    private static JsonNode lastMessage(Endpoint server, String stream, String filter) {
+        return server.api("STREAM.MSG.GET." + stream, "{'last_by_subj':'" + filter + "'}")
+                .json()
+                .path("message");
     }
 
     /** Waits for nats-server in real time, and for our broker in virtual time. */
     void awaitOnBoth(String what, Predicate<Endpoint> condition) {
         Await.until(what + " on nats-server", () -> condition.test(reference));
-        for (Duration waited = Duration.ZERO; !condition.test(broker); waited = waited.plus(STEP)) {
-            if (waited.compareTo(Await.LIMIT) > 0) {
-                throw new Difference(what, "  only on nats-server: " + what);
+        Difference lagging = new Difference(what, "  only on nats-server: " + what);
+        awaitNone(() -> condition.test(broker) ? Optional.empty() : Optional.of(lagging), LEAST_ROUNDS_OF_TIMERS);
+    }
+
+    /** Lets time pass in growing steps, for at least {@code leastRounds} and the patience, until there is no difference. */
+    private void awaitNone(Supplier<Optional<Difference>> differences, int leastRounds) {
+        long start = System.nanoTime();
+        Optional<Difference> difference = differences.get();
+        for (int round = 1; difference.isPresent(); round++) {
+            if (round > leastRounds && System.nanoTime() - start > patience.toNanos()) {
+                throw difference.get();
             }
-            broker.advance(STEP);
+            int steps = Math.min(round, STEPS_MAX);
+            broker.advance(VIRTUAL_STEP.multipliedBy(steps));
+            LockSupport.parkNanos(REAL_STEP.multipliedBy((long) steps * steps).toNanos());
+            difference = differences.get();
         }
     }
 }

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.conformance.differential;
 
 import dev.natsbroker.broker.conformance.JetStreamWire.Message;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,7 +29,10 @@ final class Observation {
             "num_replicas",
             "alternates");
     private static final Pattern ACK_TIME = Pattern.compile("\\.\\d{19}(?=\\.\\d+$)");
-    private static final Pattern TIME_HEADER = Pattern.compile("(?<=Nats-Time-Stamp: )[^\\r]*");
+
+    /** A time, or the identity of a source, which is a hash of one. */
+    private static final Pattern TIME_IN_HEADER =
+            Pattern.compile("(?<=Nats-Time-Stamp: )[^\\r]*|(?<=Nats-Stream-Source: [^\\r]{1,80}) \\w{8}(?=\\r)");
 
     private final SortedMap<String, String> values = new TreeMap<>();
 
@@ -36,9 +41,7 @@ final class Observation {
             values.put(path + "/subject", message.subject());
         }
         values.put(path + "/reply", ACK_TIME.matcher(message.reply()).replaceAll(""));
-        values.put(
-                path + "/headers",
-                TIME_HEADER.matcher(message.headers()).replaceAll("").replace("\r\n", "|"));
+        values.put(path + "/headers", normalized(message.headers()));
         if (message.payload().startsWith("{")) {
             return add(path, message.json());
         }
@@ -54,9 +57,18 @@ final class Observation {
                 }
             }
         } else {
-            values.put(path, json.toString());
+            values.put(path, path.endsWith("/hdrs") ? normalized(headersOf(json)) : json.toString());
         }
         return this;
+    }
+
+    /** Decodes the {@code hdrs} of a message in JSON. */
+    static String headersOf(JsonNode encoded) {
+        return new String(Base64.getDecoder().decode(encoded.asString("")), StandardCharsets.UTF_8);
+    }
+
+    private static String normalized(String headers) {
+        return TIME_IN_HEADER.matcher(headers).replaceAll("").replace("\r\n", "|");
     }
 
     /** How ours differs from this observation of nats-server, in the paths that are not {@code ignored}. */

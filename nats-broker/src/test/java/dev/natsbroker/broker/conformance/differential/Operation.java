@@ -11,6 +11,8 @@ import tools.jackson.databind.json.JsonMapper;
 /** One step of a scenario. It does not depend on earlier responses, so any part of a scenario is a scenario too. */
 sealed interface Operation {
     String STREAM = "S";
+
+    /** A mirror of the stream, or a stream that has it as its source. */
     String MIRROR = "M";
 
     /** Variants with one detail less. */
@@ -32,6 +34,10 @@ sealed interface Operation {
 
     /** Creates or updates a durable pull consumer. */
     record ConfigureConsumer(String name, List<String> fields) implements Operation {
+        JsonNode config() {
+            return json('{' + String.join(",", fields) + '}');
+        }
+
         @Override
         public Stream<Operation> simpler() {
             return withoutOne(fields, fewer -> new ConfigureConsumer(name, fewer));
@@ -39,6 +45,9 @@ sealed interface Operation {
     }
 
     record DeleteConsumer(String name) implements Operation {}
+
+    /** Restarts delivery at a sequence, or with 0 at the ack floor. */
+    record ResetConsumer(String name, int sequence) implements Operation {}
 
     record Publish(String subject, List<String> headers, int bytes) implements Operation {
         @Override

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.conformance.differential.Operation.DeleteMessage;
 import dev.natsbroker.broker.conformance.differential.Operation.GetMany;
 import dev.natsbroker.broker.conformance.differential.Operation.Publish;
 import dev.natsbroker.broker.conformance.differential.Operation.Purge;
+import dev.natsbroker.broker.conformance.differential.Operation.ResetConsumer;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -20,11 +21,14 @@ import tools.jackson.databind.JsonNode;
 final class ReferenceFaults {
     private static final List<BiPredicate<Operation, ServerState>> SKIPPED = List.of(
             ReferenceFaults::evictsInMidBatch,
+            ReferenceFaults::mirrorsHalfABatch,
             ReferenceFaults::keepsRemovedFilter,
             ReferenceFaults::missesRemovalOutsideFilter,
             ReferenceFaults::keepsPurgedMessagesPending,
             ReferenceFaults::missesPurgeOfOneMessage,
             ReferenceFaults::miscountsLastPerSubject,
+            ReferenceFaults::countsMessagesBeforeFutureStart,
+            ReferenceFaults::retainsWhatLastPerSubjectSkips,
             ReferenceFaults::takesRemovalForAckOfAll,
             ReferenceFaults::findsNothingUpToFutureSequence);
 
@@ -39,7 +43,8 @@ final class ReferenceFaults {
 
     /** Whether {@code operation} is to be run in {@code state}. */
     boolean admit(Operation operation, ServerState state) {
-        if (SKIPPED.stream().anyMatch(fault -> fault.test(operation, state))) {
+        boolean restartsAtFloor = operation instanceof ResetConsumer reset && reset.sequence() == 0;
+        if (restartsAtFloor && areFloorsOff || SKIPPED.stream().anyMatch(fault -> fault.test(operation, state))) {
             return false;
         }
         areFloorsOff |= purgesAPart(operation) && !state.consumers().isEmpty();
@@ -69,20 +74,38 @@ final class ReferenceFaults {
                 || !config.path("discard").asString().equals("old")) {
             return false;
         }
-        long bytes = batch.messages().stream()
-                .mapToLong(message -> OVERHEAD_BYTES
-                        + message.bytes()
-                        + String.join("\r\n", message.headers()).length())
-                .sum();
-        boolean exceedsBytes = exceeds(state, "bytes", bytes, "max_bytes");
+        boolean exceedsBytes = exceeds(state, "bytes", bytesOf(batch), "max_bytes");
         return rollsUp(batch)
                 ? exceedsBytes || exceeds(state, "messages", batch.messages().size(), "max_msgs")
                 : exceedsBytes && config.path("max_msgs_per_subject").asLong() > 0;
     }
 
-    private static boolean exceeds(ServerState state, String total, long more, String limit) {
+    /** Its mirror may or may not copy a message that a later one of the same batch evicts. */
+    private static boolean mirrorsHalfABatch(Operation operation, ServerState state) {
+        if (!(operation instanceof Batch batch) || state.mirror().isMissingNode()) {
+            return false;
+        }
+        int size = batch.messages().size();
+        return isBelow(state, "max_msgs", size)
+                || isBelow(state, "max_msgs_per_subject", size)
+                || isBelow(state, "max_bytes", bytesOf(batch));
+    }
+
+    private static long bytesOf(Batch batch) {
+        return batch.messages().stream()
+                .mapToLong(message -> OVERHEAD_BYTES
+                        + message.bytes()
+                        + String.join("\r\n", message.headers()).length())
+                .sum();
+    }
+
+    private static boolean isBelow(ServerState state, String limit, long value) {
         long max = state.config().path(limit).asLong();
-        return max > 0 && state.stream().path("state").path(total).asLong() + more > max;
+        return max > 0 && max < value;
+    }
+
+    private static boolean exceeds(ServerState state, String total, long more, String limit) {
+        return isBelow(state, limit, state.stream().path("state").path(total).asLong() + more);
     }
 
     /** A consumer whose filter is removed is still notified only of what matched it. */
@@ -140,6 +163,23 @@ final class ReferenceFaults {
                         state,
                         info -> is(info, "deliver_policy", "last_per_subject")
                                 && info.path("num_pending").asInt() > 0);
+    }
+
+    /** A consumer that starts beyond the end counts the messages that arrive before its start. */
+    private static boolean countsMessagesBeforeFutureStart(Operation operation, ServerState state) {
+        long next = state.stream().at("/state/last_seq").asLong(0) + 1;
+        return operation instanceof ResetConsumer reset && reset.sequence() > next
+                || operation instanceof ConfigureConsumer consumer
+                        && consumer.config().path("opt_start_seq").asLong(0) > next;
+    }
+
+    /** An interest stream retains messages for a last-per-subject consumer that will never receive them. */
+    private static boolean retainsWhatLastPerSubjectSkips(Operation operation, ServerState state) {
+        return operation instanceof ConfigureConsumer consumer
+                && consumer.config().path("deliver_policy").asString("").equals("last_per_subject")
+                && state.config().path("retention").asString().equals("interest")
+                && state.sequences().size()
+                        > state.stream().at("/state/num_subjects").asInt(0);
     }
 
     /** With ack policy {@code all}, the removal of a pending message acknowledges those before it. */

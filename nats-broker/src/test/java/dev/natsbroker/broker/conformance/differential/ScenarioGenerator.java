@@ -16,6 +16,7 @@ import dev.natsbroker.broker.conformance.differential.Operation.GetMany;
 import dev.natsbroker.broker.conformance.differential.Operation.Publish;
 import dev.natsbroker.broker.conformance.differential.Operation.Pull;
 import dev.natsbroker.broker.conformance.differential.Operation.Purge;
+import dev.natsbroker.broker.conformance.differential.Operation.ResetConsumer;
 import dev.natsbroker.broker.conformance.differential.Operation.Restart;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,6 +73,7 @@ final class ScenarioGenerator {
             case 1 -> new Restart(random.nextInt(1_000));
             case 2 -> chance(50) ? new DeleteConsumer(consumerName()) : getMany();
             case 3 -> purge();
+            case 21 -> chance(40) ? new ResetConsumer(consumerName(), chance(50) ? 0 : sequence()) : publish(10);
             case 4 -> new DeleteMessage(sequence(), chance(50));
             case 5 -> get();
             case 6, 7, 8 -> consumer();
@@ -114,10 +116,15 @@ final class ScenarioGenerator {
 
     private Operation mirror() {
         List<String> fields = new ArrayList<>();
-        fields.add(
-                "'mirror':{'name':'S'" + oneOf("", "", ",'filter_subject':'S.c.*'", ",'filter_subject':'S.a'") + "}");
+        String origin = "{'name':'S'" + oneOf("", "", ",'filter_subject':'S.c.*'", ",'filter_subject':'S.a'") + "}";
         fields.add("'allow_direct':true");
         limits(fields);
+        if (chance(60)) {
+            fields.add("'mirror':" + origin);
+        } else {
+            fields.add("'sources':[" + origin + "]");
+            fields.removeIf(field -> field.startsWith("'max_bytes'")); // its last message has to show its progress
+        }
         maybe(fields, 50, "'allow_rollup_hdrs':true");
         return new ConfigureStream("CREATE", MIRROR, fields);
     }

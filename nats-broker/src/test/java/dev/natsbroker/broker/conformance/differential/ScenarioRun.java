@@ -18,6 +18,7 @@ import dev.natsbroker.broker.conformance.differential.Operation.GetMany;
 import dev.natsbroker.broker.conformance.differential.Operation.Publish;
 import dev.natsbroker.broker.conformance.differential.Operation.Pull;
 import dev.natsbroker.broker.conformance.differential.Operation.Purge;
+import dev.natsbroker.broker.conformance.differential.Operation.ResetConsumer;
 import dev.natsbroker.broker.conformance.differential.Operation.Restart;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,6 +96,10 @@ final class ScenarioRun {
         } else if (operation instanceof DeleteConsumer consumer) {
             both.api("CONSUMER.DELETE." + STREAM + '.' + consumer.name(), "");
             deliveries.removeIf(delivery -> delivery.consumer().equals(consumer.name()));
+        } else if (operation instanceof ResetConsumer reset
+                && !both.state().consumer(reset.name()).isMissingNode()) {
+            both.api("CONSUMER.RESET." + STREAM + '.' + reset.name(), "{'seq':" + reset.sequence() + '}');
+            deliveries.removeIf(delivery -> delivery.consumer().equals(reset.name()));
         } else if (operation instanceof Publish message) {
             publish(message, List.of());
         } else if (operation instanceof Batch batch) {
@@ -136,7 +141,7 @@ final class ScenarioRun {
         }
         if (!isMirror) {
             fields.add("'subjects':['S.>']");
-        } else if (fields.stream().noneMatch(field -> field.startsWith("'mirror'"))) {
+        } else if (fields.stream().noneMatch(field -> field.contains("{'name':'S'"))) {
             return;
         }
         String config = String.join(",", fields);
