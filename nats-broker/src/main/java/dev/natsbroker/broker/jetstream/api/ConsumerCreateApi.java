@@ -106,8 +106,7 @@ final class ConsumerCreateApi {
             throw JetStreamError.STREAM_REPLICAS_NOT_SUPPORTED.toException();
         }
         StreamEntry stream = request.account().require(wanted.stream());
-        return guard.admit(request, stream.config(), config)
-                .thenCompose(admitted -> createAdmitted(request, wanted, config));
+        return guard.admit(request, stream, config).thenCompose(admitted -> createAdmitted(request, wanted, config));
     }
 
     private CompletionStage<ApiResponse> createAdmitted(

@@ -3,7 +3,10 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.PublishRights;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.MigrationStep;
+import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
+import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
@@ -23,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -53,12 +57,24 @@ final class ExtensionGuard {
         }
     }
 
-    private static boolean mayNeedRights(ApiRequest request) {
+    private boolean mayNeedRights(ApiRequest request) {
+        if (createsConsumerWithDoubtfulDefault(request)) {
+            return true;
+        }
         if (request.name().startsWith("STREAM.RESTORE.")) {
             return request.header(MigrationStep.HEADER) == null;
         }
         String key = request.name().startsWith(RedriveApi.PREFIX) ? RedriveRequest.UNVERIFIED : Extensions.DEAD_LETTER;
         return new String(request.body(), StandardCharsets.ISO_8859_1).contains(key);
+    }
+
+    private boolean createsConsumerWithDoubtfulDefault(ApiRequest request) {
+        String name = request.name();
+        int token = name.startsWith("CONSUMER.CREATE.") ? 2 : name.startsWith("CONSUMER.DURABLE.CREATE.") ? 3 : 0;
+        JetStreamAccount account = request.served().account();
+        StreamConfig stream =
+                token == 0 || account == null ? null : admin.streams(account).find(request.token(token));
+        return stream != null && DeadLetterRules.isDoubtful(stream.metadata());
     }
 
     /** Completes on the control lane; at once if the client is connected to this server. */
@@ -90,8 +106,15 @@ final class ExtensionGuard {
         return admitSubjects(request, stream, DeadLetterRules.filterOf(stream.metadata(), stream.name(), ""), rights);
     }
 
-    /** A consumer that takes the default of its stream needs no permission: whoever set the default had it. */
-    CompletableFuture<Void> admit(ApiRequest request, StreamConfig stream, ConsumerConfig consumer) {
+    /** A consumer that takes the default of its stream needs no permission, provided that whoever set the default had it. */
+    CompletableFuture<Void> admit(ApiRequest request, StreamEntry entry, ConsumerConfig consumer) {
+        StreamConfig stream = entry.config();
+        StreamConsumers others = entry.consumers();
+        if (DeadLetterRules.takesDefault(consumer)
+                && DeadLetterRules.isDoubtful(stream.metadata())
+                && (others == null || !others.isDefaultInForce())) {
+            return admitDefault(request, stream);
+        }
         if (Extensions.areUsedBy(consumer)) {
             requireUpgraded();
         }
@@ -101,6 +124,18 @@ final class ExtensionGuard {
                 stream,
                 DeadLetterRules.filterOf(consumer.metadata(), stream.name(), name),
                 () -> rightsOf(request));
+    }
+
+    private CompletableFuture<Void> admitDefault(ApiRequest request, StreamConfig stream) {
+        String filter = Objects.requireNonNull(DeadLetterRules.filterOf(stream.metadata(), stream.name(), ""));
+        return rightsOf(request).thenAccept(known -> {
+            if (!known.cover(filter)) {
+                throw Extensions.rejection(
+                        Extensions.DEAD_LETTER,
+                        "an earlier release has stored the stream's default, so its first consumer "
+                                + lacksPermission(filter) + "; or update the stream as such a client");
+            }
+        });
     }
 
     /** Whoever has consumers take unverified dead letters answers for their content, as if publishing them. */

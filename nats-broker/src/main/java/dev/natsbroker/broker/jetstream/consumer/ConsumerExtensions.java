@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
+import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.rules.SubjectLimitRules;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
@@ -20,6 +21,7 @@ final class ConsumerExtensions {
     private @Nullable KeyOrder order;
     private @Nullable DeadLetterWriter deadLetters;
     private Timers.@Nullable Timer recheck;
+    private String suspension = "";
 
     ConsumerExtensions(ConsumerContext context, ConsumerAdvisories advisories, Runnable schedule) {
         this.context = context;
@@ -29,6 +31,7 @@ final class ConsumerExtensions {
 
     /** Called after a start, a reset, and an update of the consumer or its stream. */
     void configured() {
+        noteSuspension();
         boolean wasWaiting = awaitsUpgrade();
         context.timers.cancel(recheck);
         recheck = null;
@@ -43,6 +46,14 @@ final class ConsumerExtensions {
             }
         } else if (wasWaiting) {
             schedule.run();
+        }
+    }
+
+    private void noteSuspension() {
+        String before = suspension;
+        suspension = DeadLetterRules.suspensionOf(context.stream.config(), context.config());
+        if (before.isEmpty() && !suspension.isEmpty()) {
+            context.warn("writes no dead letters: " + suspension);
         }
     }
 
@@ -133,7 +144,7 @@ final class ConsumerExtensions {
     }
 
     String deadLetterError() {
-        return deadLetters == null ? "" : deadLetters.error();
+        return deadLetters == null || !suspension.isEmpty() ? suspension : deadLetters.error();
     }
 
     /** Called at the end of a round, when its changes are logged. */

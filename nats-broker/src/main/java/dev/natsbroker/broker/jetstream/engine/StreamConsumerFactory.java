@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.stream.Stream;
@@ -89,9 +90,26 @@ public final class StreamConsumerFactory {
     /** Creates a consumer that resumes from its stored state; {@code whenIdle} as for a new one. */
     ConsumerEntry resume(
             Stream stream, ConsumerDefinition definition, ConsumerState state, ConsumerStore store, Runnable whenIdle) {
-        Consumer consumer = consumer(stream, definition, state, store, whenIdle);
+        Consumer consumer = consumer(stream, checked(stream, definition, state, store), state, store, whenIdle);
         consumer.resume();
         return new ConsumerEntry(consumer);
+    }
+
+    /** Under release 0.3.0 a consumer with dead letters has an extended state. Without that, an earlier release has stored the key. */
+    private static ConsumerDefinition checked(
+            Stream stream, ConsumerDefinition definition, ConsumerState state, ConsumerStore store) {
+        ConsumerConfig config = definition.config();
+        if (state.isExtended() || !DeadLetterRules.isDoubtful(stream.config(), config)) {
+            return definition;
+        }
+        ConsumerDefinition suspended = new ConsumerDefinition(
+                definition.name(),
+                definition.created(),
+                config.toBuilder()
+                        .metadata(DeadLetterRules.suspended(config.metadata()))
+                        .build());
+        store.update(suspended.toBytes());
+        return suspended;
     }
 
     private Consumer consumer(

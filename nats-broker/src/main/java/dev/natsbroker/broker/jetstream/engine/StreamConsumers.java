@@ -17,8 +17,10 @@ import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.Utf8Order;
 import dev.natsbroker.broker.jetstream.redrive.Redrives;
+import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
 import dev.natsbroker.broker.jetstream.rules.ConsumerUpdateRules;
+import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.rules.ServerLimits;
 import dev.natsbroker.broker.jetstream.rules.WorkQueueRules;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
@@ -84,6 +86,14 @@ public final class StreamConsumers {
         return consumers.values();
     }
 
+    /** Whether some consumer has the stream's dead letter subject in force. Callable from any thread. */
+    public boolean isDefaultInForce() {
+        return consumers.values().stream()
+                .map(ConsumerEntry::config)
+                .anyMatch(config -> DeadLetterRules.takesDefault(config)
+                        && DeadLetterRules.subjectOf(stream.config(), config, "") != null);
+    }
+
     /** The number of consumers visible to clients. */
     public int count() {
         return visible;
@@ -121,8 +131,11 @@ public final class StreamConsumers {
 
     /** Creates a consumer that continues from its archived state. */
     void restore(String name, ConsumerArchive archive) {
-        ConsumerDefinition definition =
-                new ConsumerDefinition(name, stream.services().clock().now(), archive.config());
+        boolean hasCheckedKey = DeadLetterRules.isSetIn(archive.config().metadata());
+        ConsumerDefinition definition = new ConsumerDefinition(
+                name,
+                stream.services().clock().now(),
+                hasCheckedKey ? ApiLevel.stored(archive.config()) : archive.config());
         ConsumerState state = archive.state().toState();
         ConsumerStore store = entry.account().context().stores().consumerStore(stream, definition, state);
         resume(new StoppedConsumer(definition, state, store));

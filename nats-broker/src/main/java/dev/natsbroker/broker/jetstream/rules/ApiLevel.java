@@ -102,6 +102,9 @@ public final class ApiLevel {
     private static Map<String, String> withRequired(Map<String, String> metadata, int level) {
         Map<String, String> stored = withoutLevels(metadata);
         stored.put(REQUIRED_KEY, Integer.toString(level));
+        if (DeadLetterRules.isSetIn(stored)) {
+            stored.put(SERVER_LEVEL_KEY, Integer.toString(CURRENT)); // records that the request was checked
+        }
         return stored;
     }
 

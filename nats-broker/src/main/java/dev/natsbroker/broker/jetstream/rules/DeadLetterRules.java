@@ -11,11 +11,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Resolves and validates the subjects of dead letters. */
+/**
+ * Resolves and validates the subjects of dead letters.
+ *
+ * <p>A key takes effect only if the permissions of whoever set it were checked. Servers before 0.3.0 and nats-server store it unchecked. So a
+ * checked key is stored with {@code _nats.level}, which no request can set, and one that is known to be unchecked with a mark that the next
+ * update removes. Release 0.3.0 has checked its keys, and stored neither.
+ */
 public final class DeadLetterRules {
     private static final String NONE = "none";
+    private static final String SUSPENDED = Extensions.IN_FORCE + "suspended";
     private static final String STREAM = "{stream}";
     private static final String CONSUMER = "{consumer}";
     private static final int LENGTH_MAX = 1_024;
@@ -24,12 +32,63 @@ public final class DeadLetterRules {
 
     /** The subject for the dead letters of a consumer; null if it writes none. */
     public static @Nullable String subjectOf(StreamConfig stream, ConsumerConfig config, String name) {
-        Map<String, String> metadata =
-                config.metadata().containsKey(Extensions.DEAD_LETTER) ? config.metadata() : stream.metadata();
+        Map<String, String> metadata = takesDefault(config) ? stream.metadata() : config.metadata();
         String template = templateOf(metadata, stream.name());
-        return template == null || !appliesTo(config) || MigrationMark.isOn(stream)
+        boolean isSuspended = isSuspended(metadata) || isSuspended(config.metadata()) && !isChecked(metadata);
+        return template == null || isSuspended || !appliesTo(config) || MigrationMark.isOn(stream)
                 ? null
                 : template.replace(CONSUMER, name);
+    }
+
+    /** Whether a consumer has the dead letter subject of its stream, if that has one. */
+    public static boolean takesDefault(ConsumerConfig config) {
+        return appliesTo(config) && !config.metadata().containsKey(Extensions.DEAD_LETTER);
+    }
+
+    /** Whether the metadata has a subject that is neither known to be checked nor suspended. */
+    public static boolean isDoubtful(Map<String, String> metadata) {
+        return isSetIn(metadata) && !isChecked(metadata) && !isSuspended(metadata);
+    }
+
+    /** Whether that holds for the subject that a consumer has in force. */
+    public static boolean isDoubtful(StreamConfig stream, ConsumerConfig config) {
+        return subjectOf(stream, config, "") != null
+                && isDoubtful(takesDefault(config) ? stream.metadata() : config.metadata());
+    }
+
+    /** Why a consumer writes no dead letters although it or its stream names a subject; empty if that is not so. */
+    public static String suspensionOf(StreamConfig stream, ConsumerConfig config) {
+        boolean isNamed = isSetIn(takesDefault(config) ? stream.metadata() : config.metadata());
+        return isNamed && appliesTo(config) && !MigrationMark.isOn(stream) && subjectOf(stream, config, "") == null
+                ? "another server has stored " + Extensions.DEAD_LETTER + " without checking permissions; update the "
+                        + (takesDefault(config) ? "stream" : "consumer") + " as a user who may publish to that subject"
+                : "";
+    }
+
+    /** Whether the metadata names a subject. */
+    public static boolean isSetIn(Map<String, String> metadata) {
+        return templateOf(metadata, "") != null;
+    }
+
+    private static boolean isChecked(Map<String, String> metadata) {
+        return metadata.containsKey(ApiLevel.SERVER_LEVEL_KEY);
+    }
+
+    static boolean isSuspended(Map<String, String> metadata) {
+        return metadata.containsKey(SUSPENDED);
+    }
+
+    /** The metadata with the mark by which dead letters have no effect until the next update. */
+    public static Map<String, String> suspended(Map<String, String> metadata) {
+        Map<String, String> marked = new TreeMap<>(metadata);
+        marked.remove(ApiLevel.SERVER_LEVEL_KEY);
+        marked.put(SUSPENDED, Extensions.DEAD_LETTER);
+        return marked;
+    }
+
+    /** The metadata that another server has stored, with its subject suspended. */
+    public static Map<String, String> ofOtherServer(Map<String, String> metadata) {
+        return isSetIn(metadata) ? suspended(metadata) : metadata;
     }
 
     /**

@@ -54,7 +54,7 @@ public final class Extensions {
 
     /** Whether a consumer asks for dead letters or order by key itself. */
     public static boolean areUsedBy(ConsumerConfig config) {
-        return DeadLetterRules.templateOf(config.metadata(), "") != null
+        return DeadLetterRules.isSetIn(config.metadata())
                 || config.metadata().containsKey(MAX_ACK_PENDING_PER_SUBJECT)
                 || !config.maxAckPendingPerSubject().isEmpty();
     }
@@ -79,7 +79,12 @@ public final class Extensions {
     /** The metadata of a stream, with what is in force. */
     static Map<String, String> shown(StreamConfig config) {
         Map<String, String> shown = withoutInForce(config.metadata());
-        show(shown, DEAD_LETTER, DeadLetterRules.templateOf(shown, config.name()));
+        show(
+                shown,
+                DEAD_LETTER,
+                DeadLetterRules.isSuspended(config.metadata())
+                        ? null
+                        : DeadLetterRules.templateOf(shown, config.name()));
         for (String key : RATES) {
             String rate = shown.get(key);
             show(shown, key, rate != null && isRate(rate) ? rate : null);

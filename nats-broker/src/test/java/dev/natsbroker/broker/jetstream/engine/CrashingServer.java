@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** One server that is killed, or loses power, between any two steps of its threads, and may stay down for seconds. */
@@ -96,6 +97,26 @@ final class CrashingServer implements FaultyServers {
         server.settle();
         clock.advance(time);
         server.settle();
+    }
+
+    JetStreamAccount account() {
+        return server.served();
+    }
+
+    /** Changes a stream on its lane, behind the API, and then stops and starts the server. */
+    void restartAfter(String stream, Consumer<StreamConsumers> change) {
+        StreamEntry entry = account().snapshot().stream()
+                .filter(each -> each.name().equals(stream))
+                .findAny()
+                .orElseThrow();
+        CompletableFuture<Boolean> changed = entry.ask(consumers -> {
+            change.accept(consumers);
+            return true;
+        });
+        server.settle();
+        assertThat(changed).isCompletedWithValue(true);
+        stop();
+        server = start(server.disk.image(false));
     }
 
     void stop() {

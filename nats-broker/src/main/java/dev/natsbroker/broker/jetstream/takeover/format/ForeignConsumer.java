@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.takeover.format;
 
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.store.ConsumerStateJson;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
@@ -82,7 +83,10 @@ public record ForeignConsumer(
     }
 
     public ConsumerConfig config() {
-        return ConsumerConfig.fromJson(configJson.getBytes(StandardCharsets.UTF_8));
+        ConsumerConfig config = ConsumerConfig.fromJson(configJson.getBytes(StandardCharsets.UTF_8));
+        return config.toBuilder()
+                .metadata(DeadLetterRules.ofOtherServer(config.metadata()))
+                .build();
     }
 
     /** The state to continue with, in a store that has the stream's messages. */

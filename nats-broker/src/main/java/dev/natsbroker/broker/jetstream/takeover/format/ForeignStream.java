@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.takeover.format;
 
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.json.GoJson;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,6 +41,7 @@ public record ForeignStream(ForeignFolder folder, Instant created, StreamConfig 
         List<String> subjects = config.subjects().stream().map(String::trim).toList();
         return config.toBuilder()
                 .subjects(config.mirror() == null ? subjects : List.of())
+                .metadata(DeadLetterRules.ofOtherServer(config.metadata()))
                 .build();
     }
 
