@@ -26,7 +26,8 @@ public final class HeaderEdit {
         return new HeaderEdit(guard, "\r\n");
     }
 
-    HeaderEdit andAdding(String name, String value) {
+    /** Returns an edit that also adds this header, which the guard must cover. */
+    public HeaderEdit andAdding(String name, String value) {
         return new HeaderEdit(guard, HeaderLines.line(name, value) + "\r\n");
     }
 

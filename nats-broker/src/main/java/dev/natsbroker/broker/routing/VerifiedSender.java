@@ -9,6 +9,10 @@ import dev.natsbroker.broker.message.VerifiedUser;
 
 /** Names one authenticated connection in the messages that it publishes to its account's verified subjects. Immutable. */
 public final class VerifiedSender {
+    /** A dead letter repeats the sender of its original. No connection may claim that either. */
+    private static final HeaderEdit REMOVAL =
+            HeaderEdit.removing(SenderHeader.GUARD.andPrefixes("Nats-Dead-Letter-Sender"));
+
     private final Account account;
     private final HeaderEdit header;
 
@@ -21,7 +25,8 @@ public final class VerifiedSender {
             json.append(",\"tags\":").append(GoJson.compactText(user.tags()));
         }
         this.account = account;
-        this.header = SenderHeader.naming(ascii(json.append(furtherFields).append('}')));
+        this.header = REMOVAL.andAdding(
+                SenderHeader.NAME, ascii(json.append(furtherFields).append('}')));
     }
 
     /** A client. */
@@ -48,6 +53,6 @@ public final class VerifiedSender {
     public Message applyTo(Message message, Router router) {
         return account.verifiesSenderOf(message)
                 ? header.copy(message, router.withSender())
-                : SenderHeader.removeFrom(message);
+                : REMOVAL.applyIfClaimed(message);
     }
 }

@@ -46,6 +46,7 @@ class VerifiedSenderTest {
             strings = {
                 FORGED,
                 "nats-request-INFO: FORGED",
+                "nats-dead-letter-Sender: FORGED",
                 " Nats-Request-Info\t: FORGED",
                 "X: y\n" + FORGED,
                 "X: y\r" + FORGED,
