@@ -55,6 +55,9 @@ import org.springframework.test.context.TestPropertySource;
             "nats.jetstream.streams.WORK.subjects=work.>",
             "nats.jetstream.streams.WORK.dead-letter-subject=dead.{consumer}",
             "nats.jetstream.streams.DEAD.subjects=dead.>",
+            "nats.jetstream.streams.QUEUE.retention=work-queue",
+            "nats.jetstream.streams.PARTS.subjects=parts.>",
+            "nats.jetstream.streams.PARTS.max-message-size=4KB",
             "nats.jetstream.streams.LIMITED.max-messages-per-second=2",
             "nats.jetstream.streams.LIMITED.max-bytes-per-second=1KB"
         })
@@ -110,6 +113,11 @@ class BrokerExtensionsTest {
                 throw new IllegalStateException("broken");
             }
             done.add(text);
+        }
+
+        @JetStreamListener(stream = "QUEUE", consumer = "own", maxAttempts = "1", deadLetter = "parts.{subject}")
+        void own(String text, @Header("Nats-Msg-Id") String id) {
+            fragile(id + ' ' + text.length());
         }
 
         @JetStreamListener(
@@ -191,7 +199,28 @@ class BrokerExtensionsTest {
     }
 
     @Test
+    void shouldRedriveADeadLetterThatTheListenerHasSplit() {
+        // given
+        work.broken = true;
+        jetStream
+                .to("QUEUE")
+                .header("Nats-Msg-Id", "order-17")
+                .payload("x".repeat(10_000))
+                .publish();
+        nats.awaitIdle(LIMIT);
+        work.broken = false;
+
+        // when
+        jetStream.redrive("PARTS", Redrive.all());
+
+        // then
+        await().until(() -> work.done.contains("order-17 10000"));
+    }
+
+    @Test
     void shouldReportARejectedRedrive() {
+        assertThatThrownBy(() -> jetStream.redrive("DEAD", Redrive.all().includingUnverified("a..b")))
+                .hasMessageContaining("unverified \"a..b\" is not a valid subject");
         assertThatThrownBy(() -> jetStream.redrive("MISSING", Redrive.all().between(1, 2)))
                 .isInstanceOf(JetStreamException.class)
                 .hasMessageContaining("err_code 10059");

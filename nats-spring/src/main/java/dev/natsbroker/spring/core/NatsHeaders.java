@@ -35,6 +35,9 @@ public final class NatsHeaders {
     /** Message of the exception that caused the message to be dead-lettered. */
     public static final String DEAD_LETTER_MESSAGE = "Nats-Dead-Letter-Message";
 
+    /** The {@code Nats-Msg-Id} of the message that became a dead letter, if it had one. */
+    public static final String DEAD_LETTER_MSG_ID = "Nats-Dead-Letter-Msg-Id";
+
     /** Part number and total, e.g. {@code 2/3}, of a dead letter that is too large for one message. */
     public static final String DEAD_LETTER_PART = "Nats-Dead-Letter-Part";
 

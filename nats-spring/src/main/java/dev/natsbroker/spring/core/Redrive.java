@@ -9,12 +9,14 @@ import org.jspecify.annotations.Nullable;
  * @param from the first sequence in the stream of dead letters; null for its first
  * @param to the last sequence there; null for its last
  * @param rate messages per second; null for no limit
+ * @param unverified the original subjects whose dead letters are redriven even if their consumer cannot verify them; null for none
  */
 public record Redrive(
         @Nullable String filter,
         @Nullable Long from,
         @Nullable Long to,
-        @Nullable Integer rate) {
+        @Nullable Integer rate,
+        @Nullable String unverified) {
     /** Validates the value ranges. */
     public Redrive {
         if (filter != null && filter.isBlank()) {
@@ -30,6 +32,11 @@ public record Redrive(
         }
     }
 
+    /** Selects only dead letters that their consumers can verify. */
+    public Redrive(@Nullable String filter, @Nullable Long from, @Nullable Long to, @Nullable Integer rate) {
+        this(filter, from, to, rate, null);
+    }
+
     /** All dead letters of the stream. */
     public static Redrive all() {
         return new Redrive(null, null, null, null);
@@ -42,11 +49,20 @@ public record Redrive(
 
     /** Returns a copy that is limited to these sequences, inclusive. */
     public Redrive between(long first, long last) {
-        return new Redrive(filter, first, last, rate);
+        return new Redrive(filter, first, last, rate, unverified);
     }
 
     /** Returns a copy with this rate. */
     public Redrive perSecond(int messages) {
-        return new Redrive(filter, from, to, messages);
+        return new Redrive(filter, from, to, messages, unverified);
+    }
+
+    /**
+     * Returns a copy that also takes dead letters which their consumer cannot verify, for example because it was created again.
+     *
+     * @param subjects matches the subjects of their originals; the application must be allowed to publish to all of them
+     */
+    public Redrive includingUnverified(String subjects) {
+        return new Redrive(filter, from, to, rate, subjects);
     }
 }

@@ -28,6 +28,7 @@ record RedriveRequest(String operation, String stream, String body, Duration tim
                 .put("from", redrive.from())
                 .put("to", redrive.to())
                 .put("rate", redrive.rate())
+                .put("unverified", redrive.unverified())
                 .toJson();
         return new RedriveRequest("START", stream, body, timeout);
     }

@@ -7,6 +7,7 @@ import io.nats.client.api.MessageInfo;
 import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsJetStreamMetaData;
 import io.nats.client.support.JsonValue;
+import io.nats.client.support.NatsJetStreamConstants;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -55,7 +56,7 @@ record DeadLetter(
                         + "' without an acknowledgement"));
     }
 
-    /** The message id by which the dead letter stream deduplicates this dead letter. */
+    /** The message id by which the dead letter stream deduplicates this dead letter, and a redrive recognizes it as a client's. */
     String messageId() {
         return "dead-letter." + stream + "." + consumer + "." + sequence;
     }
@@ -87,13 +88,17 @@ record DeadLetter(
     Headers headersWithin(long limit) {
         Headers all = identity();
         putWithin(limit, all, NatsHeaders.DEAD_LETTER_MESSAGE, List.of(causeMessage()));
+        List<String> leftOut = new ArrayList<>();
+        String id = headers == null ? null : headers.getFirst(NatsJetStreamConstants.MSG_ID_HDR);
+        if (id != null && !putWithin(limit - LONGEST_VALUE, all, NatsHeaders.DEAD_LETTER_MSG_ID, List.of(id))) {
+            leftOut.add(NatsHeaders.DEAD_LETTER_MSG_ID);
+        }
         List<Map.Entry<String, List<String>>> own = headers == null
                 ? List.of()
                 : headers.entrySet().stream()
                         .filter(header -> !PublishInstructions.contains(header.getKey()))
                         .sorted(Comparator.comparing(DeadLetter::length))
                         .toList();
-        List<String> leftOut = new ArrayList<>();
         for (Map.Entry<String, List<String>> header : own) {
             if (!putWithin(limit - LONGEST_VALUE, all, header.getKey(), header.getValue())) {
                 leftOut.add(header.getKey());

@@ -157,7 +157,7 @@ final class Failures {
             } else if (deadLetters != null) {
                 deadLetters.publish(connection.get(), letter);
                 countDeadLetter(delivery, failure);
-                end(delivery, "dead letter: " + failure);
+                end(delivery, "dead letter: " + failure); // by these words the server accepts it in a redrive
             } else {
                 giveUpWithoutDeadLetter(delivery, failure);
             }

@@ -102,6 +102,7 @@ class JetStreamFailureTest {
         assertThat(found.getFirst(NatsHeaders.DEAD_LETTER_CAUSE)).isEqualTo(IllegalStateException.class.getName());
         assertThat(found.getFirst(NatsHeaders.DEAD_LETTER_MESSAGE)).isEqualTo("no luck with x");
         assertThat(found.getFirst("Nats-Msg-Id")).isNotEqualTo("original-id");
+        assertThat(found.getFirst(NatsHeaders.DEAD_LETTER_MSG_ID)).isEqualTo("original-id");
         fixture.awaitAllAcknowledged(1);
     }
 
