@@ -22,18 +22,24 @@ test('redrives some dead letters, cancels, and redrives the rest', async ({ page
   await page.getByLabel('Select 3').check();
   await button(page, 'Redrive 2 selected').click();
   await expect(page.getByText('is done: 2 redriven')).toBeVisible();
-  await expect(sequences(page)).toHaveText(['#4', '#2']);
+  await expect(page.getByText('their messages are acknowledged: 2')).toBeVisible();
 
   // The consumer is at max_ack_pending now, so this redrive waits until it is cancelled.
   await act(page, 'Redrive all');
-  await expect(page.getByText('is full or unavailable')).toBeVisible();
+  await expect(page.getByText(`consumer worker of stream ${stream} is full`)).toBeVisible();
   await button(page, 'Cancel the redrive').click();
   await expect(page.getByText('cancelled: 0 redriven, 0 skipped, 2 remaining')).toBeVisible();
 
-  await jsm.consumers.update(stream, 'worker', { max_ack_pending: 10 });
+  const worker = await jsm.jetstream().consumers.get(stream, 'worker');
+  async function handleTwo() {
+    for await (const message of await worker.fetch({ max_messages: 2 })) message.ack();
+  }
+  await handleTwo();
+  await expect(sequences(page)).toHaveText(['#4', '#2']);
+
   await act(page, 'Redrive all');
+  await handleTwo();
   await expect(page.getByText('No dead letters')).toBeVisible();
-  expect((await jsm.consumers.info(stream, 'worker')).num_pending).toBe(4);
 });
 
 test('a reader finds dead letters with their cause and origin', async ({ page, signIn, stream }) => {

@@ -34,6 +34,7 @@ test.each([
   ['stuck', 'max_ack_pending', { ...silent, num_ack_pending: 10 }],
   ['stuck', 'same keys', { ...silent, num_ack_pending: 1, num_deferred: 10 }],
   ['stuck', 'keeps redelivering', { ack_floor: old, num_ack_pending: 1, num_redelivered: 1 }],
+  ['stuck', 'writes no dead letters', { dead_letter_error: 'unchecked' }],
   ['stuck', 'no stream', { num_dead_letters_held: 1, dead_letter_error: 'no stream' }],
 ])('is %s: %s', (state, words, fields) => {
   expect(diagnose(info(fields))).toMatchObject({ state, sentence: expect.stringContaining(words) });

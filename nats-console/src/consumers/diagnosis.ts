@@ -44,7 +44,9 @@ function paused(info: ConsumerInfo): Diagnosis | undefined {
 }
 
 function holdsDeadLetters(info: ExtendedInfo): Diagnosis | undefined {
-  if (!info.num_dead_letters_held || !info.dead_letter_error) return undefined;
+  if (!info.dead_letter_error) return undefined;
+  if (!info.num_dead_letters_held)
+    return { state: 'stuck', sentence: `It writes no dead letters: ${info.dead_letter_error}.`, advice: '' };
   return {
     state: 'stuck',
     sentence: `No dead letter can be stored for ${messages(info.num_dead_letters_held)}: ${info.dead_letter_error}.`,

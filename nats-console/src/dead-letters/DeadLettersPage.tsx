@@ -35,7 +35,7 @@ export function DeadLettersPage({ stream }: { stream: string }) {
   const info = useStreamInfo(stream).data;
   const redrive = useRedrive(stream);
   // New dead letters must not move the rows while someone selects among them.
-  const query = useMessagePage(stream, [redrive.status, info?.state.messages === 0]);
+  const query = useMessagePage(stream, [redrive.status, redrive.unacknowledged, info?.state.messages === 0]);
   const visible = query.data?.rows.map(({ seq }) => seq) ?? [];
   const needs = brokerSubject('REDRIVE.START', stream);
   const isRunning = redrive.status?.state === 'running';
@@ -95,7 +95,13 @@ export function DeadLettersPage({ stream }: { stream: string }) {
       }
     >
       <ErrorNotice error={redrive.error} />
-      {redrive.status && <RedriveProgress stream={stream} status={redrive.status} onCancel={redrive.cancel} />}
+      {redrive.status && (
+        <RedriveProgress
+          stream={stream}
+          status={{ ...redrive.status, unacknowledged: redrive.unacknowledged }}
+          onCancel={redrive.cancel}
+        />
+      )}
       <div className="row spread">
         <div className="row">
           <SearchBox

@@ -5,6 +5,8 @@ export interface RedriveStatus {
   redriven: number;
   skipped: number;
   remaining: number;
+  /** Redriven dead letters, also of earlier redrives, that stay until their messages are acknowledged. */
+  unacknowledged?: number;
   reason?: string;
 }
 

@@ -4,7 +4,10 @@ import { ApiError, requestJson, useSession } from '../nats';
 import { brokerSubject } from '../streams/api';
 import { type RedriveCall, type RedriveStatus, redriveSequences } from './redrive';
 
-const INTERRUPTED = 'a restart or a new leader has ended it. Start it again: nothing is redriven twice';
+function noneIfUnknown(error: unknown) {
+  if (error instanceof ApiError && error.status === 404) return null;
+  throw error;
+}
 
 /** The redrive of a stream: that of a selection on this page, or else the server's latest, whoever has started it. */
 export function useRedrive(stream: string) {
@@ -15,16 +18,10 @@ export function useRedrive(stream: string) {
   const queryKey = ['redrive', stream];
   const call: RedriveCall = (operation, body) => requestJson(nc, brokerSubject(`REDRIVE.${operation}`, stream), body);
 
-  function whenUnknown(error: unknown): RedriveStatus | null {
-    if (!(error instanceof ApiError && error.status === 404)) throw error;
-    const last = queries.getQueryData<RedriveStatus>(queryKey);
-    return last?.state === 'running' ? { ...last, state: 'failed', reason: INTERRUPTED } : null;
-  }
-
   const latest = useQuery({
     queryKey,
-    queryFn: () => call('STATUS').catch(whenUnknown),
-    refetchInterval: ({ state }) => state.data?.state === 'running' && 1000,
+    queryFn: () => call('STATUS').catch(noneIfUnknown),
+    refetchInterval: ({ state: { data } }) => (data?.state === 'running' || !!data?.unacknowledged) && 1000,
   });
   const onSettled = () => void queries.invalidateQueries();
   const cancellation = useMutation({ mutationFn: () => call('CANCEL'), onSettled });
@@ -39,6 +36,7 @@ export function useRedrive(stream: string) {
 
   return {
     status: ofSelection ?? latest.data,
+    unacknowledged: latest.data?.unacknowledged ?? 0,
     error: selection.error ?? cancellation.error ?? latest.error,
     startSelected: selection.mutate,
     async startAll(request: { filter: string; rate: number }) {
