@@ -218,7 +218,7 @@ final class Redrive {
     }
 
     private void pause(long taken, long begun) {
-        long due = selection.rate() == 0 ? 0 : taken * TimeUnit.SECONDS.toNanos(1) / selection.rate();
+        long due = selection.rate() == 0 || remaining == 0 ? 0 : taken * TimeUnit.SECONDS.toNanos(1) / selection.rate();
         long left = begun + due - stream.services().clock().nanoTime();
         if (state == State.WAITING && left <= 0) {
             pacer.backOff(taken > 0);

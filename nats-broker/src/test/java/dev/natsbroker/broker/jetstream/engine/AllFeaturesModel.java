@@ -225,13 +225,18 @@ public final class AllFeaturesModel {
         if (!headerOf(delivery.headers(), "Nats-Msg-Id").equals("id" + job.number)) {
             violations.add(job + " has lost its id: " + delivery.headers());
         }
-        if (features.ordersByKey()
-                && !job.wasDelivered
-                && latestOfKey.merge(job.subject, job.sequence, Math::max) > job.sequence) {
+        if (features.ordersByKey() && !job.wasDelivered && latestOfKey.getOrDefault(job.subject, 0L) > job.sequence) {
             violations.add(job + " first arrived after its successor");
+        }
+        if (!features.evicts()) { // a crash can undo an eviction, and the delivery that followed it
+            passed(job);
         }
         job.wasDelivered = true;
         deliveries.add(new Delivery(job, delivery.reply()));
+    }
+
+    private void passed(Job job) {
+        latestOfKey.merge(job.subject, job.sequence, Math::max);
     }
 
     private void sawAsBystander(Job job, FaultyServers.Answer delivery) {
@@ -262,7 +267,11 @@ public final class AllFeaturesModel {
         Job job = delivery.job;
         if (isFixed || job.number % 3 > 0 || job.hasFailed && random.nextInt(3) == 0) {
             job.isHandled = true;
-            servers.ask(delivery.ack, "+ACK", answer -> {});
+            servers.ask(delivery.ack, "+ACK", answer -> {
+                if (answer.headers().isEmpty()) {
+                    passed(job);
+                }
+            });
         } else if (random.nextBoolean()) {
             servers.ask(delivery.ack, "-NAK", answer -> {});
         } else if (features.hasClientLetters() && random.nextBoolean()) {

@@ -40,6 +40,11 @@ record DrawnFeatures(
                 random.nextInt(4) == 0);
     }
 
+    /** Whether a limit removes messages. */
+    boolean evicts() {
+        return maxMsgs + maxPerSubject + maxBytes + maxAgeSeconds > 0;
+    }
+
     /** Whether a second consumer reads the jobs, which a redrive must not reach. */
     boolean hasBystander() {
         return !retention.equals("workqueue");

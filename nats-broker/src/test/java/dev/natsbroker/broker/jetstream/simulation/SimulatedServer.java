@@ -114,6 +114,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
     private JetStream engine;
     private boolean isKilled;
     private boolean isReceiving;
+    private long lastArrival;
 
     SimulatedServer(World world, String name, SimulatedDisk disk) {
         this.world = world;
@@ -212,8 +213,10 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 .add(new Subscription(route, filter.getBytes(StandardCharsets.UTF_8), null, new byte[] {'2'}));
     }
 
+    /** In order, as over a route. */
     private void receiveSoon(OutboundMessage message) {
-        world.at(world.soon(5), () -> {
+        lastArrival = Math.max(lastArrival, world.soon(5));
+        world.at(lastArrival, () -> {
             if (isAlive()) {
                 Matcher source =
                         SOURCE_SUBJECT.matcher(new String(message.view().buffer(), StandardCharsets.UTF_8));

@@ -2,11 +2,17 @@ package dev.natsbroker.broker.jetstream.takeover.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.rules.ApiLevel;
+import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
+import dev.natsbroker.broker.json.GoJson;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
@@ -27,6 +33,19 @@ class ForeignFormatTest {
             hash.update(bytes, 0, split).update(bytes, split, bytes.length - split);
             assertThat(Long.reverseBytes(hash.digest())).isEqualTo(0x5a7ed0623c38b9aaL);
         }
+    }
+
+    @Test
+    void shouldSuspendADeadLetterKeyThatNatsServerHasStored() {
+        StreamConfig stream = ForeignStream.configOf(
+                GoJson.tree("{\"name\":\"S\",\"metadata\":{\"broker.dead_letter\":\"secret\",\"_nats.level\":\"5\"}}"
+                        .getBytes(StandardCharsets.UTF_8)));
+        ConsumerConfig consumer =
+                ConsumerConfig.builder().ackPolicy(AckPolicy.EXPLICIT).build();
+
+        assertThat(DeadLetterRules.subjectOf(stream, consumer, "c")).isNull();
+        assertThat(DeadLetterRules.subjectOf(ApiLevel.stored(stream), consumer, "c"))
+                .isEqualTo("secret");
     }
 
     @Test
