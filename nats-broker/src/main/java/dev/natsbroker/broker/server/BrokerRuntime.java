@@ -150,7 +150,7 @@ public final class BrokerRuntime {
         state.show(services.add(ClientPort.open(server, initial.tls())));
         clusterOpener = () -> openCluster(system, clients, webSocket);
         if (options.hasOtherServers()) {
-            clusterOpener.get();
+            openCluster(system, clients, webSocket);
         }
         if (jetStream != null) {
             services.add(jetStream.membership());
