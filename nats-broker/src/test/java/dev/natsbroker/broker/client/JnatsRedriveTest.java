@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A redrive where it meets limits, other readers, restarts and the dead letters of clients. */
@@ -174,6 +175,7 @@ class JnatsRedriveTest {
     }
 
     @Test
+    @Tag("full")
     void shouldTakeOneLargeMessageAtATime() throws InterruptedException {
         create(",'retention':'workqueue'", DEAD_LETTERS);
         String large = "x".repeat(9 << 20);
@@ -187,6 +189,28 @@ class JnatsRedriveTest {
 
         assertThat(answerAll("+ACK").get(0).length()).isEqualTo(large.length());
         Await.until("it ends", () -> client.redriveStatus().toString().contains("\"done\",\"redriven\":2"));
+    }
+
+    @Test
+    @Tag("full")
+    void shouldBoundTheCopiesOfAllConsumersOfAnAccount() throws InterruptedException {
+        client.stream("CREATE", "DEAD", "");
+        client.stream("CREATE", "S", DEAD_LETTERS);
+        client.ask("s.1", "x".repeat(14 << 20));
+        List<String> consumers = List.of("a", "b", "c", "d", "e");
+        for (String name : consumers) {
+            client.consumer("S", name, "");
+            client.answer(client.fetch("S", name).get(0), "+TERM");
+        }
+        awaitDeadLetters(consumers.size());
+
+        client.ask(START, "");
+
+        Await.until(
+                "it waits",
+                () -> client.redriveStatus().path("reason").asString("").contains("has no room"));
+        consumers.subList(0, 4).forEach(name -> client.ask("$JS.API.CONSUMER.DELETE.S." + name, ""));
+        Await.until("the last one has room", () -> client.info("e").has("num_deferred"));
     }
 
     @Test

@@ -45,6 +45,7 @@ final class ConsumerContext {
 
     private volatile ConsumerConfig config;
     private SubjectFilter filter;
+    private long reportedKeptBytes;
 
     @SuppressWarnings("this-escape") // the cursor only keeps the reference
     ConsumerContext(
@@ -134,6 +135,21 @@ final class ConsumerContext {
             kept.readInto(into);
         }
         return kept != null;
+    }
+
+    /** Whether the consumer and its account have room for a copy of this size. */
+    boolean mayKeep(long bytes) {
+        reportKept();
+        return state.extended().hasRoomFor(bytes) && host.keptMemory().hasRoomFor(bytes);
+    }
+
+    /** Tells the account how much its copies take; nothing once the consumer has stopped. */
+    void reportKept() {
+        long bytes = isOpen && state.isExtended() ? state.extended().keptBytes() : 0;
+        if (bytes != reportedKeptBytes) {
+            host.keptMemory().add(bytes - reportedKeptBytes);
+            reportedKeptBytes = bytes;
+        }
     }
 
     /** Records that a message was acknowledged, or has its dead letter. If it was redriven, its earlier dead letter may go. */

@@ -35,8 +35,7 @@ final class ConsumerExtensions {
         boolean wasWaiting = awaitsUpgrade();
         context.timers.cancel(recheck);
         recheck = null;
-        boolean isWanted = context.deadLetterSubject() != null
-                || !SubjectLimitRules.inForce(context.config()).isEmpty();
+        boolean isWanted = isConfigured();
         if (context.state.isExtended() || isWanted && context.consumerStore.allowsExtendedState()) {
             activate();
         } else if (isWanted) {
@@ -47,6 +46,11 @@ final class ConsumerExtensions {
         } else if (wasWaiting) {
             schedule.run();
         }
+    }
+
+    private boolean isConfigured() {
+        return context.deadLetterSubject() != null
+                || !SubjectLimitRules.inForce(context.config()).isEmpty();
     }
 
     private void noteSuspension() {
@@ -138,9 +142,10 @@ final class ConsumerExtensions {
         return deadLetters == null ? 0 : deadLetters.heldCount();
     }
 
-    /** A consumer without dead letters shows none, like one of nats-server. */
+    /** A consumer that is configured without extensions shows none, like one of nats-server. */
     int exhaustedCount() {
-        return context.deadLetterSubject() == null ? 0 : context.state.pending().exhaustedCount();
+        int count = context.state.pending().exhaustedCount();
+        return count > 0 && isConfigured() ? count : 0;
     }
 
     String deadLetterError() {
@@ -153,12 +158,14 @@ final class ConsumerExtensions {
             order.logged();
             deadLetters.logged();
             deadLetters.publish();
+            context.reportKept();
         }
     }
 
     void stop() {
         context.timers.cancel(recheck);
         context.state.onSettled(null);
+        context.reportKept();
         if (deadLetters != null) {
             deadLetters.stop();
         }

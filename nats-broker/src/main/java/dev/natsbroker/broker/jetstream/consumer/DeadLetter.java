@@ -112,7 +112,7 @@ public record DeadLetter(byte[] headers, byte[] payload) {
     }
 
     /** The original, as far as this tells it. Only a verified dead letter of the server can name a sender. */
-    KeptMessage toOriginal(long timeNanos, boolean isVerified) {
+    KeptMessage toOriginal(long timeNanos, UUID digest, boolean isVerified) {
         HeaderBlock block = new HeaderBlock().copy(headers, 0, headers.length, GUARD);
         block.remove(HeaderGuard.ofMentions(REQUEST_INFO));
         if (isVerified && !isByClient() && !header(SENDER).isEmpty()) {
@@ -127,7 +127,7 @@ public record DeadLetter(byte[] headers, byte[] payload) {
                 .put(block.bytes(), 0, block.length())
                 .put(payload)
                 .array();
-        return new KeptMessage(sequence(), timeNanos, bytes, subject.length, block.length(), digest());
+        return new KeptMessage(sequence(), timeNanos, bytes, subject.length, block.length(), digest);
     }
 
     /** Identifies it to its consumer, which stores the digest: how it is computed is part of the store format. */

@@ -106,13 +106,12 @@ final class DeadLetterWriter {
 
     /** A failed message is among the oldest of its stream, which a limit removes next. */
     private void keep(long sequence) {
-        DeadLetterState state = context.state.extended();
         if (context.state.kept(sequence) == null
                 && context.host.olderServer() == null
                 && context.store.read(sequence, message)
-                && state.hasRoomFor((long) message.subjectLength() + message.headersLength() + message.payloadLength())
+                && context.mayKeep((long) message.subjectLength() + message.headersLength() + message.payloadLength())
                 && KeptMessage.isValidSubject(DeadLetter.subjectOf(message))) {
-            state.keep(KeptMessage.of(message, null));
+            context.state.extended().keep(KeptMessage.of(message, null));
         }
     }
 

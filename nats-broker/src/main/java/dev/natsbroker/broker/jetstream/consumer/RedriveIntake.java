@@ -60,7 +60,7 @@ final class RedriveIntake {
                 : take(
                         hasOriginal
                                 ? KeptMessage.of(original, offer.digest())
-                                : letter.toOriginal(offer.timeNanos(), isVerified));
+                                : letter.toOriginal(offer.timeNanos(), offer.digest(), isVerified));
     }
 
     private @Nullable RedriveOutcome obstacleTo(DeadLetter letter) {
@@ -85,8 +85,12 @@ final class RedriveIntake {
 
     private RedriveOutcome take(KeptMessage message) {
         KeyOrder order = extensions.activeOrder();
-        if (order.isFull() || !context.state.extended().hasRoomFor(message.bytes().length)) {
+        if (order.isFull()) {
             return waiting("is full");
+        }
+        if (!context.mayKeep(message.bytes().length)) {
+            return waiting(
+                    "has no room until it, or other consumers of its account, have fewer held and redriven messages");
         }
         long sequence = message.sequence();
         int exhausted = pending.find(sequence);

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.engine.log.StreamQuantum;
 import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamStorage;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
+import dev.natsbroker.broker.jetstream.stream.core.KeptMemory;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
@@ -188,6 +189,11 @@ final class AccountOnLane implements StreamHost {
     @Override
     public @Nullable ClusterInfo cluster() {
         return replicas.servers.get();
+    }
+
+    @Override
+    public KeptMemory keptMemory() {
+        return resources.keptMemory();
     }
 
     @Override

@@ -39,7 +39,7 @@ import tools.jackson.core.JsonGenerator;
  * @param priorityGroups its priority groups
  * @param numDeferred how many of the messages still to deliver wait for their key, or were redriven
  * @param numDeadLettersHeld how many of the unacknowledged messages wait for their dead letter to be stored
- * @param numExhausted how many messages a consumer with dead letters leaves in its stream without one
+ * @param numExhausted how many messages a consumer with dead letters or order by key has given up and left in its stream
  * @param deadLetterError why dead letters are held; empty if no attempt has failed
  */
 public record ConsumerInfo(

@@ -95,7 +95,7 @@ final class LetterRemoval {
     private void add(StoredLetter stored) {
         DeadLetter letter = stored.letter();
         var inquiry = new OfferRound.Addressed(
-                stored.sequence(), letter.stream(), RedriveOffer.inquiry(letter.consumer(), letter.digest()));
+                stored.sequence(), letter.stream(), RedriveOffer.inquiry(letter.consumer(), stored.digest()));
         watched.put(
                 stored.sequence(), new Watched(inquiry, stored.sequences(), letter.isByClient() ? letter.id() : ""));
     }
@@ -113,7 +113,7 @@ final class LetterRemoval {
     }
 
     private Map<Long, Watched> read(RedriveNote.Range range) {
-        LetterPage page = LetterPage.read(
+        LetterPage page = LetterPage.NONE.next(
                 stream.store(), SubjectFilter.ALL, range.from(), range.to(), LetterPage.LETTERS_MAX, Set.of());
         unread = page.end() > range.to() ? null : new RedriveNote.Range(page.end(), range.to());
         page.letters().values().stream()
@@ -163,7 +163,7 @@ final class LetterRemoval {
         StoredLetter again = latest > letter.inquiry.sequence() ? StoredLetter.read(stream.store(), latest) : null;
         return again != null
                 && again.defect() == null
-                && again.letter().digest().equals(letter.inquiry.offer().digest());
+                && again.digest().equals(letter.inquiry.offer().digest());
     }
 
     private void save() {

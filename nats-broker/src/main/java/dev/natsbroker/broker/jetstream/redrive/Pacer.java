@@ -13,6 +13,10 @@ final class Pacer {
     private final Stream stream;
     private final Runnable step;
     private Timers.@Nullable Timer timer;
+
+    /** Counts the cancellations, by which a step that is already queued lapses. */
+    private long plan;
+
     private long backoffNanos = BACKOFF_MIN_NANOS;
 
     Pacer(Stream stream, Runnable step) {
@@ -25,13 +29,14 @@ final class Pacer {
         return stream.isActive() && !stream.store().hasFailed();
     }
 
-    /** Runs the step after {@code nanos}; at once if that is not positive. */
+    /** Runs the step after {@code nanos}; in the next batch of the lane if that is not positive, so that other work gets its turn. */
     void after(long nanos) {
         cancel();
+        long planned = plan;
         if (nanos > 0) {
-            timer = stream.services().lane().timers().after(nanos, this::run);
+            timer = stream.services().lane().timers().after(nanos, () -> run(planned));
         } else {
-            run();
+            stream.services().lane().executeNext(() -> run(planned));
         }
     }
 
@@ -42,13 +47,13 @@ final class Pacer {
     }
 
     void cancel() {
+        plan++;
         stream.services().lane().timers().cancel(timer);
         timer = null;
     }
 
-    private void run() {
-        timer = null;
-        if (mayWork()) {
+    private void run(long planned) {
+        if (planned == plan && mayWork()) {
             step.run();
         }
     }

@@ -78,6 +78,7 @@ final class Redrive {
     private final Pacer pacer;
     private final NavigableSet<Long> ahead;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private LetterPage page = LetterPage.NONE;
     private State state;
     private long next;
     private long redriven;
@@ -145,7 +146,7 @@ final class Redrive {
         long most = selection.rate() == 0
                 ? LetterPage.LETTERS_MAX
                 : Math.min(LetterPage.LETTERS_MAX, 1 + selection.rate() / PAGES_PER_SECOND);
-        LetterPage page = LetterPage.read(stream.store(), filter, next, selection.to(), most, ahead);
+        page = page.next(stream.store(), filter, next, selection.to(), most, ahead);
         long begun = stream.services().clock().nanoTime();
         moveTo(State.OFFERING);
         offers.send(
@@ -153,7 +154,7 @@ final class Redrive {
                         .filter(stored -> stored.defect() == null)
                         .map(this::offerOf)
                         .toList(),
-                outcomes -> answered(page, outcomes, begun));
+                outcomes -> answered(outcomes, begun));
     }
 
     private OfferRound.Addressed offerOf(StoredLetter stored) {
@@ -163,19 +164,19 @@ final class Redrive {
                 letter.stream(),
                 new RedriveOffer(
                         letter.consumer(),
-                        letter.digest(),
+                        stored.digest(),
                         letter,
                         stored.timeNanos(),
                         selection.trusts(letter.subject())));
     }
 
-    private void answered(LetterPage page, Map<Long, RedriveOutcome> outcomes, long begun) {
+    private void answered(Map<Long, RedriveOutcome> outcomes, long begun) {
         if (!pacer.mayWork()) {
             ended.completeExceptionally(JetStreamError.CLUSTER_NOT_AVAILABLE.toException());
             return;
         }
         long before = redriven;
-        count(page, outcomes);
+        count(outcomes);
         if (state == State.CANCELLING) {
             end(State.CANCELLED);
         } else if (next > selection.to()) {
@@ -189,7 +190,7 @@ final class Redrive {
     }
 
     /** Counts the outcomes, and advances to the first dead letter that has to wait. */
-    private void count(LetterPage page, Map<Long, RedriveOutcome> outcomes) {
+    private void count(Map<Long, RedriveOutcome> outcomes) {
         obstacle = "";
         next = page.end();
         List<StoredLetter> taken = new ArrayList<>();
@@ -229,6 +230,7 @@ final class Redrive {
 
     private void end(State last) {
         pacer.cancel();
+        page = LetterPage.NONE;
         obstacle = "";
         moveTo(last);
         save();

@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +19,14 @@ import org.jspecify.annotations.Nullable;
  * @param sequences where it is stored: one sequence for each part
  * @param timeNanos when it was stored, since the epoch
  * @param letter its content
+ * @param digest that of the content
  * @param defect why it cannot be redriven; null if it can
  */
 record StoredLetter(
         List<Long> sequences,
         long timeNanos,
         DeadLetter letter,
+        UUID digest,
         @Nullable String defect) {
     private static final Pattern FIRST_PART = Pattern.compile("1/([0-9]{1,5})");
 
@@ -33,14 +36,17 @@ record StoredLetter(
     /** The largest {@code max_payload}. */
     private static final int PAYLOAD_MAX = 64 << 20;
 
+    private StoredLetter(List<Long> sequences, long timeNanos, DeadLetter letter) {
+        this(sequences, timeNanos, letter, letter.digest(), null);
+    }
+
     /** Reads the dead letter that begins at {@code sequence}; null if there is no such message. */
     static @Nullable StoredLetter read(ReadableStore store, long sequence) {
         StoredMessage message = new StoredMessage();
         if (!store.read(sequence, message)) {
             return null;
         }
-        StoredLetter stored =
-                new StoredLetter(List.of(sequence), message.timeNanos(), DeadLetter.copyOf(message), null);
+        StoredLetter stored = new StoredLetter(List.of(sequence), message.timeNanos(), DeadLetter.copyOf(message));
         if (stored.letter.stream().isEmpty() || stored.letter.consumer().isEmpty()) {
             return stored.withDefect("it is no dead letter: it names no stream and consumer");
         }
@@ -73,11 +79,11 @@ record StoredLetter(
                 gap = 0;
             }
         }
-        return new StoredLetter(parts, timeNanos, new DeadLetter(letter.headers(), payload.toByteArray()), null);
+        return new StoredLetter(parts, timeNanos, new DeadLetter(letter.headers(), payload.toByteArray()));
     }
 
     private StoredLetter withDefect(String why) {
-        return new StoredLetter(sequences, timeNanos, letter, why);
+        return new StoredLetter(sequences, timeNanos, letter, digest, why);
     }
 
     /** The sequence of its first part. */

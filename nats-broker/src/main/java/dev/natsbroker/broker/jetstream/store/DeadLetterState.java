@@ -90,6 +90,11 @@ public final class DeadLetterState {
         return kept.isEmpty() || keptBytes + bytes <= KEPT_BYTES_MAX;
     }
 
+    /** The size of all copies. */
+    public long keptBytes() {
+        return keptBytes;
+    }
+
     /** Records a copy of a message, for as long as that is pending. */
     public void keep(KeptMessage message) {
         effects.kept(message);

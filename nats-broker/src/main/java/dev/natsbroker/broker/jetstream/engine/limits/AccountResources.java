@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.engine.limits;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
+import dev.natsbroker.broker.jetstream.stream.core.KeptMemory;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -15,6 +16,7 @@ public final class AccountResources {
     private final StorageUsage server;
     private final AccountTotals totals;
     private final AtomicInteger consumers = new AtomicInteger();
+    private final KeptMemory keptMemory = new KeptMemory();
     private volatile JetStreamAccountOptions limits;
     private volatile @Nullable RemainingLimits share;
 
@@ -56,6 +58,11 @@ public final class AccountResources {
     /** What is stored and reserved. */
     public StorageUsage usage() {
         return usage;
+    }
+
+    /** The copies of messages that its consumers on this server keep. */
+    public KeptMemory keptMemory() {
+        return keptMemory;
     }
 
     /** The number of consumers of all streams. */

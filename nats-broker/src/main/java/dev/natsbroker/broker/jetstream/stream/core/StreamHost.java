@@ -96,6 +96,11 @@ public interface StreamHost {
         return true;
     }
 
+    /** The memory for the copies of messages that consumers keep; by default each caller has its own. */
+    default KeptMemory keptMemory() {
+        return new KeptMemory();
+    }
+
     /** A server of the cluster that runs a release before 0.4.0, and so cannot read a consumer's kept messages; null if there is none. */
     default @Nullable String olderServer() {
         return null;
