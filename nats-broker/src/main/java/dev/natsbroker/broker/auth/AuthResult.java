@@ -7,8 +7,17 @@ import org.jspecify.annotations.Nullable;
 /** The result of authenticating a peer. */
 public sealed interface AuthResult {
 
-    /** The peer is admitted as {@code identity}. */
-    record Accepted(UserIdentity identity) implements AuthResult {}
+    /**
+     * The peer is admitted as {@code identity}.
+     *
+     * @param callout the auth callout that has accepted it, which is told if the server rejects it after all; null if none was consulted
+     */
+    record Accepted(UserIdentity identity, @Nullable ByCallout callout) implements AuthResult {
+        /** An admission by the server itself. */
+        public Accepted(UserIdentity identity) {
+            this(identity, null);
+        }
+    }
 
     /**
      * The peer is rejected, with an error that reveals no details.
@@ -31,14 +40,18 @@ public sealed interface AuthResult {
     }
 
     /**
-     * An auth callout was consulted and did not accept the peer.
+     * An auth callout that was consulted about the peer.
      *
-     * @param account the account of the callout service, which receives an event
+     * @param account the account of the callout service, which receives an event if the peer is rejected
      * @param reason for that event
      * @param entry the user whose JWT the peer presented, by which events identify it; null outside of operator mode
      */
     record ByCallout(
-            String account, String reason, @Nullable UserIdentity entry) {}
+            String account, String reason, @Nullable UserIdentity entry) {
+        ByCallout because(String otherReason) {
+            return new ByCallout(account, otherReason, entry);
+        }
+    }
 
     /** The reason for a rejection. */
     enum Rejection {

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * then checked.
  */
 public final class ConnectionAdmission {
+    private static final String PROXY_REQUIRED = "proxy connection required";
+
     private record Port(PortPolicy policy, Authenticator authenticator, LoginRequirements requirements) {}
 
     private final Map<ConnectionType, Port> ports = new EnumMap<>(ConnectionType.class);
@@ -129,9 +131,14 @@ public final class ConnectionAdmission {
         if (proxy != null) {
             return new AuthResult.Accepted(accepted.identity().through(proxy));
         }
-        return accepted.identity().proxyRequired()
-                ? credentials.rejected("proxy connection required", Rejection.PROXY_REQUIRED)
-                : result;
+        if (!accepted.identity().proxyRequired()) {
+            return result;
+        }
+        AuthResult.ByCallout callout = accepted.callout();
+        return new AuthResult.Rejected(
+                credentials.rejected(PROXY_REQUIRED, Rejection.PROXY_REQUIRED).reason(),
+                Rejection.PROXY_REQUIRED,
+                callout == null ? null : callout.because(PROXY_REQUIRED));
     }
 
     /** Subscriptions cannot move to another account, so the peer must authenticate again. */

@@ -120,7 +120,7 @@ public record Credentials(
         return new AuthResult.Rejected(label == null ? ERROR : ERROR + " - " + label);
     }
 
-    AuthResult rejected(String why, AuthResult.Rejection rejection) {
+    AuthResult.Rejected rejected(String why, AuthResult.Rejection rejection) {
         String label = label();
         return new AuthResult.Rejected(ERROR + " - " + (label == null ? why : label + " - " + why), rejection);
     }

@@ -92,7 +92,8 @@ final class Callouts {
                 .thenComposeAsync(
                         answer -> {
                             try {
-                                return accept.apply(read(service, user, answer));
+                                return accept.apply(read(service, user, answer))
+                                        .thenApply(result -> namingCallout(service, entry, result));
                             } catch (ServiceError e) {
                                 return rejected(service, entry, "Auth callout service returned an error: ", e);
                             } catch (InvalidTokenException e) {
@@ -100,6 +101,12 @@ final class Callouts {
                             }
                         },
                         slow);
+    }
+
+    private static AuthResult namingCallout(Service service, @Nullable UserIdentity entry, AuthResult result) {
+        return result instanceof AuthResult.Accepted accepted
+                ? new AuthResult.Accepted(accepted.identity(), new AuthResult.ByCallout(service.account(), "", entry))
+                : result;
     }
 
     /** @param eventPrefix what nats-server puts before the reason in the event */

@@ -24,10 +24,19 @@ public record ClaimsCheck(List<String> trusted, BrokerOptions options) {
     public void requireUpdate(@Nullable String account, String text) {
         Token token = Token.readAccount(account, text);
         requireValidClaims(token);
+        if (isStrictOperator(token.issuer())) {
+            throw new IllegalArgumentException("operator requires issuer to be a signing key");
+        }
         if (options.accounts().containsKey(token.subject()) && !trusted.contains(token.issuer())) {
             throw new IllegalArgumentException("the server does not trust the issuer " + token.issuer()
                     + ": sign the account with a signing key of the operator in the server's configuration");
         }
+    }
+
+    private boolean isStrictOperator(String key) {
+        return options.authorization().operator().operators().stream()
+                .map(text -> Token.readAgain(text, Token.Kind.OPERATOR))
+                .anyMatch(operator -> operator.subject().equals(key) && OperatorMode.isStrict(operator));
     }
 
     private static void requireValidClaims(Token token) {

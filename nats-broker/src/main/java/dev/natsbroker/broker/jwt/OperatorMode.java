@@ -53,7 +53,7 @@ public record OperatorMode(
         for (Token operator : operators) {
             List<String> signingKeys = TokenPermissions.texts(operator.nats().path("signing_keys"));
             trusted.addAll(signingKeys);
-            if (operator.nats().path("strict_signing_key_usage").asBoolean(false)) {
+            if (isStrict(operator)) {
                 strict.addAll(signingKeys);
             } else {
                 trusted.add(operator.subject());
@@ -93,6 +93,11 @@ public record OperatorMode(
                         .systemAccount(systemAccount)
                         .build(),
                 set.changesAt());
+    }
+
+    /** Whether only the signing keys of {@code operator} may sign accounts, and its own key may not. */
+    static boolean isStrict(Token operator) {
+        return operator.nats().path("strict_signing_key_usage").asBoolean(false);
     }
 
     /** The JWT of an account; empty if it is not in effect. */

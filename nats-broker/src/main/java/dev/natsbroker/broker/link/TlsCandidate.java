@@ -24,6 +24,9 @@ public interface TlsCandidate {
     /** Rejects the peer in plain text, because the TLS handshake rate limit is exceeded. */
     void throttled();
 
+    /** The peer has sent plain text instead of a handshake; {@link #tlsFailed} follows. */
+    default void answerPlainText() {}
+
     /**
      * TLS has failed: closes the connection without sending a protocol error.
      *

@@ -61,21 +61,30 @@ public record ServerInfo(
 
     /** Returns a copy that requires TLS, for a connection that is already encrypted, even if TLS is optional for others. */
     public ServerInfo requiringTls() {
-        return with(true, cluster, connectUrls, lameDuck);
+        return with(true, tlsAvailable, cluster, connectUrls, lameDuck);
+    }
+
+    /** Returns a copy for the WebSocket port, where nats-server also calls TLS available if it is required. */
+    public ServerInfo overWebSocket() {
+        return with(tlsRequired, tlsRequired, cluster, connectUrls, lameDuck);
     }
 
     /** Returns a copy in lame duck mode, for a client that should reconnect elsewhere. */
     public ServerInfo inLameDuckMode() {
-        return with(tlsRequired, cluster, connectUrls, true);
+        return with(tlsRequired, tlsAvailable, cluster, connectUrls, true);
     }
 
     /** Returns a copy for a server of the cluster {@code name}, whose servers have the addresses {@code urls}. */
     public ServerInfo inCluster(String name, List<String> urls) {
-        return with(tlsRequired, name, urls, lameDuck);
+        return with(tlsRequired, tlsAvailable, name, urls, lameDuck);
     }
 
     private ServerInfo with(
-            boolean newTlsRequired, @Nullable String newCluster, List<String> newUrls, boolean newLameDuck) {
+            boolean newTlsRequired,
+            boolean newTlsAvailable,
+            @Nullable String newCluster,
+            List<String> newUrls,
+            boolean newLameDuck) {
         return new ServerInfo(
                 serverId,
                 serverName,
@@ -87,7 +96,7 @@ public record ServerInfo(
                 authRequired,
                 newTlsRequired,
                 tlsVerify,
-                tlsAvailable,
+                newTlsAvailable,
                 maxPayload,
                 jetStream,
                 newCluster,

@@ -176,6 +176,7 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
             setup.queueOf(channel.executor()).add(() -> startHandshake(channel));
         } else {
             ReferenceCountUtil.release(bytes);
+            client.answerPlainText();
             fail("tls: first record does not look like a TLS handshake", true);
         }
     }

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.link.TlsInfo;
 import dev.natsbroker.broker.runtime.Timers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -27,6 +28,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketServerHandshaker13;
 import io.netty.util.NetUtil;
 import io.netty.util.ReferenceCountUtil;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,8 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     static final String NAME = "ws-handshake";
 
     private static final String NO_MASKING = "Nats-No-Masking";
+    private static final String NEEDS_TLS =
+            "HTTP/1.0 400 Bad Request\r\n\r\nThis port requires TLS: use wss:// or https://\n";
     private static final String BROWSER = "Mozilla/";
 
     private final WebSocketAcceptor acceptor;
@@ -251,6 +255,16 @@ final class OpeningHandshake extends ChannelInboundHandlerAdapter implements Tls
     @Override
     public void throttled() {
         close();
+    }
+
+    @Override
+    public void answerPlainText() {
+        ChannelHandlerContext added = context;
+        if (added != null) {
+            added.pipeline()
+                    .firstContext()
+                    .writeAndFlush(Unpooled.copiedBuffer(NEEDS_TLS, StandardCharsets.US_ASCII), added.voidPromise());
+        }
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Base64;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -21,7 +22,8 @@ class AuthCalloutTest {
     private final TestServer server = TestServer.start(
             "server_name: s1",
             "cluster { name: without-port }",
-            "accounts { AUTH { users: [ { user: auth, password: auth } ] }, APP { users: [ { user: app, password: app } ] } }",
+            "accounts { AUTH { users: [ { user: auth, password: auth } ] }, APP { users: [ { user: app, password: app },",
+            "{ user: proxied, password: secret, proxy_required: true } ] } }",
             "authorization { timeout: 1, auth_callout { issuer: " + ISSUER.publicKey()
                     + ", account: AUTH, auth_users: [ auth ] } }");
     private final JetStreamWire service = new JetStreamWire(server, "\"user\":\"auth\"", "\"pass\":\"auth\"");
@@ -163,6 +165,19 @@ class AuthCalloutTest {
             assertThat(service.next(rejections).payload())
                     .contains("alice", "NOPE")
                     .doesNotContain("secret");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"alice, true", "proxied, false"})
+    void shouldTellTheServiceThatAClientLacksItsProxy(String user, boolean isRequiredByService) {
+        int rejections = service.listen("$SYS.ACCOUNT.CLIENT.AUTH.ERR");
+        try (RawClient client = connect(user)) {
+            answer(ISSUER, "APP", "'proxy_required':" + isRequiredByService);
+
+            client.expect("-ERR 'Authorization Violation'\r\n");
+            assertThat(service.next(rejections).json().path("reason").asString())
+                    .contains("proxy connection required");
         }
     }
 

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.broker.auth.NKey;
+import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,11 +21,13 @@ class SigningKeysTest {
     private static final NKey OF_OPERATOR = Tokens.key(NKey.Type.ACCOUNT);
     private static final NKey USER = Tokens.key(NKey.Type.USER);
 
+    private static final String STRICT = "operator: "
+            + Tokens.operator(
+                    OPERATOR,
+                    "'signing_keys':['" + OPERATOR_SIGNING.publicKey() + "'],'strict_signing_key_usage':true");
+
     private final TestServer server = TestServer.start(
-            "operator: "
-                    + Tokens.operator(
-                            OPERATOR,
-                            "'signing_keys':['" + OPERATOR_SIGNING.publicKey() + "'],'strict_signing_key_usage':true"),
+            STRICT,
             "system_account: " + SYSTEM.publicKey(),
             "resolver: MEMORY",
             "resolver_preload {",
@@ -65,5 +69,26 @@ class SigningKeysTest {
 
         assertThat(client.readLine()).isEqualTo(isAllowed ? "PONG" : "-ERR 'Authorization Violation'");
         client.close();
+    }
+
+    @Test
+    void shouldRejectAnUpdateThatTheOperatorsOwnKeyHasSigned(@TempDir Path folder) {
+        NKey added = Tokens.key(NKey.Type.ACCOUNT);
+        String admin =
+                Tokens.user(SIGNING, USER, "", "'bearer_token':true,'issuer_account':'" + SYSTEM.publicKey() + "'");
+        try (TestServer resolving = TestServer.start(
+                        STRICT,
+                        "system_account: " + SYSTEM.publicKey(),
+                        OperatedServer.full(folder),
+                        "resolver_preload { " + SYSTEM.publicKey() + ": "
+                                + Tokens.account(OPERATOR_SIGNING, SYSTEM, "", signingKey()) + " }");
+                JetStreamWire system = new JetStreamWire(resolving, "\"jwt\":\"" + admin + '"')) {
+            assertThat(system.ask("$SYS.REQ.CLAIMS.UPDATE", Tokens.account(OPERATOR, added, "", ""))
+                            .payload())
+                    .contains("operator requires issuer to be a signing key");
+            assertThat(system.ask("$SYS.REQ.CLAIMS.UPDATE", Tokens.account(OPERATOR_SIGNING, added, "", ""))
+                            .payload())
+                    .contains("jwt updated");
+        }
     }
 }

@@ -133,4 +133,11 @@ class TieredLimitsTest {
         assertThat(errorOf(js, "first", "")).isEqualTo(10120);
         js.close();
     }
+
+    @Test
+    void shouldCheckTheStorageOfTheTierBeforeTheSizeOfAStream() {
+        try (JetStreamWire js = connect(TIERED)) {
+            assertThat(errorOf(js, "huge", ",'max_bytes':1000001")).isEqualTo(10028);
+        }
+    }
 }

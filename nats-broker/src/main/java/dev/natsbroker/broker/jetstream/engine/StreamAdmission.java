@@ -29,7 +29,10 @@ public record StreamAdmission(JetStreamAccount account, AccountStreams streams) 
     public StreamConfig forCreate(StreamConfig requested, boolean pedantic) {
         StreamConfig existing = streams.find(requested.name());
         if (existing == null && !isClustered()) {
-            requireBelowMaxStreams(requested);
+            // Before any other rule, so that a request with several faults gets the error that nats-server gives.
+            requireWithinLimits(requested.toBuilder()
+                    .numReplicas(Math.max(1, requested.numReplicas()))
+                    .build());
         }
         StreamConfig config = StreamConfigRules.forCreate(requested, pedantic, streams, limitsOf(requested));
         if (existing == null) {

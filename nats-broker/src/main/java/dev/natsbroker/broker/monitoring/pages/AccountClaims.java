@@ -7,9 +7,11 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * What {@code /accountz} shows of the JWT of an account.
@@ -27,7 +29,17 @@ record AccountClaims(JsonNode claims) {
         return new AccountClaims(
                 token.isEmpty()
                         ? MissingNode.getInstance()
-                        : GoJson.tree(Base64.getUrlDecoder().decode(token.split("\\.", -1)[1])));
+                        : inCurrentLayout(GoJson.tree(Base64.getUrlDecoder().decode(token.split("\\.", -1)[1]))));
+    }
+
+    /** A JWT of version 1 has its type and tags beside {@code nats}, where readers of the pages do not look for them. */
+    private static JsonNode inCurrentLayout(JsonNode claims) {
+        if (claims instanceof ObjectNode old && !old.path("type").asString("").isEmpty()) {
+            ObjectNode nats = old.withObjectProperty("nats");
+            Stream.of("tags", "type").filter(old::has).forEach(name -> nats.set(name, old.remove(name)));
+            nats.put("version", 1);
+        }
+        return claims;
     }
 
     /** The human-readable name of an account: the one in its JWT, if it has one. */

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -99,22 +100,13 @@ public final class ConnzSource {
                         .anyMatch(subscription -> Subjects.collides(subscription.subject(), options.subject()));
     }
 
-    /** Selects one connection by id, preferring an open one to a closed one, or all connections of a user or MQTT client. */
+    /** Selects the connections of a user or MQTT client, and among them one by id, preferring an open one to a closed one. */
     private static List<ConnzRow> select(List<ConnzRow> open, List<ConnzRow> closed, ConnzOptions options) {
-        if (options.cid() != 0) {
-            List<ConnzRow> found =
-                    open.stream().filter(row -> row.id() == options.cid()).toList();
-            if (!found.isEmpty()) {
-                return found;
-            }
-            return closed.stream()
-                    .filter(row -> row.id() == options.cid() && isOfClient(row, options))
-                    .toList();
-        }
-        List<ConnzRow> rows = new ArrayList<>(open);
-        rows.addAll(closed);
-        rows.removeIf(row -> !isOfClient(row, options));
-        return rows;
+        Stream<ConnzRow> rows = Stream.concat(open.stream(), closed.stream()).filter(row -> isOfClient(row, options));
+        return (options.cid() == 0
+                        ? rows
+                        : rows.filter(row -> row.id() == options.cid()).limit(1))
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     private static boolean isOfClient(ConnzRow row, ConnzOptions options) {

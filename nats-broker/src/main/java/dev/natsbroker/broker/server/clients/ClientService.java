@@ -102,7 +102,8 @@ public final class ClientService implements Service {
                 applied.toBuilder()
                         .authorization(authorization -> authorization.timeout(webSocket.authTimeout(options)))
                         .build(),
-                info(applied, webSocket.host(), address, ConnectionType.WEBSOCKET));
+                info(applied, webSocket.host(), address, ConnectionType.WEBSOCKET)
+                        .overWebSocket());
     }
 
     /** INFO lists no other servers, because the page may only connect to its own origin. */

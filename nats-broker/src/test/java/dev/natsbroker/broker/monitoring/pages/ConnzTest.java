@@ -246,6 +246,10 @@ class ConnzTest {
             assertThat(cids(broker.json("/connz?state=closed&cid=" + closedCid)))
                     .containsExactly(closedCid);
             assertThat(cids(broker.json("/connz?state=any&cid=" + closedCid))).containsExactly(closedCid);
+            assertThat(cids(broker.json("/connz?mqtt_client=other&cid=" + openCid)))
+                    .isEmpty();
+            assertThat(cids(broker.json("/connz?auth=1&user=other&cid=" + openCid)))
+                    .isEmpty();
             assertThat(cids(broker.json("/connz?cid=18446744073709551615"))).isEmpty();
         }
     }
