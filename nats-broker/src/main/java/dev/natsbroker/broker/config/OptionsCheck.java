@@ -283,8 +283,7 @@ final class OptionsCheck {
             Integer.parseInt(parts.port().strip());
             return null;
         } catch (NumberFormatException e) {
-            return "strconv.Atoi: parsing "
-                    + GoFormat.quote(HostAndPortText.shown(parts.port().strip())) + ": invalid syntax";
+            return "port " + GoFormat.quote(HostAndPortText.shown(parts.port().strip())) + " is not a number";
         }
     }
 }

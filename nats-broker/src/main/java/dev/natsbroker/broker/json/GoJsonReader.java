@@ -11,26 +11,26 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Reads JSON with the semantics and error messages of Go's decoder: names are case-insensitive, later documents in the input override earlier
+ * Reads JSON with the semantics of Go's decoder: names are case-insensitive, later documents in the input override earlier
  * ones, and JSON null either leaves a field unchanged or clears it. The syntax of a document is validated before any value is applied.
  * Recursion is bounded by the depth of the field tables.
  *
  * @see JsonFields
  */
 public final class GoJsonReader {
+    private static final String UNSIGNED = "an unsigned 64-bit integer";
+
     private final byte[] b;
     private final boolean isStrict;
-    private final String rootType;
 
     /** Names and positions from the root to the current value; the innermost comes first. */
     private final Deque<Object> path = new ArrayDeque<>();
 
     private int at;
 
-    private GoJsonReader(byte[] b, Unknown unknown, String rootType) {
+    private GoJsonReader(byte[] b, Unknown unknown) {
         this.b = b;
         this.isStrict = unknown == Unknown.REJECT;
-        this.rootType = rootType;
     }
 
     /** The policy for unknown fields. */
@@ -45,10 +45,10 @@ public final class GoJsonReader {
      * Reads all documents of the input into one target; empty input leaves the target unchanged.
      *
      * @return the target
-     * @throws GoJsonException with Go's message; the target may then be partially filled
+     * @throws GoJsonException that names the field; the target may then be partially filled
      */
     public static <B> B read(byte[] json, Unknown unknown, JsonFields<?, B> fields, B target) {
-        GoJsonReader in = new GoJsonReader(json, unknown, fields.goType());
+        GoJsonReader in = new GoJsonReader(json, unknown);
         for (in.skipBlanks(); in.at < json.length; in.skipBlanks()) {
             int end = JsonSyntax.end(json, in.at);
             if (in.isNull()) {
@@ -70,7 +70,7 @@ public final class GoJsonReader {
 
     boolean readBoolean() {
         if (b[at] != 't' && b[at] != 'f') {
-            throw mismatch("bool");
+            throw mismatch("true or false");
         }
         boolean value = b[at] == 't';
         skipValue();
@@ -79,21 +79,21 @@ public final class GoJsonReader {
 
     String readText() {
         if (b[at] != '"') {
-            throw mismatch("string");
+            throw mismatch("a string");
         }
         return string();
     }
 
     Instant readTime() {
         if (b[at] != '"') {
-            throw mismatch("time.Time");
+            throw mismatch("a time in a string");
         }
         return GoTime.parse(string());
     }
 
-    long readInt(String goType, long min, long max) {
+    long readInt(String expected, long min, long max) {
         int start = at;
-        String digits = number(goType);
+        String digits = number(expected);
         try {
             long value = Long.parseLong(digits);
             if (value >= min && value <= max) {
@@ -103,23 +103,23 @@ public final class GoJsonReader {
             // Reported below, together with out-of-range values.
         }
         at = start;
-        throw mismatch("number " + digits, goType);
+        throw mismatch(digits, expected);
     }
 
     long readUnsigned() {
         int start = at;
-        String digits = number("uint64");
+        String digits = number(UNSIGNED);
         try {
             return Long.parseUnsignedLong(digits);
         } catch (NumberFormatException e) {
             at = start;
-            throw mismatch("number " + digits, "uint64");
+            throw mismatch(digits, UNSIGNED);
         }
     }
 
-    private String number(String goType) {
+    private String number(String expected) {
         if (b[at] != '-' && (b[at] < '0' || b[at] > '9')) {
-            throw mismatch(goType);
+            throw mismatch(expected);
         }
         return readRaw();
     }
@@ -131,9 +131,9 @@ public final class GoJsonReader {
         return new String(b, start, at - start, StandardCharsets.UTF_8);
     }
 
-    <V> List<V> readArray(String goType, List<V> target, Function<GoJsonReader, V> element) {
+    <V> List<V> readArray(List<V> target, Function<GoJsonReader, V> element) {
         if (b[at] != '[') {
-            throw mismatch(goType);
+            throw mismatch("an array");
         }
         for (at++; next(']'); ) {
             path.push(target.size());
@@ -143,8 +143,8 @@ public final class GoJsonReader {
         return target;
     }
 
-    <V> Map<String, V> readMap(String goType, Map<String, V> target, Function<GoJsonReader, V> element) {
-        beginObject(goType);
+    <V> Map<String, V> readMap(Map<String, V> target, Function<GoJsonReader, V> element) {
+        beginObject();
         while (nextName()) {
             String name = String.valueOf(path.peek());
             target.put(name, element.apply(this));
@@ -153,9 +153,9 @@ public final class GoJsonReader {
         return target;
     }
 
-    void beginObject(String goType) {
+    void beginObject() {
         if (b[at] != '{') {
-            throw mismatch(goType);
+            throw mismatch("an object");
         }
         at++;
     }
@@ -229,19 +229,13 @@ public final class GoJsonReader {
         return new GoJsonException("json: unknown field " + GoQuote.quote(name()));
     }
 
-    private GoJsonException mismatch(String goType) {
-        return mismatch(kind(), goType);
+    private GoJsonException mismatch(String expected) {
+        return mismatch(kind(), expected);
     }
 
-    private GoJsonException mismatch(String found, String goType) {
-        String where = "Go value";
-        if (!path.isEmpty()) {
-            String member = path.peek() instanceof String ? "Go struct field " : "";
-            where = member + rootType + '.' + dottedPath();
-        } else if (goType.equals(rootType)) {
-            return new GoJsonException("json: cannot unmarshal " + found + " into Go value of type server." + goType);
-        }
-        return new GoJsonException("json: cannot unmarshal " + found + " into " + where + " of type " + goType);
+    private GoJsonException mismatch(String found, String expected) {
+        String what = path.isEmpty() ? "the document" : "field " + GoQuote.quote(dottedPath());
+        return new GoJsonException("json: " + what + " must be " + expected + ", not " + found);
     }
 
     private String dottedPath() {
@@ -253,12 +247,12 @@ public final class GoJsonReader {
 
     private String kind() {
         return switch (b[at]) {
-            case '"' -> "string";
-            case 't', 'f' -> "bool";
-            case '[' -> "array";
-            case '{' -> "object";
+            case '"' -> "a string";
+            case 't', 'f' -> "a boolean";
+            case '[' -> "an array";
+            case '{' -> "an object";
             case 'n' -> "null";
-            default -> "number";
+            default -> "a number";
         };
     }
 }

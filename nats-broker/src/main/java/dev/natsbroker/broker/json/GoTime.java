@@ -12,7 +12,7 @@ public final class GoTime {
     /** Go's zero time, 0001-01-01T00:00:00Z: "not set" wherever a time is always shown. */
     public static final Instant ZERO = LocalDate.of(1, 1, 1).atStartOfDay().toInstant(ZoneOffset.UTC);
 
-    private static final String LAYOUT = "2006-01-02T15:04:05Z07:00";
+    private static final String EXAMPLE = "2026-01-31T23:59:00Z";
     private static final int NANO_DIGITS = 9;
     private static final int HOUR_MAX = 23;
     private static final int SIXTY = 60;
@@ -32,27 +32,27 @@ public final class GoTime {
     /**
      * Parses a timestamp.
      *
-     * @throws GoJsonException with Go's message if it is invalid
+     * @throws GoJsonException if it is invalid
      */
     public static Instant parse(String text) {
         return new GoTime(text).parse();
     }
 
     private Instant parse() {
-        int year = digits(4, "2006");
+        int year = digits(4);
         expect('-');
-        int month = digits(2, "01");
+        int month = digits(2);
         inRange(month >= 1 && month <= 12, "month");
         expect('-');
-        int day = digits(2, "02");
+        int day = digits(2);
         expect('T');
         int hour = hour();
         inRange(hour <= HOUR_MAX, "hour");
         expect(':');
-        int minute = digits(2, "04");
+        int minute = digits(2);
         inRange(minute < SIXTY, "minute");
         expect(':');
-        int second = digits(2, "05");
+        int second = digits(2);
         inRange(second < SIXTY, "second");
         int nano = fraction();
         int offsetSeconds = offset();
@@ -68,7 +68,7 @@ public final class GoTime {
     /** Go also accepts a one-digit hour. */
     private int hour() {
         boolean isShort = at + 1 < text.length() && isDigit(text.charAt(at)) && text.charAt(at + 1) == ':';
-        return digits(isShort ? 1 : 2, "15");
+        return digits(isShort ? 1 : 2);
     }
 
     private LocalDate date(int year, int month, int day) {
@@ -102,24 +102,23 @@ public final class GoTime {
             at++;
             return 0;
         }
-        int start = at;
         if (!text.substring(at).matches("(?s)[+-]\\d\\d:\\d\\d.*")) {
-            throw cannotParse(start, "Z07:00");
+            throw cannotParse();
         }
         int sign = text.charAt(at++) == '-' ? -1 : 1;
-        int hours = digits(2, "Z07:00");
+        int hours = digits(2);
         at++;
-        int minutes = digits(2, "Z07:00");
+        int minutes = digits(2);
         inRange(hours <= HOUR_MAX + 1, "time zone offset hour");
         inRange(minutes <= SIXTY, "time zone offset minute");
         return sign * (hours * SIXTY + minutes) * SIXTY;
     }
 
-    private int digits(int count, String element) {
+    private int digits(int count) {
         int value = 0;
         for (int i = 0; i < count; i++) {
             if (at + i >= text.length() || !isDigit(text.charAt(at + i))) {
-                throw cannotParse(at, element);
+                throw cannotParse();
             }
             value = value * 10 + text.charAt(at + i) - '0';
         }
@@ -129,7 +128,7 @@ public final class GoTime {
 
     private void expect(char separator) {
         if (at >= text.length() || text.charAt(at) != separator) {
-            throw cannotParse(at, String.valueOf(separator));
+            throw cannotParse();
         }
         at++;
     }
@@ -148,9 +147,8 @@ public final class GoTime {
         return new GoJsonException("parsing time " + quoted() + ": " + what + " out of range");
     }
 
-    private GoJsonException cannotParse(int from, String element) {
-        return new GoJsonException("parsing time " + quoted() + " as \"" + LAYOUT + "\": cannot parse "
-                + GoQuote.quote(text.substring(from)) + " as " + GoQuote.quote(element));
+    private GoJsonException cannotParse() {
+        return new GoJsonException("parsing time " + quoted() + ": expected RFC 3339, such as " + EXAMPLE);
     }
 
     private String quoted() {

@@ -15,7 +15,7 @@ import tools.jackson.core.io.SerializedString;
  * getter, setter, each declared once. Immutable once built.
  *
  * <pre>{@code
- * JsonFields<Republish, Draft> FIELDS = JsonFields.<Republish, Draft>of("server.RePublish")
+ * JsonFields<Republish, Draft> FIELDS = JsonFields.<Republish, Draft>of()
  *         .optional("src", TEXT, Republish::source, (draft, value) -> draft.source = value)
  *         .field("dest", TEXT, Republish::destination, (draft, value) -> draft.destination = value)
  *         .build();
@@ -25,27 +25,19 @@ import tools.jackson.core.io.SerializedString;
  * @param <B> what is filled when reading, usually a builder of T
  */
 public final class JsonFields<T, B> {
-    private final String goType;
     private final List<Field<T, B, ?>> fields;
     private final Map<String, Field<T, B, ?>> byName = new HashMap<>();
 
-    private JsonFields(String goType, List<Field<T, B, ?>> fields) {
-        this.goType = goType;
+    private JsonFields(List<Field<T, B, ?>> fields) {
         this.fields = List.copyOf(fields);
         fields.forEach(field -> byName.putIfAbsent(field.name, field));
     }
 
     /**
      * Begins a table.
-     *
-     * @param goType the type name in error messages; shown without its package for the root of a document
      */
-    public static <T, B> Builder<T, B> of(String goType) {
-        return new Builder<>(goType);
-    }
-
-    String goType() {
-        return goType;
+    public static <T, B> Builder<T, B> of() {
+        return new Builder<>();
     }
 
     /** Writes an object. */
@@ -64,7 +56,7 @@ public final class JsonFields<T, B> {
 
     /** Reads an object into the target and returns the target. */
     B read(GoJsonReader in, B target) {
-        in.beginObject(goType);
+        in.beginObject();
         while (in.nextName()) {
             readMember(in, target);
             in.endMember();
@@ -98,12 +90,9 @@ public final class JsonFields<T, B> {
 
     /** Collects the fields of a table. */
     public static final class Builder<T, B> {
-        private final String goType;
         private final List<Field<T, B, ?>> fields = new ArrayList<>();
 
-        private Builder(String goType) {
-            this.goType = goType;
-        }
+        private Builder() {}
 
         /** A field that is always written. */
         public <V extends @Nullable Object> Builder<T, B> field(
@@ -141,7 +130,7 @@ public final class JsonFields<T, B> {
         }
 
         public JsonFields<T, B> build() {
-            return new JsonFields<>(goType, fields);
+            return new JsonFields<>(fields);
         }
     }
 

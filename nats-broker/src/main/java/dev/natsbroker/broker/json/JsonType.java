@@ -27,17 +27,19 @@ public final class JsonType<V extends @Nullable Object> {
     public static final JsonType<String> TEXT = scalar(JsonGenerator::writeString, GoJsonReader::readText, () -> "");
 
     /** A Go {@code int64}. */
-    public static final JsonType<Long> INT64 = whole("int64");
+    public static final JsonType<Long> INT64 = whole("a 64-bit integer");
 
     /** A Go {@code int}, which has 64 bits, too. */
-    public static final JsonType<Long> INT = whole("int");
+    public static final JsonType<Long> INT = INT64;
 
     /** A Go {@code time.Duration}: nanoseconds. */
-    public static final JsonType<Long> DURATION = whole("time.Duration");
+    public static final JsonType<Long> DURATION = whole("a 64-bit integer of nanoseconds");
 
     /** A Go {@code int32}. */
     public static final JsonType<Integer> INT32 = scalar(
-            JsonGenerator::writeNumber, in -> (int) in.readInt("int32", Integer.MIN_VALUE, Integer.MAX_VALUE), () -> 0);
+            JsonGenerator::writeNumber,
+            in -> (int) in.readInt("a 32-bit integer", Integer.MIN_VALUE, Integer.MAX_VALUE),
+            () -> 0);
 
     /** A Go {@code int} for which only small values make sense; values beyond 32 bits are clamped to the int range. */
     public static final JsonType<Integer> SMALL_INT =
@@ -55,13 +57,13 @@ public final class JsonType<V extends @Nullable Object> {
             () -> GoTime.ZERO);
 
     /** A Go {@code []string}. */
-    public static final JsonType<List<String>> TEXTS = listOf(TEXT, "string");
+    public static final JsonType<List<String>> TEXTS = listOf(TEXT);
 
     /** A Go {@code []time.Duration}. */
-    public static final JsonType<List<Long>> DURATIONS = listOf(DURATION, "time.Duration");
+    public static final JsonType<List<Long>> DURATIONS = listOf(DURATION);
 
     /** A Go {@code map[string]string}; sorted by key. */
-    public static final JsonType<Map<String, String>> TEXT_MAP = mapOf(TEXT, "string");
+    public static final JsonType<Map<String, String>> TEXT_MAP = mapOf(TEXT);
 
     /** The effect of a JSON null on a field. */
     private enum NullRule {
@@ -94,8 +96,8 @@ public final class JsonType<V extends @Nullable Object> {
         return new JsonType<>(writer, reader, zero.get()::equals, NullRule.KEEP, zero);
     }
 
-    private static JsonType<Long> whole(String goType) {
-        return scalar(JsonGenerator::writeNumber, in -> in.readInt(goType, Long.MIN_VALUE, Long.MAX_VALUE), () -> 0L);
+    private static JsonType<Long> whole(String expected) {
+        return scalar(JsonGenerator::writeNumber, in -> in.readInt(expected, Long.MIN_VALUE, Long.MAX_VALUE), () -> 0L);
     }
 
     private static void writeUnsigned(JsonGenerator json, long value) {
@@ -165,21 +167,21 @@ public final class JsonType<V extends @Nullable Object> {
     }
 
     /** A Go slice; JSON null makes it empty. */
-    public static <V> JsonType<List<V>> listOf(JsonType<V> element, String goElement) {
+    public static <V> JsonType<List<V>> listOf(JsonType<V> element) {
         return new JsonType<>(
                 (json, list) -> {
                     json.writeStartArray();
                     list.forEach(value -> element.write(json, value));
                     json.writeEndArray();
                 },
-                in -> in.readArray("[]" + goElement, new ArrayList<V>(), element::readElement),
+                in -> in.readArray(new ArrayList<V>(), element::readElement),
                 List::isEmpty,
                 NullRule.CLEAR,
                 List::of);
     }
 
     /** A Go map with string keys; JSON null makes it empty. */
-    public static <V> JsonType<Map<String, V>> mapOf(JsonType<V> value, String goValue) {
+    public static <V> JsonType<Map<String, V>> mapOf(JsonType<V> value) {
         return new JsonType<>(
                 (json, map) -> {
                     json.writeStartObject();
@@ -189,7 +191,7 @@ public final class JsonType<V extends @Nullable Object> {
                     });
                     json.writeEndObject();
                 },
-                in -> in.readMap("map[string]" + goValue, new TreeMap<String, V>(), value::readElement),
+                in -> in.readMap(new TreeMap<String, V>(), value::readElement),
                 Map::isEmpty,
                 NullRule.CLEAR,
                 Map::of);

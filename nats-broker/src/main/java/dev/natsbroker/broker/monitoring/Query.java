@@ -75,7 +75,7 @@ public final class Query {
         return switch (text) {
             case "1", "t", "T", "TRUE", "true", "True" -> true;
             case "", "0", "f", "F", "FALSE", "false", "False" -> false;
-            default -> throw failed("boolean", name, "ParseBool", text, "invalid syntax");
+            default -> throw failed("boolean", name, text, "is neither true nor false");
         };
     }
 
@@ -87,11 +87,11 @@ public final class Query {
         }
         boolean signed = text.charAt(0) == '-' || text.charAt(0) == '+';
         String digits = signed ? text.substring(1) : text;
-        requireDigits(digits, "int", name, "Atoi", text);
+        requireDigits(digits, "integer", name, text);
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw failed("int", name, "Atoi", text, "value out of range");
+            throw failed("integer", name, text, "is out of range");
         }
     }
 
@@ -101,18 +101,18 @@ public final class Query {
         if (text.isEmpty()) {
             return 0;
         }
-        requireDigits(text, "uint64", name, "ParseUint", text);
+        requireDigits(text, "unsigned integer", name, text);
         try {
             return Long.parseUnsignedLong(text);
         } catch (NumberFormatException e) {
-            throw failed("uint64", name, "ParseUint", text, "value out of range");
+            throw failed("unsigned integer", name, text, "is out of range");
         }
     }
 
-    private static void requireDigits(String digits, String type, String name, String function, String text) {
+    private static void requireDigits(String digits, String type, String name, String text) {
         boolean allDigits = digits.chars().allMatch(c -> c >= '0' && c <= '9');
         if (digits.isEmpty() || !allDigits) {
-            throw failed(type, name, function, text, "invalid syntax");
+            throw failed(type, name, text, "has invalid syntax");
         }
     }
 
@@ -124,8 +124,8 @@ public final class Query {
         return flag("subs") ? Subscriptions.SUBJECTS : Subscriptions.NONE;
     }
 
-    private static BadQueryException failed(String type, String name, String function, String text, String problem) {
-        return new BadQueryException("Error decoding " + type + " for '" + name + "': strconv." + function
-                + ": parsing " + Subjects.quote(text) + ": " + problem);
+    private static BadQueryException failed(String type, String name, String text, String problem) {
+        return new BadQueryException(
+                "Error decoding " + type + " for '" + name + "': " + Subjects.quote(text) + ' ' + problem);
     }
 }

@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The monitoring pages that are available through system requests, and their options. */
 enum PageService {
-    VARZ("/varz", new Table("VarzEventOptions")),
+    VARZ("/varz", new Table()),
     CONNZ(
             "/connz",
-            new Table("ConnzEventOptions")
+            new Table()
                     .text("sort", "sort")
                     .flags("auth")
                     .flag("subscriptions", "subs", "true")
@@ -24,31 +24,25 @@ enum PageService {
                     .text("filter_subject", "filter_subject")),
     SUBSZ(
             "/subsz",
-            new Table("SubszEventOptions")
+            new Table()
                     .numbers("offset", "limit")
                     .flag("subscriptions", "subs", "true")
                     .text("account", "acc")
                     .text("test", "test")),
-    ROUTEZ(
-            "/routez",
-            new Table("RoutezEventOptions")
-                    .flag("subscriptions", "subs", "true")
-                    .flag("subscriptions_detail", "subs", "detail")),
+    ROUTEZ("/routez", new Table().flag("subscriptions", "subs", "true").flag("subscriptions_detail", "subs", "detail")),
     GATEWAYZ(
             "/gatewayz",
-            new Table("GatewayzEventOptions")
+            new Table()
                     .text("name", "gw_name")
                     .flag("accounts", "accs", "true")
                     .text("account_name", "acc_name")
                     .flag("subscriptions", "subs", "true")
                     .flag("subscriptions_detail", "subs", "detail")),
-    LEAFZ(
-            "/leafz",
-            new Table("LeafzEventOptions").flag("subscriptions", "subs", "true").text("account", "acc")),
-    ACCOUNTZ("/accountz", new Table("AccountzEventOptions").text("account", "acc")),
+    LEAFZ("/leafz", new Table().flag("subscriptions", "subs", "true").text("account", "acc")),
+    ACCOUNTZ("/accountz", new Table().text("account", "acc")),
     JSZ(
             "/jsz",
-            new Table("JszEventOptions")
+            new Table()
                     .text("account", "acc")
                     .flags("accounts", "streams", "config", "raft", "attention", "disk")
                     .text("stream", "stream")
@@ -61,19 +55,17 @@ enum PageService {
                     .numbers("offset", "limit")),
     HEALTHZ(
             "/healthz",
-            new Table("HealthzEventOptions")
+            new Table()
                     .flags("js-enabled-only", "js-server-only", "js-meta-only", "details")
                     .text("account", "account")
                     .text("stream", "stream")
                     .text("consumer", "consumer")),
-    EXPVARZ("/debug/vars", new Table("ExpvarzEventOptions")),
-    IPQUEUESZ("/ipqueuesz", new Table("IpqueueszEventOptions").flags("all").text("filter", "queues")),
-    PROFILEZ("/profilez", new Table("ProfilezEventOptions").text("name", "name").numbers("debug", "duration")),
-    RAFTZ("/raftz", new Table("RaftzEventOptions").text("account", "acc").text("group", "group")),
+    EXPVARZ("/debug/vars", new Table()),
+    IPQUEUESZ("/ipqueuesz", new Table().flags("all").text("filter", "queues")),
+    PROFILEZ("/profilez", new Table().text("name", "name").numbers("debug", "duration")),
+    RAFTZ("/raftz", new Table().text("account", "acc").text("group", "group")),
     /** The traffic of accounts, requested by account name. */
-    STATZ(
-            "/accstatz",
-            new Table("AccountStatzEventOptions").names("accounts", "acc").flag("include_unused", "unused", "true"));
+    STATZ("/accstatz", new Table().names("accounts", "acc").flag("include_unused", "unused", "true"));
 
     private final String path;
     private final JsonFields<RequestOptions, RequestOptions> options;

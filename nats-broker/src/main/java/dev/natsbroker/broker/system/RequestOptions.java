@@ -63,9 +63,9 @@ final class RequestOptions {
     static final class Table {
         private final JsonFields.Builder<RequestOptions, RequestOptions> fields;
 
-        /** Starts with the server filter options; {@code goType} is the body's name in error messages. */
-        Table(String goType) {
-            fields = JsonFields.<RequestOptions, RequestOptions>of(goType)
+        /** Starts with the server filter options. */
+        Table() {
+            fields = JsonFields.<RequestOptions, RequestOptions>of()
                     .optional("server_name", JsonType.TEXT, o -> o.serverName, (o, value) -> o.serverName = value)
                     .optional("cluster", JsonType.TEXT, o -> o.cluster, (o, value) -> o.cluster = value)
                     .optional("host", JsonType.TEXT, o -> o.host, (o, value) -> o.host = value)

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class ServerCommands {
     /** The connection that a command targets. */
     private static final class Target {
-        private static final JsonFields<Target, Target> FIELDS = JsonFields.<Target, Target>of("KickClientReq")
+        private static final JsonFields<Target, Target> FIELDS = JsonFields.<Target, Target>of()
                 .field("cid", JsonType.UINT64, target -> target.cid, (target, value) -> target.cid = value)
                 .build();
 

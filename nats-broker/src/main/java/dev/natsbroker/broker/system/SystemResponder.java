@@ -32,8 +32,7 @@ final class SystemResponder {
     /** The token that addresses all servers or accounts in place of a name. */
     private static final String ALL = "PING";
 
-    private static final JsonFields<RequestOptions, RequestOptions> SERVERS =
-            new RequestOptions.Table("EventFilterOptions").build();
+    private static final JsonFields<RequestOptions, RequestOptions> SERVERS = new RequestOptions.Table().build();
 
     private final BrokerView view;
     private final ServerIdentity server;

@@ -51,8 +51,7 @@ class OptionsCheckTest {
                         + " invalid URI for request; use scheme://host or scheme://host:port",
                 "client_advertise: 'a:b:c'|invalid ClientAdvertise value of a:b:c, err=address a:b:c: too many colons in"
                         + " address",
-                "client_advertise: 'a:b'|invalid ClientAdvertise value of a:b, err=strconv.Atoi: parsing \"b\": invalid"
-                        + " syntax",
+                "client_advertise: 'a:b'|invalid ClientAdvertise value of a:b, err=port \"b\" is not a number",
             })
     void shouldRejectContradiction(String config, String message) {
         BrokerOptions options = load(config.replace('\'', '"'));

@@ -248,7 +248,7 @@ class MessageTraceTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "5 | to be a string or a map/struct, got int64",
+                "5 | to be a string or a map",
                 "\"a.*\" | Trace destination \"a.*\" is not valid",
                 "{ dest: a, sampling: 0 } | sampling value 0 is invalid, needs to be [1..100]",
                 "{ dest: a, sampling: x } | Invalid trace destination sampling value \"x\"",

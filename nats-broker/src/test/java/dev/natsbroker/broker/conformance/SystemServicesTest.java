@@ -163,7 +163,6 @@ class SystemServicesTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "{'auth':1} | 400 | json: cannot unmarshal number into Go struct field ConnzEventOptions.auth of type bool",
                 "{'sort':'bad'} | 500 | invalid sorting option: bad",
                 "{'filter_subject':'x'} | 500 | filter by subject only valid with account filtering"
             })
@@ -172,6 +171,15 @@ class SystemServicesTest {
 
         assertThat(error.path("code").intValue()).isEqualTo(code);
         assertThat(error.path("description").stringValue()).isEqualTo(description);
+    }
+
+    @Test
+    void shouldNameTheFieldOfARequestThatHasTheWrongType() {
+        JsonNode error = ask(operator, "SERVER.PING.CONNZ", "{'auth':1}").path("error");
+
+        assertThat(error.path("code").intValue()).isEqualTo(400);
+        assertThat(error.path("description").stringValue())
+                .contains(TestServer.isReference() ? "auth" : "field \"auth\" must be true or false, not a number");
     }
 
     @Test

@@ -205,7 +205,6 @@ class AccountPagesTest {
 
         HttpResponse<String> response = broker.get("/accstatz?unused=x");
         assertThat(response.statusCode()).isEqualTo(400);
-        assertThat(response.body())
-                .isEqualTo("Error decoding boolean for 'unused': strconv.ParseBool: parsing \"x\": invalid syntax");
+        assertThat(response.body()).isEqualTo("Error decoding boolean for 'unused': \"x\" is neither true nor false");
     }
 }

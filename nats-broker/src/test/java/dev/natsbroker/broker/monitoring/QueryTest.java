@@ -51,8 +51,7 @@ class QueryTest {
     @ValueSource(strings = {"2", "yes", "tRUE", "on", "-1"})
     void shouldRejectOtherTruth(String text) {
         assertThatThrownBy(() -> Query.parse("x=" + text).flag("x"))
-                .hasMessage(
-                        "Error decoding boolean for 'x': strconv.ParseBool: parsing \"" + text + "\": invalid syntax");
+                .hasMessage("Error decoding boolean for 'x': \"" + text + "\" is neither true nor false");
     }
 
     @ParameterizedTest
@@ -72,21 +71,21 @@ class QueryTest {
 
     @ParameterizedTest
     @CsvSource({
-        "x, x, invalid syntax",
-        "1x, 1x, invalid syntax",
-        "+5, ' 5', invalid syntax",
-        "-, -, invalid syntax",
-        "--1, --1, invalid syntax",
-        "1_000, 1_000, invalid syntax",
-        "0x10, 0x10, invalid syntax",
-        "%22, '\\\"', invalid syntax",
-        "%0A, '\\n', invalid syntax",
-        "9223372036854775808, 9223372036854775808, value out of range",
-        "-9223372036854775809, -9223372036854775809, value out of range"
+        "x, x, has invalid syntax",
+        "1x, 1x, has invalid syntax",
+        "+5, ' 5', has invalid syntax",
+        "-, -, has invalid syntax",
+        "--1, --1, has invalid syntax",
+        "1_000, 1_000, has invalid syntax",
+        "0x10, 0x10, has invalid syntax",
+        "%22, '\\\"', has invalid syntax",
+        "%0A, '\\n', has invalid syntax",
+        "9223372036854775808, 9223372036854775808, is out of range",
+        "-9223372036854775809, -9223372036854775809, is out of range"
     })
     void shouldRejectOtherIntegers(String raw, String quoted, String problem) {
         assertThatThrownBy(() -> Query.parse("x=" + raw).integer("x"))
-                .hasMessage("Error decoding int for 'x': strconv.Atoi: parsing \"" + quoted + "\": " + problem);
+                .hasMessage("Error decoding integer for 'x': \"" + quoted + "\" " + problem);
     }
 
     @Test
@@ -97,11 +96,10 @@ class QueryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"-1, invalid syntax", "%2B1, invalid syntax", "18446744073709551616, value out of range"})
+    @CsvSource({"-1, has invalid syntax", "%2B1, has invalid syntax", "18446744073709551616, is out of range"})
     void shouldRejectOtherNumbersWithoutSign(String text, String problem) {
         assertThatThrownBy(() -> Query.parse("x=" + text).unsigned("x"))
-                .hasMessage("Error decoding uint64 for 'x': strconv.ParseUint: parsing \"" + text.replace("%2B", "+")
-                        + "\": " + problem);
+                .hasMessage("Error decoding unsigned integer for 'x': \"" + text.replace("%2B", "+") + "\" " + problem);
     }
 
     @ParameterizedTest

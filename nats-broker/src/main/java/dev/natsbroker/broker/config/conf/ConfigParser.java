@@ -128,7 +128,7 @@ public final class ConfigParser {
                 String assignment = ENVIRONMENT_KEY + "=" + text;
                 ConfigValue value =
                         parse("", assignment.getBytes(StandardCharsets.UTF_8)).get(ENVIRONMENT_KEY);
-                return value == null ? null : value.at(position);
+                return value == null ? null : value.at(null, position);
             } finally {
                 openVariables.remove(name);
             }

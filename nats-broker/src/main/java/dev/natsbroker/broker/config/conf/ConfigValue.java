@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,15 +15,20 @@ import org.jspecify.annotations.Nullable;
  * It is immutable except for the flag that a variable refers to it, which is set during parsing, so it is confined to the parsing thread.
  */
 public final class ConfigValue {
+    private static final Pattern INTEGER = Pattern.compile("(?i)-?[0-9]+([kmgtpe]i?b?)?");
+
     private final Object data;
     private final ConfigPosition position;
+    /** The key under which it is stored; null in an array. */
+    private final @Nullable String key;
+
     private final int depth;
     private final long size;
     private boolean referenced;
 
     /** Creates a scalar value. */
     ConfigValue(Object data, ConfigPosition position) {
-        this(data, position, 0, 1);
+        this(data, position, null, 0, 1);
     }
 
     /** A map or an array, which holds {@code children}. */
@@ -34,18 +40,19 @@ public final class ConfigValue {
             deepest = Math.max(deepest, child.depth);
             size += child.size;
         }
-        return new ConfigValue(data, position, deepest + 1, size);
+        return new ConfigValue(data, position, null, deepest + 1, size);
     }
 
-    private ConfigValue(Object data, ConfigPosition position, int depth, long size) {
+    private ConfigValue(Object data, ConfigPosition position, @Nullable String key, int depth, long size) {
         this.data = data;
         this.position = position;
+        this.key = key;
         this.depth = depth;
         this.size = size;
     }
 
-    ConfigValue at(ConfigPosition newPosition) {
-        ConfigValue moved = new ConfigValue(data, newPosition, depth, size);
+    ConfigValue at(@Nullable String newKey, ConfigPosition newPosition) {
+        ConfigValue moved = new ConfigValue(data, newPosition, newKey, depth, size);
         moved.referenced = referenced;
         return moved;
     }
@@ -53,7 +60,7 @@ public final class ConfigValue {
     /** Returns the value of a variable reference to this value, and marks this value as referenced. */
     ConfigValue reference(ConfigPosition newPosition) {
         referenced = true;
-        return new ConfigValue(data, newPosition, depth, size);
+        return new ConfigValue(data, newPosition, null, depth, size);
     }
 
     /** The position of the value's key, or of the value itself in an array. */
@@ -115,27 +122,32 @@ public final class ConfigValue {
 
     /** The string; throws {@link ConfigException} for another type. */
     public String string() {
-        return required(stringOrNull(), "string");
+        return required(
+                stringOrNull(),
+                "a string",
+                mapOrNull() == null && arrayOrNull() == null ? "put it in quotes" : "write one value");
     }
 
     /** The number; throws {@link ConfigException} for another type. */
     public long integer() {
-        return required(integerOrNull(), "int64");
+        boolean isQuoted = data instanceof String text && INTEGER.matcher(text).matches();
+        return required(
+                integerOrNull(), "an integer", isQuoted ? "write " + data + " without quotes" : "write a whole number");
     }
 
     /** The boolean; throws {@link ConfigException} for another type. */
     public boolean bool() {
-        return required(booleanOrNull(), "bool");
+        return required(booleanOrNull(), "a boolean", "write true or false, without quotes");
     }
 
     /** The entries; throws {@link ConfigException} for another type. */
     public Map<String, ConfigValue> map() {
-        return required(mapOrNull(), "map[string]interface {}");
+        return required(mapOrNull(), "a map", "write { key: value }");
     }
 
     /** The elements; throws {@link ConfigException} for another type. */
     public List<ConfigValue> array() {
-        return required(arrayOrNull(), "[]interface {}");
+        return required(arrayOrNull(), "an array", "write [ first, second ]");
     }
 
     /** Creates an error at the position of this value. */
@@ -143,31 +155,33 @@ public final class ConfigValue {
         return ConfigException.at(position, reason);
     }
 
-    /** The name of the type in error messages. */
+    /** The name of the type in error messages, with its article. */
     public String typeName() {
         if (data instanceof String) {
-            return "string";
+            return "a string";
         }
         if (data instanceof Boolean) {
-            return "bool";
+            return "a boolean";
         }
         if (data instanceof Long) {
-            return "int64";
+            return "an integer";
         }
         if (data instanceof Double) {
-            return "float64";
+            return "a decimal number";
         }
         if (data instanceof Instant) {
-            return "time.Time";
+            return "a date";
         }
-        return data instanceof List ? "[]interface {}" : "map[string]interface {}";
+        return data instanceof List ? "an array" : "a map";
     }
 
-    private <T> T required(@Nullable T value, String type) {
+    /** A value that is meant as a string may be a secret, so the advice for it must not show it. */
+    private <T> T required(@Nullable T value, String type, String advice) {
         if (value == null) {
-            throw error("interface conversion: interface {} is " + typeName() + ", not " + type);
+            String what = Objects.requireNonNullElse(key, "an element of this array");
+            throw error(what + " must be " + type + ", not " + typeName() + ": " + advice);
         }
-        return Objects.requireNonNull(value);
+        return value;
     }
 
     @Override

@@ -193,6 +193,6 @@ final class TreeBuilder implements ConfigEvents {
         }
         Item key = keys.pop();
         ConfigPosition place = new ConfigPosition(value.position().file(), key.line(), key.column());
-        ((Map<String, ConfigValue>) container).put(key.text(), value.at(place));
+        ((Map<String, ConfigValue>) container).put(key.text(), value.at(key.text(), place));
     }
 }

@@ -148,7 +148,7 @@ final class AccountsReader {
     private AccountLimits limits(ConfigValue block) {
         Map<String, ConfigValue> fields = block.mapOrNull();
         if (fields == null) {
-            throw block.error("Expected account limits to be a map/struct, got " + GoFormat.text(block));
+            throw block.error("Expected account limits to be a map, got " + GoFormat.text(block));
         }
         RateLimitReader rates = new RateLimitReader();
         int[] limits = {

@@ -100,7 +100,7 @@ final class GatewayReader {
     private GatewayOptions.Remote remote(ConfigValue entry) {
         Map<String, ConfigValue> fields = entry.mapOrNull();
         if (fields == null) {
-            throw entry.error("Expected gateway entry to be a map/struct, got " + GoFormat.text(entry));
+            throw entry.error("Expected gateway entry to be a map, got " + GoFormat.text(entry));
         }
         String[] name = {""};
         List<ServerUrl> urls = new ArrayList<>();

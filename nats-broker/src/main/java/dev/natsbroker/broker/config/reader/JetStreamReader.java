@@ -257,7 +257,7 @@ final class JetStreamReader {
     private void defaultDomains(ConfigValue value) {
         Map<String, ConfigValue> given = value.mapOrNull();
         if (given == null) {
-            throw value.error("error default_js_domain config: unsupported type " + value.typeName());
+            throw value.error("error default_js_domain config: it cannot be " + value.typeName());
         }
         Map<String, String> domains = new HashMap<>();
         given.forEach((account, domain) -> domains.put(account, domain.string()));

@@ -70,7 +70,7 @@ final class LeafRemoteReader {
     private Draft read(ConfigValue entry) {
         Map<String, ConfigValue> fields = entry.mapOrNull();
         if (fields == null) {
-            throw entry.error("Expected remote leafnode entry to be a map/struct, got " + GoFormat.text(entry));
+            throw entry.error("Expected remote leafnode entry to be a map, got " + GoFormat.text(entry));
         }
         List<ServerUrl> urls = new ArrayList<>();
         fields.forEach((key, value) -> problems.guard(() -> {

@@ -32,7 +32,7 @@ final class OcspPeerReader {
         }
         Map<String, ConfigValue> fields = value.mapOrNull();
         if (fields == null) {
-            throw value.error("error parsing ocsp peer config: unsupported type " + value.typeName());
+            throw value.error("error parsing ocsp peer config: it cannot be " + value.typeName());
         }
         OcspPeerReader reader = new OcspPeerReader();
         fields.forEach(reader::field);

@@ -121,7 +121,7 @@ final class OperatorReader {
     private void pin(ConfigValue value) {
         String key = value.stringOrNull();
         if (key == null) {
-            throw value.error("error parsing resolver_pinned_accounts: unsupported type " + value.typeName());
+            throw value.error("error parsing resolver_pinned_accounts: it cannot be " + value.typeName());
         }
         if (!NkeyText.isPublic(key, NkeyText.ACCOUNT)) {
             throw value.error("pinned account key " + GoFormat.quote(key) + " is not a valid public account nkey");

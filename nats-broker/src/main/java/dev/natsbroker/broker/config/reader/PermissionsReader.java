@@ -27,7 +27,7 @@ final class PermissionsReader {
     PermissionOptions read(ConfigValue block) {
         Map<String, ConfigValue> fields = block.mapOrNull();
         if (fields == null) {
-            throw block.error("Expected permissions to be a map/struct, got " + GoFormat.text(block));
+            throw block.error("Expected permissions to be a map, got " + GoFormat.text(block));
         }
         Rules rules = new Rules();
         fields.forEach((key, value) -> problems.guard(() -> field(rules, key, value)));

@@ -21,7 +21,7 @@ final class ProxiesReader {
     List<String> read(ConfigValue block) {
         Map<String, ConfigValue> fields = block.mapOrNull();
         if (fields == null) {
-            throw block.error("expected proxies to be a map/struct, got " + block.typeName());
+            throw block.error("expected proxies to be a map, got " + block.typeName());
         }
         List<String> keys = new ArrayList<>();
         fields.forEach((key, value) -> {
@@ -42,7 +42,7 @@ final class ProxiesReader {
         for (ConfigValue entry : entries) {
             Map<String, ConfigValue> fields = entry.mapOrNull();
             if (fields == null) {
-                throw entry.error("expected proxies' trusted entry to be a map/struct, got " + entry.typeName());
+                throw entry.error("expected proxies' trusted entry to be a map, got " + entry.typeName());
             }
             if (fields.isEmpty()) {
                 throw entry.error("proxy trusted key \"\" is invalid");

@@ -84,14 +84,13 @@ final class ServerKeys {
         }
         List<ConfigValue> elements = value.arrayOrNull();
         if (elements == null) {
-            throw value.error("error parsing tags: unsupported type " + value.typeName());
+            throw value.error("error parsing tags: it cannot be " + value.typeName());
         }
         List<String> tags = new ArrayList<>();
         for (ConfigValue element : elements) {
             String text = element.stringOrNull();
             if (text == null) {
-                throw value.error(
-                        "error parsing tags: unsupported type " + element.typeName() + " where string is expected");
+                throw value.error("error parsing tags: found " + element.typeName() + " where a string is expected");
             }
             if (!tags.contains(tag(text))) {
                 tags.add(tag(text));
@@ -107,7 +106,7 @@ final class ServerKeys {
     private static Map<String, String> metadata(ConfigValue value) {
         Map<String, ConfigValue> fields = value.mapOrNull();
         if (fields == null) {
-            throw value.error("error parsing metadata: unsupported type " + value.typeName());
+            throw value.error("error parsing metadata: it cannot be " + value.typeName());
         }
         Map<String, String> metadata = new LinkedHashMap<>();
         fields.forEach((key, text) -> metadata.put(key, text.string()));
@@ -117,13 +116,13 @@ final class ServerKeys {
     private static Map<String, Boolean> featureFlags(ConfigValue value) {
         Map<String, ConfigValue> fields = value.mapOrNull();
         if (fields == null) {
-            throw value.error("error parsing feature flags: unsupported type " + value.typeName());
+            throw value.error("error parsing feature flags: it cannot be " + value.typeName());
         }
         Map<String, Boolean> flags = new LinkedHashMap<>();
         fields.forEach((key, field) -> {
             Boolean flag = field.booleanOrNull();
             if (flag == null) {
-                throw field.error("error parsing feature flag " + GoFormat.quote(key) + ": expected bool, got "
+                throw field.error("error parsing feature flag " + GoFormat.quote(key) + ": expected a boolean, got "
                         + field.typeName());
             }
             flags.put(key, flag);

@@ -19,7 +19,7 @@ final class StaplingReader {
         }
         Map<String, ConfigValue> fields = value.mapOrNull();
         if (fields == null) {
-            throw value.error("error parsing ocsp config: unsupported type " + value.typeName());
+            throw value.error("error parsing ocsp config: it cannot be " + value.typeName());
         }
         StaplingMode mode = StaplingMode.AUTO;
         for (Map.Entry<String, ConfigValue> field : fields.entrySet()) {

@@ -242,7 +242,7 @@ final class TlsReader {
     private static List<TlsCertificate> certificates(ConfigValue value) {
         List<ConfigValue> elements = value.arrayOrNull();
         if (elements == null) {
-            throw value.error("error parsing certificates config: unsupported type " + value.typeName());
+            throw value.error("error parsing certificates config: it cannot be " + value.typeName());
         }
         return elements.stream().map(TlsReader::certificate).toList();
     }
@@ -250,7 +250,7 @@ final class TlsReader {
     private static TlsCertificate certificate(ConfigValue element) {
         Map<String, ConfigValue> fields = element.mapOrNull();
         if (fields == null) {
-            throw element.error("error parsing certificates config: unsupported type " + element.typeName());
+            throw element.error("error parsing certificates config: it cannot be " + element.typeName());
         }
         Path certFile = null;
         Path keyFile = null;
@@ -258,7 +258,7 @@ final class TlsReader {
         for (Map.Entry<String, ConfigValue> field : fields.entrySet()) {
             last = field.getValue();
             if (last.stringOrNull() == null) {
-                throw last.error("error parsing certificates config: unsupported type " + last.typeName());
+                throw last.error("error parsing certificates config: it cannot be " + last.typeName());
             }
             switch (field.getKey()) {
                 case "cert_file" -> certFile = ConfigScalars.path(last);

@@ -21,8 +21,8 @@ final class TraceReader {
         }
         Map<String, ConfigValue> fields = value.mapOrNull();
         if (fields == null) {
-            throw value.error("Expected account message trace " + GoFormat.quote(key)
-                    + " to be a string or a map/struct, got " + value.typeName());
+            throw value.error("Expected account message trace " + GoFormat.quote(key) + " to be a string or a map, got "
+                    + value.typeName());
         }
         String destination = null;
         int percent = 0;
@@ -34,7 +34,7 @@ final class TraceReader {
                 percent = percent(name, field.getValue());
             } else if (!field.getValue().referenced()) {
                 throw field.getValue()
-                        .error("Unknown field " + GoFormat.quote(name) + " parsing account message trace map/struct "
+                        .error("Unknown field " + GoFormat.quote(name) + " parsing account message trace map "
                                 + GoFormat.quote(key));
             }
         }

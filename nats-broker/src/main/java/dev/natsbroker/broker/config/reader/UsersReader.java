@@ -39,7 +39,7 @@ final class UsersReader {
         for (ConfigValue entry : entries) {
             Map<String, ConfigValue> fields = entry.mapOrNull();
             if (fields == null) {
-                problems.error(entry, "Expected user entry to be a map/struct, got " + shown(entry));
+                problems.error(entry, "Expected user entry to be a map, got " + shown(entry));
             } else {
                 users.add(user(entry, fields));
             }

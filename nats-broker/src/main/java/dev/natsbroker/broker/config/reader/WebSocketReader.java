@@ -77,7 +77,7 @@ final class WebSocketReader {
         if (value.data() instanceof Long || value.stringOrNull() != null) {
             return ConfigScalars.timeout("websocket", value);
         }
-        throw value.error("error parsing handshake timeout: unsupported type " + value.typeName());
+        throw value.error("error parsing handshake timeout: it cannot be " + value.typeName());
     }
 
     private @Nullable Duration pingInterval(ConfigValue value) {
@@ -87,13 +87,13 @@ final class WebSocketReader {
     private static Map<String, String> headers(ConfigValue value) {
         Map<String, ConfigValue> fields = value.mapOrNull();
         if (fields == null) {
-            throw value.error("error parsing headers: unsupported type " + value.typeName());
+            throw value.error("error parsing headers: it cannot be " + value.typeName());
         }
         Map<String, String> headers = new LinkedHashMap<>();
         fields.forEach((name, field) -> {
             String text = field.stringOrNull();
             if (text == null) {
-                throw field.error("error parsing header key " + name + ": unsupported type " + field.typeName());
+                throw field.error("error parsing header key " + name + ": it cannot be " + field.typeName());
             }
             headers.put(name, text);
         });

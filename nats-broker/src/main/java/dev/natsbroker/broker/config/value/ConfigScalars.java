@@ -123,13 +123,13 @@ public final class ConfigScalars {
         }
         List<ConfigValue> elements = value.arrayOrNull();
         if (elements == null) {
-            throw value.error("error parsing " + field + ": unsupported type " + value.typeName());
+            throw value.error("error parsing " + field + ": it cannot be " + value.typeName());
         }
         List<String> texts = new ArrayList<>();
         for (ConfigValue element : elements) {
             String text = element.stringOrNull();
             if (text == null) {
-                problems.error(element, "error parsing " + field + ": unsupported type in array " + element.typeName());
+                problems.error(element, "error parsing " + field + ": its array cannot hold " + element.typeName());
             } else {
                 texts.add(text);
             }

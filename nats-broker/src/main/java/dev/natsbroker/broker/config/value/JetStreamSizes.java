@@ -22,7 +22,7 @@ public final class JetStreamSizes {
         }
         String text = value.stringOrNull();
         if (text == null) {
-            throw value.error(name + " must be int64 or string");
+            throw value.error(name + " must be a size such as 10GB, not " + value.typeName());
         }
         return text.isEmpty() ? 0 : parse(name, value, text);
     }
@@ -30,21 +30,23 @@ public final class JetStreamSizes {
     private static long parse(String name, ConfigValue value, String text) {
         String digits = text.substring(0, text.length() - 1);
         if (!INTEGER.matcher(digits).matches()) {
-            throw notANumber(name, value, digits, "invalid syntax");
+            throw notASize(name, value, text);
         }
         int unit = UNITS.indexOf(text.charAt(text.length() - 1));
         if (unit < 0) {
-            throw value.error(name + " sizes defined as strings must end in K, M, G, T");
+            throw notASize(name, value, text);
         }
         BigInteger bytes = new BigInteger(digits).shiftLeft(BITS_PER_UNIT * (unit + 1));
         if (bytes.bitLength() >= Long.SIZE) {
-            throw notANumber(name, value, digits, "value out of range");
+            throw value.error(name + " of " + GoFormat.quote(text) + " is out of range");
         }
         return bytes.longValue();
     }
 
-    private static ConfigException notANumber(String name, ConfigValue value, String digits, String reason) {
-        return value.error(name + " strconv.ParseInt: parsing " + GoFormat.quote(digits) + ": " + reason);
+    private static ConfigException notASize(String name, ConfigValue value, String text) {
+        return value.error(
+                name + " of " + GoFormat.quote(text)
+                        + " is not a size: write one such as 10GB without quotes; sizes defined as strings must end in K, M, G, T");
     }
 
     /** Bytes that may not be negative. */

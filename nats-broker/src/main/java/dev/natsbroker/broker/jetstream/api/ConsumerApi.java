@@ -233,8 +233,7 @@ final class ConsumerApi {
     }
 
     private static final class PauseRequest {
-        private static final JsonFields<PauseRequest, PauseRequest> FIELDS = JsonFields.<PauseRequest, PauseRequest>of(
-                        "JSApiConsumerPauseRequest")
+        private static final JsonFields<PauseRequest, PauseRequest> FIELDS = JsonFields.<PauseRequest, PauseRequest>of()
                 .field(
                         "pause_until",
                         JsonType.TIME,
@@ -246,8 +245,7 @@ final class ConsumerApi {
     }
 
     private static final class UnpinRequest {
-        private static final JsonFields<UnpinRequest, UnpinRequest> FIELDS = JsonFields.<UnpinRequest, UnpinRequest>of(
-                        "JSApiConsumerUnpinRequest")
+        private static final JsonFields<UnpinRequest, UnpinRequest> FIELDS = JsonFields.<UnpinRequest, UnpinRequest>of()
                 .field("group", JsonType.TEXT, request -> request.group, (request, value) -> request.group = value)
                 .build();
 
@@ -255,8 +253,7 @@ final class ConsumerApi {
     }
 
     private static final class ResetRequest {
-        private static final JsonFields<ResetRequest, ResetRequest> FIELDS = JsonFields.<ResetRequest, ResetRequest>of(
-                        "JSApiConsumerResetRequest")
+        private static final JsonFields<ResetRequest, ResetRequest> FIELDS = JsonFields.<ResetRequest, ResetRequest>of()
                 .field(
                         "seq",
                         JsonType.UINT64,

@@ -46,7 +46,7 @@ record ListPage<T>(List<T> items, int total, int offset, int limit) {
 
     /** The body of a paged request. Filled by the JSON reader. */
     static final class Request {
-        static final JsonFields<Request, Request> OF_STREAMS = JsonFields.<Request, Request>of("JSApiStreamsRequest")
+        static final JsonFields<Request, Request> OF_STREAMS = JsonFields.<Request, Request>of()
                 .field("offset", JsonType.INT, request -> request.offset, (request, value) -> request.offset = value)
                 .optional(
                         "subject",
@@ -55,8 +55,7 @@ record ListPage<T>(List<T> items, int total, int offset, int limit) {
                         (request, value) -> request.subject = value)
                 .build();
 
-        static final JsonFields<Request, Request> OF_CONSUMERS = JsonFields.<Request, Request>of(
-                        "JSApiConsumersRequest")
+        static final JsonFields<Request, Request> OF_CONSUMERS = JsonFields.<Request, Request>of()
                 .field("offset", JsonType.INT, request -> request.offset, (request, value) -> request.offset = value)
                 .build();
 

@@ -9,18 +9,17 @@ import dev.natsbroker.broker.subject.Subjects;
 
 /** Selects a page of {@link ListingApi}. Filled by the parser. */
 final class ListingRequest {
-    static final JsonFields<ListingRequest, ListingRequest> OF_PENDING = JsonFields.<ListingRequest, ListingRequest>of(
-                    "PendingRequest")
+    static final JsonFields<ListingRequest, ListingRequest> OF_PENDING = JsonFields.<ListingRequest, ListingRequest>of()
             .optional("from", JsonType.INT64, r -> r.fromSequence, (r, value) -> r.fromSequence = value)
             .optional("redelivered", JsonType.BOOL, r -> r.onlyRedelivered, (r, value) -> r.onlyRedelivered = value)
             .optional("limit", JsonType.INT64, r -> r.limit, (r, value) -> r.limit = value)
             .build();
-    static final JsonFields<ListingRequest, ListingRequest> OF_SUBJECTS = JsonFields.<ListingRequest, ListingRequest>of(
-                    "SubjectsRequest")
-            .optional("prefix", JsonType.TEXT, r -> r.prefix, (r, value) -> r.prefix = value)
-            .optional("from", JsonType.TEXT, r -> r.fromToken, (r, value) -> r.fromToken = value)
-            .optional("limit", JsonType.INT64, r -> r.limit, (r, value) -> r.limit = value)
-            .build();
+    static final JsonFields<ListingRequest, ListingRequest> OF_SUBJECTS =
+            JsonFields.<ListingRequest, ListingRequest>of()
+                    .optional("prefix", JsonType.TEXT, r -> r.prefix, (r, value) -> r.prefix = value)
+                    .optional("from", JsonType.TEXT, r -> r.fromToken, (r, value) -> r.fromToken = value)
+                    .optional("limit", JsonType.INT64, r -> r.limit, (r, value) -> r.limit = value)
+                    .build();
 
     private static final int LIMIT_MAX = 256;
 

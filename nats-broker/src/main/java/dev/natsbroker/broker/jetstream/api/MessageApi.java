@@ -105,7 +105,7 @@ final class MessageApi {
 
     private static final class DeleteRequest {
         private static final JsonFields<DeleteRequest, DeleteRequest> FIELDS =
-                JsonFields.<DeleteRequest, DeleteRequest>of("JSApiMsgDeleteRequest")
+                JsonFields.<DeleteRequest, DeleteRequest>of()
                         .field(
                                 "seq",
                                 JsonType.UINT64,

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The body of a request about leaders and peers. Filled by the JSON reader. */
 final class PeerRequest {
 
-    static final JsonFields<PeerRequest, PeerRequest> STEP_DOWN = JsonFields.<PeerRequest, PeerRequest>of(
-                    "JSApiLeaderStepdownRequest")
+    static final JsonFields<PeerRequest, PeerRequest> STEP_DOWN = JsonFields.<PeerRequest, PeerRequest>of()
             .optional(
                     "placement",
                     JsonType.pointerTo(Placement.JSON),
@@ -21,14 +20,12 @@ final class PeerRequest {
                     (request, value) -> request.placement = value)
             .build();
 
-    static final JsonFields<PeerRequest, PeerRequest> REMOVE = JsonFields.<PeerRequest, PeerRequest>of(
-                    "JSApiMetaServerRemoveRequest")
+    static final JsonFields<PeerRequest, PeerRequest> REMOVE = JsonFields.<PeerRequest, PeerRequest>of()
             .field("peer", JsonType.TEXT, request -> request.server, (request, value) -> request.server = value)
             .optional("peer_id", JsonType.TEXT, request -> request.peerId, (request, value) -> request.peerId = value)
             .build();
 
-    static final JsonFields<PeerRequest, PeerRequest> MOVE = JsonFields.<PeerRequest, PeerRequest>of(
-                    "JSApiMetaServerStreamMoveRequest")
+    static final JsonFields<PeerRequest, PeerRequest> MOVE = JsonFields.<PeerRequest, PeerRequest>of()
             .optional("server", JsonType.TEXT, request -> request.server, (request, value) -> request.server = value)
             .optional("cluster", JsonType.TEXT, request -> request.cluster, (request, value) -> request.cluster = value)
             // All servers that share their streams have the same domain.

@@ -12,7 +12,7 @@ final class RedriveRequest {
     static final String UNVERIFIED = "unverified";
 
     private static final JsonFields<RedriveRequest, RedriveRequest> FIELDS =
-            JsonFields.<RedriveRequest, RedriveRequest>of("RedriveRequest")
+            JsonFields.<RedriveRequest, RedriveRequest>of()
                     .optional(
                             "filter",
                             JsonType.TEXT,

@@ -24,10 +24,10 @@ record RescueApi(StreamAdmin admin) {
 
     /** The body of a rescue request. Filled by the JSON reader. */
     private static final class Wanted {
-        static final JsonFields<Wanted, Wanted> OF_META = JsonFields.<Wanted, Wanted>of("JSApiMetaRescueRequest")
+        static final JsonFields<Wanted, Wanted> OF_META = JsonFields.<Wanted, Wanted>of()
                 .field("quorum_needed", JsonType.INT, wanted -> wanted.quorum, (wanted, value) -> wanted.quorum = value)
                 .build();
-        static final JsonFields<Wanted, Wanted> OF_STREAM = JsonFields.<Wanted, Wanted>of("StreamRescueRequest")
+        static final JsonFields<Wanted, Wanted> OF_STREAM = JsonFields.<Wanted, Wanted>of()
                 .optional(
                         "dry_run", JsonType.BOOL, wanted -> wanted.isDryRun, (wanted, value) -> wanted.isDryRun = value)
                 .optional("server", JsonType.TEXT, wanted -> wanted.server, (wanted, value) -> wanted.server = value)

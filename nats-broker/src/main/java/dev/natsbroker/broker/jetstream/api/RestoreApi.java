@@ -73,7 +73,7 @@ final class RestoreApi {
 
     private static final class RestoreRequest {
         private static final JsonFields<RestoreRequest, RestoreRequest> FIELDS =
-                JsonFields.<RestoreRequest, RestoreRequest>of("JSApiStreamRestoreRequest")
+                JsonFields.<RestoreRequest, RestoreRequest>of()
                         .field(
                                 "config",
                                 StreamConfig.jsonType(),

@@ -134,7 +134,7 @@ final class SnapshotApi {
     /** The body of a snapshot request. Filled by the JSON reader. */
     static final class SnapshotRequest {
         private static final JsonFields<SnapshotRequest, SnapshotRequest> FIELDS =
-                JsonFields.<SnapshotRequest, SnapshotRequest>of("JSApiStreamSnapshotRequest")
+                JsonFields.<SnapshotRequest, SnapshotRequest>of()
                         .field(
                                 "deliver_subject",
                                 JsonType.TEXT,

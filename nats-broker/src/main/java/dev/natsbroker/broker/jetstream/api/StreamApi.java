@@ -147,8 +147,7 @@ final class StreamApi {
     }
 
     private static final class InfoRequest {
-        private static final JsonFields<InfoRequest, InfoRequest> FIELDS = JsonFields.<InfoRequest, InfoRequest>of(
-                        "JSApiStreamInfoRequest")
+        private static final JsonFields<InfoRequest, InfoRequest> FIELDS = JsonFields.<InfoRequest, InfoRequest>of()
                 .field("offset", JsonType.INT, request -> request.offset, (request, value) -> request.offset = value)
                 .optional(
                         "deleted_details",
@@ -168,8 +167,7 @@ final class StreamApi {
     }
 
     private static final class PurgeRequest {
-        private static final JsonFields<PurgeRequest, PurgeRequest> FIELDS = JsonFields.<PurgeRequest, PurgeRequest>of(
-                        "JSApiStreamPurgeRequest")
+        private static final JsonFields<PurgeRequest, PurgeRequest> FIELDS = JsonFields.<PurgeRequest, PurgeRequest>of()
                 .optional(
                         "seq",
                         JsonType.UINT64,

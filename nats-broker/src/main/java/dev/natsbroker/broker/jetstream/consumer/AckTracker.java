@@ -29,7 +29,7 @@ final class AckTracker {
     private static final byte[] PROGRESS = AsciiBuffer.of("+WPI");
     private static final byte[] TERM = AsciiBuffer.of("+TERM");
 
-    private static final JsonFields<long[], long[]> NAK_OPTIONS = JsonFields.<long[], long[]>of("ConsumerNakOptions")
+    private static final JsonFields<long[], long[]> NAK_OPTIONS = JsonFields.<long[], long[]>of()
             .field("delay", JsonType.DURATION, options -> options[0], (options, value) -> options[0] = value)
             .build();
 

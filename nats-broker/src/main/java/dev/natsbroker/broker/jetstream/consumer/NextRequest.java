@@ -20,7 +20,7 @@ final class NextRequest {
     private static final byte[] API_LEVEL = AsciiBuffer.of("Nats-Required-Api-Level:");
 
     /** The fields are those of an embedded struct, so nats-server's error messages do not name their type. */
-    private static final JsonFields<NextRequest, NextRequest> FIELDS = JsonFields.<NextRequest, NextRequest>of("")
+    private static final JsonFields<NextRequest, NextRequest> FIELDS = JsonFields.<NextRequest, NextRequest>of()
             .optional("expires", JsonType.DURATION, r -> r.expiresNanos, (r, value) -> r.expiresNanos = value)
             .optional("batch", JsonType.INT, r -> r.batch, (r, value) -> r.batch = value)
             .optional("max_bytes", JsonType.INT, r -> r.maxBytes, (r, value) -> r.maxBytes = value)

@@ -19,12 +19,11 @@ import tools.jackson.core.JsonGenerator;
 public record AccountInfo(AccountTier totals, String domain, ApiStats api, Map<String, AccountTier> tiers)
         implements JsonWritable {
     /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<AccountInfo, Void> FIELDS = JsonFields.<AccountInfo, Void>of(
-                    "server.JetStreamAccountStats")
+    public static final JsonFields<AccountInfo, Void> FIELDS = JsonFields.<AccountInfo, Void>of()
             .include(AccountTier.FIELDS, AccountInfo::totals, none -> none)
             .optional("domain", TEXT, AccountInfo::domain)
             .field("api", ApiStats.JSON, AccountInfo::api)
-            .optional("tiers", mapOf(AccountTier.JSON, "server.JetStreamTier"), AccountInfo::tiers)
+            .optional("tiers", mapOf(AccountTier.JSON), AccountInfo::tiers)
             .build();
 
     public AccountInfo {

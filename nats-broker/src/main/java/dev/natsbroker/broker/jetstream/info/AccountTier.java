@@ -29,7 +29,7 @@ public record AccountTier(
         JetStreamAccountLimits limits)
         implements JsonWritable {
     /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<AccountTier, Void> FIELDS = JsonFields.<AccountTier, Void>of("server.JetStreamTier")
+    public static final JsonFields<AccountTier, Void> FIELDS = JsonFields.<AccountTier, Void>of()
             .field("memory", UINT64, AccountTier::memory)
             .field("storage", UINT64, AccountTier::storage)
             .field("reserved_memory", UINT64, AccountTier::reservedMemory)

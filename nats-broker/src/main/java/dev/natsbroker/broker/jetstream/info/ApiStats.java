@@ -22,7 +22,7 @@ public final class ApiStats extends dev.natsbroker.broker.jetstream.model.ApiSta
      * @hidden
      */
     @API(status = API.Status.INTERNAL)
-    public static final JsonFields<ApiStats, Void> FIELDS = JsonFields.<ApiStats, Void>of("server.JetStreamAPIStats")
+    public static final JsonFields<ApiStats, Void> FIELDS = JsonFields.<ApiStats, Void>of()
             .field("level", INT, ApiStats::level)
             .field("total", UINT64, ApiStats::total)
             .field("errors", UINT64, ApiStats::errors)

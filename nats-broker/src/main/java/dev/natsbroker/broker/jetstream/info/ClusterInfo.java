@@ -37,14 +37,14 @@ public record ClusterInfo(
         @Nullable DesiredCluster desired)
         implements JsonWritable {
     /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<ClusterInfo, Void> FIELDS = JsonFields.<ClusterInfo, Void>of("server.ClusterInfo")
+    public static final JsonFields<ClusterInfo, Void> FIELDS = JsonFields.<ClusterInfo, Void>of()
             .optional("name", TEXT, ClusterInfo::name)
             .optional("raft_group", TEXT, ClusterInfo::raftGroup)
             .optional("leader", TEXT, ClusterInfo::leader)
             .optional("leader_since", pointerTo(TIME), ClusterInfo::leaderSince)
             .optional("system_account", BOOL, ClusterInfo::systemAccount)
             .optional("traffic_account", TEXT, ClusterInfo::trafficAccount)
-            .optional("replicas", listOf(PeerInfo.JSON, "*server.PeerInfo"), ClusterInfo::replicas)
+            .optional("replicas", listOf(PeerInfo.JSON), ClusterInfo::replicas)
             .optional("desired", pointerTo(DesiredCluster.JSON), ClusterInfo::desired)
             .build();
 

@@ -65,7 +65,7 @@ public record ConsumerInfo(
         String deadLetterError)
         implements JsonWritable {
     /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<ConsumerInfo, Void> FIELDS = JsonFields.<ConsumerInfo, Void>of("server.ConsumerInfo")
+    public static final JsonFields<ConsumerInfo, Void> FIELDS = JsonFields.<ConsumerInfo, Void>of()
             .field("stream_name", TEXT, ConsumerInfo::stream)
             .field("name", TEXT, ConsumerInfo::name)
             .field("created", TIME, ConsumerInfo::created)
@@ -81,10 +81,7 @@ public record ConsumerInfo(
             .optional("paused", BOOL, ConsumerInfo::paused)
             .optional("pause_remaining", DURATION, ConsumerInfo::pauseRemainingNanos)
             .field("ts", TIME, ConsumerInfo::time)
-            .optional(
-                    "priority_groups",
-                    listOf(PriorityGroupState.JSON, "server.PriorityGroupState"),
-                    ConsumerInfo::priorityGroups)
+            .optional("priority_groups", listOf(PriorityGroupState.JSON), ConsumerInfo::priorityGroups)
             .optional("num_deferred", INT, ConsumerInfo::numDeferred)
             .optional("num_dead_letters_held", INT, ConsumerInfo::numDeadLettersHeld)
             .optional("num_exhausted", INT, ConsumerInfo::numExhausted)

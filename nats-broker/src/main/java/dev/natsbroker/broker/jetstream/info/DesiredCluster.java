@@ -16,20 +16,19 @@ import java.util.List;
  */
 public record DesiredCluster(Instant created, String name, List<String> servers, int originReplicas) {
 
-    private static final JsonType<String> SERVER = JsonType.object(JsonFields.<String, Void>of("server.PeerInfo")
+    private static final JsonType<String> SERVER = JsonType.object(JsonFields.<String, Void>of()
             .field("name", JsonType.TEXT, server -> server)
             .field("peer", JsonType.TEXT, ShortHash::of)
             .build());
 
-    private static final JsonType<Integer> ORIGIN = JsonType.object(JsonFields.<Integer, Void>of("server.DesiredOrigin")
+    private static final JsonType<Integer> ORIGIN = JsonType.object(JsonFields.<Integer, Void>of()
             .field("replicas", JsonType.SMALL_INT, replicas -> replicas)
             .build());
 
-    static final JsonType<DesiredCluster> JSON =
-            JsonType.object(JsonFields.<DesiredCluster, Void>of("server.DesiredClusterInfo")
-                    .field("created", JsonType.TIME, DesiredCluster::created)
-                    .optional("name", JsonType.TEXT, DesiredCluster::name)
-                    .optional("replicas", JsonType.listOf(SERVER, "*server.PeerInfo"), DesiredCluster::servers)
-                    .field("origin", ORIGIN, DesiredCluster::originReplicas)
-                    .build());
+    static final JsonType<DesiredCluster> JSON = JsonType.object(JsonFields.<DesiredCluster, Void>of()
+            .field("created", JsonType.TIME, DesiredCluster::created)
+            .optional("name", JsonType.TEXT, DesiredCluster::name)
+            .optional("replicas", JsonType.listOf(SERVER), DesiredCluster::servers)
+            .field("origin", ORIGIN, DesiredCluster::originReplicas)
+            .build());
 }

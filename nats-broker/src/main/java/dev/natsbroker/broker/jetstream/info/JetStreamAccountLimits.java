@@ -32,8 +32,7 @@ public record JetStreamAccountLimits(
         boolean maxBytesRequired)
         implements JsonWritable {
     /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<JetStreamAccountLimits, Void> FIELDS = JsonFields.<JetStreamAccountLimits, Void>of(
-                    "server.JetStreamAccountLimits")
+    public static final JsonFields<JetStreamAccountLimits, Void> FIELDS = JsonFields.<JetStreamAccountLimits, Void>of()
             .field("max_memory", INT64, JetStreamAccountLimits::maxMemory)
             .field("max_storage", INT64, JetStreamAccountLimits::maxStorage)
             .field("max_streams", INT, JetStreamAccountLimits::maxStreams)

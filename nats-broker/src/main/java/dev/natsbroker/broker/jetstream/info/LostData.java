@@ -14,8 +14,8 @@ import java.util.List;
  * @param bytes their size
  */
 public record LostData(List<Long> messages, long bytes) {
-    static final JsonFields<LostData, Draft> FIELDS = JsonFields.<LostData, Draft>of("server.LostStreamData")
-            .field("msgs", listOf(UINT64, "uint64"), LostData::messages, (draft, value) -> draft.messages = value)
+    static final JsonFields<LostData, Draft> FIELDS = JsonFields.<LostData, Draft>of()
+            .field("msgs", listOf(UINT64), LostData::messages, (draft, value) -> draft.messages = value)
             .field("bytes", UINT64, LostData::bytes, (draft, value) -> draft.bytes = value)
             .build();
 

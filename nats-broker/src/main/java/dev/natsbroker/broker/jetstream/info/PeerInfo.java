@@ -25,7 +25,7 @@ public record PeerInfo(
         String name, boolean current, boolean offline, long activeNanos, long lag, String peer, boolean pending)
         implements JsonWritable {
     /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<PeerInfo, Void> FIELDS = JsonFields.<PeerInfo, Void>of("server.PeerInfo")
+    public static final JsonFields<PeerInfo, Void> FIELDS = JsonFields.<PeerInfo, Void>of()
             .field("name", TEXT, PeerInfo::name)
             .field("current", BOOL, PeerInfo::current)
             .optional("offline", BOOL, PeerInfo::offline)

@@ -18,8 +18,7 @@ import tools.jackson.core.JsonGenerator;
  */
 public record PriorityGroupState(String group, String pinnedClientId, Instant pinnedTime) implements JsonWritable {
     /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<PriorityGroupState, Void> FIELDS = JsonFields.<PriorityGroupState, Void>of(
-                    "server.PriorityGroupState")
+    public static final JsonFields<PriorityGroupState, Void> FIELDS = JsonFields.<PriorityGroupState, Void>of()
             .field("group", TEXT, PriorityGroupState::group)
             .optional("pinned_client_id", TEXT, PriorityGroupState::pinnedClientId)
             .field("pinned_ts", TIME, PriorityGroupState::pinnedTime)

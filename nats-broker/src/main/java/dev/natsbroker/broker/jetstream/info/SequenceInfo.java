@@ -21,7 +21,7 @@ import tools.jackson.core.JsonGenerator;
 public record SequenceInfo(
         long consumerSeq, long streamSeq, @Nullable Instant lastActive) implements JsonWritable {
     /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<SequenceInfo, Void> FIELDS = JsonFields.<SequenceInfo, Void>of("server.SequenceInfo")
+    public static final JsonFields<SequenceInfo, Void> FIELDS = JsonFields.<SequenceInfo, Void>of()
             .field("consumer_seq", UINT64, SequenceInfo::consumerSeq)
             .field("stream_seq", UINT64, SequenceInfo::streamSeq)
             .optional("last_active", pointerTo(TIME), SequenceInfo::lastActive)

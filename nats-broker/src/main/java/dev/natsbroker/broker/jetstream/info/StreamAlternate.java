@@ -16,8 +16,7 @@ import tools.jackson.core.JsonGenerator;
  */
 public record StreamAlternate(String name, String domain, String cluster) implements JsonWritable {
     /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<StreamAlternate, Void> FIELDS = JsonFields.<StreamAlternate, Void>of(
-                    "server.StreamAlternate")
+    public static final JsonFields<StreamAlternate, Void> FIELDS = JsonFields.<StreamAlternate, Void>of()
             .field("name", TEXT, StreamAlternate::name)
             .optional("domain", TEXT, StreamAlternate::domain)
             .field("cluster", TEXT, StreamAlternate::cluster)

@@ -39,15 +39,15 @@ public record StreamInfo(
         Instant time)
         implements JsonWritable {
     /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<StreamInfo, Void> FIELDS = JsonFields.<StreamInfo, Void>of("server.StreamInfo")
+    public static final JsonFields<StreamInfo, Void> FIELDS = JsonFields.<StreamInfo, Void>of()
             .field("config", StreamConfig.jsonType(), StreamInfo::config)
             .field("created", TIME, StreamInfo::created)
             .field("state", StreamState.JSON, StreamInfo::state)
             .optional("domain", TEXT, StreamInfo::domain)
             .optional("cluster", pointerTo(ClusterInfo.JSON), StreamInfo::cluster)
             .optional("mirror", pointerTo(StreamSourceInfo.JSON), StreamInfo::mirror)
-            .optional("sources", listOf(StreamSourceInfo.JSON, "*server.StreamSourceInfo"), StreamInfo::sources)
-            .optional("alternates", listOf(StreamAlternate.JSON, "server.StreamAlternate"), StreamInfo::alternates)
+            .optional("sources", listOf(StreamSourceInfo.JSON), StreamInfo::sources)
+            .optional("alternates", listOf(StreamAlternate.JSON), StreamInfo::alternates)
             .field("ts", TIME, StreamInfo::time)
             .build();
 

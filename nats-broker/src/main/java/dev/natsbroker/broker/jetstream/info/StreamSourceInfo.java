@@ -39,8 +39,7 @@ public record StreamSourceInfo(
         List<SubjectTransformConfig> subjectTransforms)
         implements JsonWritable {
     /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<StreamSourceInfo, Void> FIELDS = JsonFields.<StreamSourceInfo, Void>of(
-                    "server.StreamSourceInfo")
+    public static final JsonFields<StreamSourceInfo, Void> FIELDS = JsonFields.<StreamSourceInfo, Void>of()
             .field("name", TEXT, StreamSourceInfo::name)
             .optional("external", pointerTo(ExternalStream.JSON), StreamSourceInfo::external)
             .field("lag", UINT64, StreamSourceInfo::lag)
@@ -48,10 +47,7 @@ public record StreamSourceInfo(
             .field("active", DURATION, StreamSourceInfo::activeNanos)
             .optional("error", pointerTo(ApiError.JSON), StreamSourceInfo::error)
             .optional("filter_subject", TEXT, StreamSourceInfo::filterSubject)
-            .optional(
-                    "subject_transforms",
-                    listOf(SubjectTransformConfig.JSON, "server.SubjectTransformConfig"),
-                    StreamSourceInfo::subjectTransforms)
+            .optional("subject_transforms", listOf(SubjectTransformConfig.JSON), StreamSourceInfo::subjectTransforms)
             .build();
 
     static final JsonType<StreamSourceInfo> JSON = JsonType.object(FIELDS);

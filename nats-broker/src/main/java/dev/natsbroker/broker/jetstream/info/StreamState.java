@@ -51,8 +51,7 @@ public record StreamState(
     /** The state of a stream that never held a message. */
     public static final StreamState EMPTY = new StreamStateBuilder().build();
 
-    static final JsonFields<StreamState, StreamStateBuilder> FIELDS = JsonFields.<StreamState, StreamStateBuilder>of(
-                    "server.StreamState")
+    static final JsonFields<StreamState, StreamStateBuilder> FIELDS = JsonFields.<StreamState, StreamStateBuilder>of()
             .field("messages", UINT64, StreamState::messages, StreamStateBuilder::messages)
             .field("bytes", UINT64, StreamState::bytes, StreamStateBuilder::bytes)
             .field("first_seq", UINT64, StreamState::firstSeq, StreamStateBuilder::firstSeq)
@@ -60,9 +59,9 @@ public record StreamState(
             .field("last_seq", UINT64, StreamState::lastSeq, StreamStateBuilder::lastSeq)
             .field("last_ts", TIME, StreamState::lastTime, StreamStateBuilder::lastTime)
             .optional("num_subjects", INT, StreamState::numSubjects, StreamStateBuilder::numSubjects)
-            .optional("subjects", mapOf(UINT64, "uint64"), StreamState::subjects, StreamStateBuilder::subjects)
+            .optional("subjects", mapOf(UINT64), StreamState::subjects, StreamStateBuilder::subjects)
             .optional("num_deleted", INT, StreamState::numDeleted, StreamStateBuilder::numDeleted)
-            .optional("deleted", listOf(UINT64, "uint64"), StreamState::deleted, StreamStateBuilder::deleted)
+            .optional("deleted", listOf(UINT64), StreamState::deleted, StreamStateBuilder::deleted)
             .optional("lost", pointerTo(LostData.JSON), StreamState::lost, StreamStateBuilder::lost)
             .field("consumer_count", INT, StreamState::consumers, StreamStateBuilder::consumers)
             .build();

@@ -16,7 +16,7 @@ import tools.jackson.core.JsonGenerator;
  * @param description the error message
  */
 public record ApiError(int code, int errCode, String description) implements JsonWritable {
-    private static final JsonFields<ApiError, Void> FIELDS = JsonFields.<ApiError, Void>of("server.ApiError")
+    private static final JsonFields<ApiError, Void> FIELDS = JsonFields.<ApiError, Void>of()
             .field("code", INT, error -> (long) error.code)
             .optional("err_code", INT, error -> (long) error.errCode)
             .optional("description", TEXT, ApiError::description)

@@ -18,7 +18,7 @@ import dev.natsbroker.broker.json.JsonType;
 /** The fields of {@link ConsumerConfig} in JSON. */
 final class ConsumerConfigJson {
     static final JsonFields<ConsumerConfig, ConsumerConfigBuilder> FIELDS =
-            JsonFields.<ConsumerConfig, ConsumerConfigBuilder>of("server.ConsumerConfig")
+            JsonFields.<ConsumerConfig, ConsumerConfigBuilder>of()
                     .optional("durable_name", TEXT, ConsumerConfig::durableName, ConsumerConfigBuilder::durableName)
                     .optional("name", TEXT, ConsumerConfig::name, ConsumerConfigBuilder::name)
                     .optional("description", TEXT, ConsumerConfig::description, ConsumerConfigBuilder::description)

@@ -16,8 +16,7 @@ import dev.natsbroker.broker.json.JsonFields;
  * @param pedantic whether to reject values that would otherwise be corrected
  */
 public record CreateConsumerRequest(String stream, ConsumerConfig config, ConsumerAction action, boolean pedantic) {
-    private static final JsonFields<CreateConsumerRequest, Draft> FIELDS = JsonFields.<CreateConsumerRequest, Draft>of(
-                    "CreateConsumerRequest")
+    private static final JsonFields<CreateConsumerRequest, Draft> FIELDS = JsonFields.<CreateConsumerRequest, Draft>of()
             .field("stream_name", TEXT, CreateConsumerRequest::stream, (draft, value) -> draft.stream = value)
             .field(
                     "config",

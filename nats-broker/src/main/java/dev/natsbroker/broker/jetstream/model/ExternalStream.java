@@ -12,8 +12,7 @@ import dev.natsbroker.broker.json.JsonType;
  * @param deliverPrefix prefix of the subjects to which it delivers
  */
 public record ExternalStream(String apiPrefix, String deliverPrefix) {
-    static final JsonFields<ExternalStream, Draft> FIELDS = JsonFields.<ExternalStream, Draft>of(
-                    "server.ExternalStream")
+    static final JsonFields<ExternalStream, Draft> FIELDS = JsonFields.<ExternalStream, Draft>of()
             .field("api", TEXT, ExternalStream::apiPrefix, (draft, value) -> draft.apiPrefix = value)
             .field("deliver", TEXT, ExternalStream::deliverPrefix, (draft, value) -> draft.deliverPrefix = value)
             .build();

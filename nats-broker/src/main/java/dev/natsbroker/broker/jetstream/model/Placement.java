@@ -15,7 +15,7 @@ import java.util.List;
  * @param preferred the server that should lead; in step-down requests only
  */
 public record Placement(String cluster, List<String> tags, String preferred) {
-    static final JsonFields<Placement, Draft> FIELDS = JsonFields.<Placement, Draft>of("server.Placement")
+    static final JsonFields<Placement, Draft> FIELDS = JsonFields.<Placement, Draft>of()
             .optional("cluster", TEXT, Placement::cluster, (draft, value) -> draft.cluster = value)
             .optional("tags", TEXTS, Placement::tags, (draft, value) -> draft.tags = value)
             .optional("preferred", TEXT, Placement::preferred, (draft, value) -> draft.preferred = value)

@@ -14,7 +14,7 @@ import dev.natsbroker.broker.json.JsonType;
  * @param headersOnly whether payloads are omitted
  */
 public record Republish(String source, String destination, boolean headersOnly) {
-    static final JsonFields<Republish, Draft> FIELDS = JsonFields.<Republish, Draft>of("server.RePublish")
+    static final JsonFields<Republish, Draft> FIELDS = JsonFields.<Republish, Draft>of()
             .optional("src", TEXT, Republish::source, (draft, value) -> draft.source = value)
             .field("dest", TEXT, Republish::destination, (draft, value) -> draft.destination = value)
             .optional("headers_only", BOOL, Republish::headersOnly, (draft, value) -> draft.headersOnly = value)

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.model;
 
+import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.json.JsonType;
 
 /** How stored data is compressed. */
@@ -9,7 +10,8 @@ public enum StoreCompression implements WireName {
     /** Compressed. */
     S2("s2");
 
-    static final JsonType<StoreCompression> JSON = WireName.json(values(), WireName::unknownCompression);
+    static final JsonType<StoreCompression> JSON =
+            WireName.json(values(), raw -> new GoJsonException("unknown compression algorithm"));
 
     private final String wireName;
 

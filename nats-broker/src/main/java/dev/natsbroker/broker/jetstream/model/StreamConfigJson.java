@@ -19,7 +19,7 @@ import dev.natsbroker.broker.json.JsonType;
 /** The fields of {@link StreamConfig} in JSON. */
 final class StreamConfigJson {
     static final JsonFields<StreamConfig, StreamConfigBuilder> FIELDS =
-            JsonFields.<StreamConfig, StreamConfigBuilder>of("server.StreamConfig")
+            JsonFields.<StreamConfig, StreamConfigBuilder>of()
                     .field("name", TEXT, StreamConfig::name, StreamConfigBuilder::name)
                     .optional("description", TEXT, StreamConfig::description, StreamConfigBuilder::description)
                     .optional("subjects", TEXTS, StreamConfig::subjects, StreamConfigBuilder::subjects)
@@ -49,11 +49,7 @@ final class StreamConfigJson {
                             StreamConfig::placement,
                             StreamConfigBuilder::placement)
                     .optional("mirror", pointerTo(StreamSource.JSON), StreamConfig::mirror, StreamConfigBuilder::mirror)
-                    .optional(
-                            "sources",
-                            listOf(StreamSource.JSON, "*server.StreamSource"),
-                            StreamConfig::sources,
-                            StreamConfigBuilder::sources)
+                    .optional("sources", listOf(StreamSource.JSON), StreamConfig::sources, StreamConfigBuilder::sources)
                     .field(
                             "compression",
                             StoreCompression.JSON,

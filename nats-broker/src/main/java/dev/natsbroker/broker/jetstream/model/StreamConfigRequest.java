@@ -13,8 +13,7 @@ import dev.natsbroker.broker.json.JsonFields;
  * @param pedantic whether to reject values that would otherwise be corrected
  */
 public record StreamConfigRequest(StreamConfig config, boolean pedantic) {
-    private static final JsonFields<StreamConfigRequest, Draft> FIELDS = JsonFields.<StreamConfigRequest, Draft>of(
-                    "StreamConfigRequest")
+    private static final JsonFields<StreamConfigRequest, Draft> FIELDS = JsonFields.<StreamConfigRequest, Draft>of()
             .include(StreamConfigJson.FIELDS, StreamConfigRequest::config, draft -> draft.config)
             .optional("pedantic", BOOL, StreamConfigRequest::pedantic, (draft, value) -> draft.pedantic = value)
             .build();

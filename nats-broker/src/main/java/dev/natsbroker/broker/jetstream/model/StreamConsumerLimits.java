@@ -13,8 +13,7 @@ import dev.natsbroker.broker.json.JsonType;
  * @param maxAckPending maximum unacknowledged messages, 0 for no limit
  */
 public record StreamConsumerLimits(long inactiveThresholdNanos, long maxAckPending) {
-    static final JsonFields<StreamConsumerLimits, Draft> FIELDS = JsonFields.<StreamConsumerLimits, Draft>of(
-                    "server.StreamConsumerLimits")
+    static final JsonFields<StreamConsumerLimits, Draft> FIELDS = JsonFields.<StreamConsumerLimits, Draft>of()
             .optional(
                     "inactive_threshold",
                     DURATION,

@@ -12,8 +12,7 @@ import dev.natsbroker.broker.json.JsonType;
  * @param deliverSubject where it delivers
  */
 public record StreamConsumerSource(String name, String deliverSubject) {
-    static final JsonFields<StreamConsumerSource, Draft> FIELDS = JsonFields.<StreamConsumerSource, Draft>of(
-                    "server.StreamConsumerSource")
+    static final JsonFields<StreamConsumerSource, Draft> FIELDS = JsonFields.<StreamConsumerSource, Draft>of()
             .optional("name", TEXT, StreamConsumerSource::name, (draft, value) -> draft.name = value)
             .optional(
                     "deliver_subject",

@@ -32,7 +32,7 @@ public record StreamSource(
         List<SubjectTransformConfig> subjectTransforms,
         @Nullable ExternalStream external,
         @Nullable StreamConsumerSource consumer) {
-    static final JsonFields<StreamSource, Draft> FIELDS = JsonFields.<StreamSource, Draft>of("server.StreamSource")
+    static final JsonFields<StreamSource, Draft> FIELDS = JsonFields.<StreamSource, Draft>of()
             .field("name", TEXT, StreamSource::name, (draft, value) -> draft.name = value)
             .optional("opt_start_seq", UINT64, StreamSource::optStartSeq, (draft, value) -> draft.optStartSeq = value)
             .optional(
@@ -44,7 +44,7 @@ public record StreamSource(
                     "filter_subject", TEXT, StreamSource::filterSubject, (draft, value) -> draft.filterSubject = value)
             .optional(
                     "subject_transforms",
-                    listOf(SubjectTransformConfig.JSON, "server.SubjectTransformConfig"),
+                    listOf(SubjectTransformConfig.JSON),
                     StreamSource::subjectTransforms,
                     (draft, value) -> draft.subjectTransforms = value)
             .optional(

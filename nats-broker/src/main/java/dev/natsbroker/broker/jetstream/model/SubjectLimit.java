@@ -15,7 +15,7 @@ import tools.jackson.core.JsonGenerator;
  * @param maxAckPending maximum unacknowledged messages of one key
  */
 public record SubjectLimit(String filterSubject, List<Long> wildcards, long maxAckPending) implements JsonWritable {
-    private static final JsonFields<SubjectLimit, Draft> FIELDS = JsonFields.<SubjectLimit, Draft>of("SubjectLimit")
+    private static final JsonFields<SubjectLimit, Draft> FIELDS = JsonFields.<SubjectLimit, Draft>of()
             .optional(
                     "filter_subject",
                     JsonType.TEXT,
@@ -23,14 +23,14 @@ public record SubjectLimit(String filterSubject, List<Long> wildcards, long maxA
                     (draft, value) -> draft.filter = value)
             .optional(
                     "wildcards",
-                    JsonType.listOf(JsonType.INT, "int"),
+                    JsonType.listOf(JsonType.INT),
                     SubjectLimit::wildcards,
                     (draft, value) -> draft.wildcards = value)
             .field("max_ack_pending", JsonType.INT, SubjectLimit::maxAckPending, (draft, value) -> draft.max = value)
             .build();
 
     static final JsonType<List<SubjectLimit>> LIST =
-            JsonType.listOf(JsonType.object(FIELDS, Draft::new, Draft::finish), "SubjectLimit");
+            JsonType.listOf(JsonType.object(FIELDS, Draft::new, Draft::finish));
 
     public SubjectLimit {
         wildcards = List.copyOf(wildcards);

@@ -12,8 +12,7 @@ import dev.natsbroker.broker.json.JsonType;
  * @param destination the pattern of the new subject; empty for unchanged
  */
 public record SubjectTransformConfig(String source, String destination) {
-    static final JsonFields<SubjectTransformConfig, Draft> FIELDS = JsonFields.<SubjectTransformConfig, Draft>of(
-                    "server.SubjectTransformConfig")
+    static final JsonFields<SubjectTransformConfig, Draft> FIELDS = JsonFields.<SubjectTransformConfig, Draft>of()
             .field("src", TEXT, SubjectTransformConfig::source, (draft, value) -> draft.source = value)
             .field("dest", TEXT, SubjectTransformConfig::destination, (draft, value) -> draft.destination = value)
             .build();

@@ -80,18 +80,4 @@ public interface WireName {
     static GoJsonException unknownAction(String raw) {
         return new GoJsonException("unknown consumer action: " + raw);
     }
-
-    static GoJsonException unknownCompression(String raw) {
-        String found = switch (raw.charAt(0)) {
-            case '{' -> "object";
-            case '[' -> "array";
-            case 't', 'f' -> "bool";
-            case '"', 'n' -> "";
-            default -> "number";
-        };
-        return new GoJsonException(
-                found.isEmpty()
-                        ? "unknown compression algorithm"
-                        : "json: cannot unmarshal " + found + " into Go value of type string");
-    }
 }

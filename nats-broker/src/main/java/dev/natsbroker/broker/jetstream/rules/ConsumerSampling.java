@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.rules;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.text.GoQuote;
 
 /** Parses the percentage of a consumer's acks that are sampled: {@code "25"} or {@code "25%"}. */
@@ -11,15 +12,18 @@ final class ConsumerSampling {
         if (frequency.isEmpty()) {
             return;
         }
-        String number = number(frequency);
         try {
-            if (Integer.parseInt(number) < 0) {
-                throw JetStreamError.CONSUMER_INVALID_SAMPLING.toException("<nil>");
+            if (Integer.parseInt(number(frequency)) < 0) {
+                throw invalid(frequency);
             }
         } catch (NumberFormatException e) {
-            throw JetStreamError.CONSUMER_INVALID_SAMPLING.toException(
-                    "strconv.Atoi: parsing " + GoQuote.quote(number) + ": invalid syntax");
+            throw invalid(frequency);
         }
+    }
+
+    private static JetStreamException invalid(String frequency) {
+        return JetStreamError.CONSUMER_INVALID_SAMPLING.toException(
+                GoQuote.quote(frequency) + " is not a percentage, such as \"10%\"");
     }
 
     private static String number(String frequency) {

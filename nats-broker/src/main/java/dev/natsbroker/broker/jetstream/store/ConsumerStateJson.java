@@ -17,28 +17,28 @@ public final class ConsumerStateJson implements JsonWritable {
     /** The JSON mapping. */
     public static final JsonType<ConsumerStateJson> JSON;
 
-    private static final JsonFields<Pair, Pair> PAIR = JsonFields.<Pair, Pair>of("server.SequencePair")
+    private static final JsonFields<Pair, Pair> PAIR = JsonFields.<Pair, Pair>of()
             .field("consumer_seq", JsonType.UINT64, pair -> pair.consumer, (pair, value) -> pair.consumer = value)
             .field("stream_seq", JsonType.UINT64, pair -> pair.stream, (pair, value) -> pair.stream = value)
             .build();
 
-    private static final JsonFields<Pending, Pending> PENDING = JsonFields.<Pending, Pending>of("server.Pending")
+    private static final JsonFields<Pending, Pending> PENDING = JsonFields.<Pending, Pending>of()
             .field("Sequence", JsonType.UINT64, one -> one.sequence, (one, value) -> one.sequence = value)
             .field("Timestamp", JsonType.INT64, one -> one.time, (one, value) -> one.time = value)
             .build();
 
     private static final JsonFields<ConsumerStateJson, ConsumerStateJson> FIELDS =
-            JsonFields.<ConsumerStateJson, ConsumerStateJson>of("server.ConsumerState")
+            JsonFields.<ConsumerStateJson, ConsumerStateJson>of()
                     .field("delivered", pair(), state -> state.delivered, (state, value) -> state.delivered = value)
                     .field("ack_floor", pair(), state -> state.floor, (state, value) -> state.floor = value)
                     .optional(
                             "pending",
-                            JsonType.mapOf(JsonType.object(PENDING, Pending::new, one -> one), "*server.Pending"),
+                            JsonType.mapOf(JsonType.object(PENDING, Pending::new, one -> one)),
                             state -> state.pending,
                             (state, value) -> state.pending = value)
                     .optional(
                             "redelivered",
-                            JsonType.mapOf(JsonType.UINT64, "uint64"),
+                            JsonType.mapOf(JsonType.UINT64),
                             state -> state.redelivered,
                             (state, value) -> state.redelivered = value)
                     .optional(

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The texts are those that nats-server 2.15.1 sent. */
+/** The texts are those that nats-server 2.15.1 sent, except where those name Go's types. */
 class RequestReadingTest {
     private static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
@@ -31,23 +31,23 @@ class RequestReadingTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
-                    {"max_age":1.5} ~ json: cannot unmarshal number 1.5 into Go struct field StreamConfigRequest.max_age of type time.Duration
-                    {"max_age":"1"} ~ json: cannot unmarshal string into Go struct field StreamConfigRequest.max_age of type time.Duration
-                    {"max_age":1e3} ~ json: cannot unmarshal number 1e3 into Go struct field StreamConfigRequest.max_age of type time.Duration
-                    {"mirror":{"opt_start_seq":"x"}} ~ json: cannot unmarshal string into Go struct field StreamConfigRequest.mirror.opt_start_seq of type uint64
-                    {"sources":[{"subject_transforms":[{"src":1}]}]} ~ json: cannot unmarshal number into Go struct field StreamConfigRequest.sources.0.subject_transforms.0.src of type string
-                    {"subjects":"x"} ~ json: cannot unmarshal string into Go struct field StreamConfigRequest.subjects of type []string
-                    {"subjects":[1]} ~ json: cannot unmarshal number into StreamConfigRequest.subjects.0 of type string
-                    {"max_msg_size":3000000000} ~ json: cannot unmarshal number 3000000000 into Go struct field StreamConfigRequest.max_msg_size of type int32
-                    {"max_msgs":99999999999999999999} ~ json: cannot unmarshal number 99999999999999999999 into Go struct field StreamConfigRequest.max_msgs of type int64
-                    {"first_seq":-1} ~ json: cannot unmarshal number -1 into Go struct field StreamConfigRequest.first_seq of type uint64
-                    {"metadata":{"a":1}} ~ json: cannot unmarshal number into Go struct field StreamConfigRequest.metadata.a of type string
-                    {"metadata":[]} ~ json: cannot unmarshal array into Go struct field StreamConfigRequest.metadata of type map[string]string
-                    {"mirror":"x"} ~ json: cannot unmarshal string into Go struct field StreamConfigRequest.mirror of type server.StreamSource
-                    {"sources":{}} ~ json: cannot unmarshal object into Go struct field StreamConfigRequest.sources of type []*server.StreamSource
-                    {"sources":[1]} ~ json: cannot unmarshal number into StreamConfigRequest.sources.0 of type server.StreamSource
-                    [] ~ json: cannot unmarshal array into Go value of type server.StreamConfigRequest
-                    1 ~ json: cannot unmarshal number into Go value of type server.StreamConfigRequest
+                    {"max_age":1.5} ~ json: field "max_age" must be a 64-bit integer of nanoseconds, not 1.5
+                    {"max_age":"1"} ~ json: field "max_age" must be a 64-bit integer of nanoseconds, not a string
+                    {"max_age":1e3} ~ json: field "max_age" must be a 64-bit integer of nanoseconds, not 1e3
+                    {"mirror":{"opt_start_seq":"x"}} ~ json: field "mirror.opt_start_seq" must be an unsigned 64-bit integer, not a string
+                    {"sources":[{"subject_transforms":[{"src":1}]}]} ~ json: field "sources.0.subject_transforms.0.src" must be a string, not a number
+                    {"subjects":"x"} ~ json: field "subjects" must be an array, not a string
+                    {"subjects":[1]} ~ json: field "subjects.0" must be a string, not a number
+                    {"max_msg_size":3000000000} ~ json: field "max_msg_size" must be a 32-bit integer, not 3000000000
+                    {"max_msgs":99999999999999999999} ~ json: field "max_msgs" must be a 64-bit integer, not 99999999999999999999
+                    {"first_seq":-1} ~ json: field "first_seq" must be an unsigned 64-bit integer, not -1
+                    {"metadata":{"a":1}} ~ json: field "metadata.a" must be a string, not a number
+                    {"metadata":[]} ~ json: field "metadata" must be an object, not an array
+                    {"mirror":"x"} ~ json: field "mirror" must be an object, not a string
+                    {"sources":{}} ~ json: field "sources" must be an array, not an object
+                    {"sources":[1]} ~ json: field "sources.0" must be an object, not a number
+                    [] ~ json: the document must be an object, not an array
+                    1 ~ json: the document must be an object, not a number
                     {"bogus":1} ~ json: unknown field "bogus"
                     {"mirror":{"bogus":1}} ~ json: unknown field "bogus"
                     {"name\\u0000":1} ~ json: unknown field "name\\x00"
@@ -56,12 +56,12 @@ class RequestReadingTest {
                     {"retention":null} ~ can not unmarshal "null"
                     {"retention":{"a": 1}} ~ can not unmarshal "{\\"a\\": 1}"
                     {"compression":""} ~ unknown compression algorithm
-                    {"compression":1} ~ json: cannot unmarshal number into Go value of type string
-                    {"mirror":{"opt_start_time":"x"}} ~ parsing time "x" as "2006-01-02T15:04:05Z07:00": cannot parse "x" as "2006"
-                    {"mirror":{"opt_start_time":1}} ~ json: cannot unmarshal number into Go struct field StreamConfigRequest.mirror.opt_start_time of type time.Time
+                    {"compression":1} ~ unknown compression algorithm
+                    {"mirror":{"opt_start_time":"x"}} ~ parsing time "x": expected RFC 3339, such as 2026-01-31T23:59:00Z
+                    {"mirror":{"opt_start_time":1}} ~ json: field "mirror.opt_start_time" must be a time in a string, not a number
                     {"mirror":{"opt_start_time":"2026-13-01T00:00:00Z"}} ~ parsing time "2026-13-01T00:00:00Z": month out of range
                     {"mirror":{"opt_start_time":"2026-02-30T00:00:00Z"}} ~ parsing time "2026-02-30T00:00:00Z": day out of range
-                    {"mirror":{"opt_start_time":"2026-02-20"}} ~ parsing time "2026-02-20" as "2006-01-02T15:04:05Z07:00": cannot parse "" as "T"
+                    {"mirror":{"opt_start_time":"2026-02-20"}} ~ parsing time "2026-02-20": expected RFC 3339, such as 2026-01-31T23:59:00Z
                     {"mirror":{"opt_start_time":"2026-02-20T00:00:00Zx"}} ~ parsing time "2026-02-20T00:00:00Zx": extra text: "x"
                     x ~ invalid character 'x' looking for beginning of value at offset 1
                     {x ~ invalid character 'x' looking for beginning of object key string at offset 2
@@ -91,15 +91,15 @@ class RequestReadingTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
-                    {"stream_name":1} ~ json: cannot unmarshal number into Go struct field CreateConsumerRequest.stream_name of type string
-                    {"config":{"backoff":[1.5]}} ~ json: cannot unmarshal number 1.5 into CreateConsumerRequest.config.backoff.0 of type time.Duration
+                    {"stream_name":1} ~ json: field "stream_name" must be a string, not a number
+                    {"config":{"backoff":[1.5]}} ~ json: field "config.backoff.0" must be a 64-bit integer of nanoseconds, not 1.5
                     {"config":{"ack_policy":"Explicit"}} ~ can not unmarshal "\\"Explicit\\""
                     {"config":{"deliver_policy":""}} ~ can not unmarshal "\\"\\""
                     {"config":{"priority_policy":"x"}} ~ unknown priority policy: "x"
                     {"action":"bogus"} ~ unknown consumer action: "bogus"
                     {"action":null} ~ unknown consumer action: null
-                    {"config":1} ~ json: cannot unmarshal number into Go struct field CreateConsumerRequest.config of type server.ConsumerConfig
-                    {"config":{"max_deliver":9223372036854775808}} ~ json: cannot unmarshal number 9223372036854775808 into Go struct field CreateConsumerRequest.config.max_deliver of type int
+                    {"config":1} ~ json: field "config" must be an object, not a number
+                    {"config":{"max_deliver":9223372036854775808}} ~ json: field "config.max_deliver" must be a 64-bit integer, not 9223372036854775808
                     """)
     void shouldRejectConsumersWithTheTextsOfTheReference(String json, String text) {
         assertThat(rejection(() -> CreateConsumerRequest.read(utf8(json), Unknown.REJECT)))
@@ -159,7 +159,7 @@ class RequestReadingTest {
                         .name())
                 .isEqualTo("A");
         assertThat(rejection(() -> StreamConfigRequest.read(utf8("{\"name\":1}"), Unknown.IGNORE)))
-                .contains("of type string");
+                .contains("must be a string");
     }
 
     @Test
@@ -168,7 +168,7 @@ class RequestReadingTest {
         assertThat(rejection(() -> stream("{\"name\":" + "[".repeat(10_000))))
                 .isEqualTo("exceeded max depth at offset 10008");
         assertThat(rejection(() -> stream("{\"name\":" + "[".repeat(9_999) + "]".repeat(9_999) + '}')))
-                .contains("cannot unmarshal array");
+                .contains("must be a string, not an array");
     }
 
     @Test

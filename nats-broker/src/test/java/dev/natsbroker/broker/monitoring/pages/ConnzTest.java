@@ -349,13 +349,13 @@ class ConnzTest {
                     sort=reason            | sort by reason only valid on closed connections
                     sort=stop&state=any    | sort by stop only valid on closed connections
                     state=foo              | Error decoding state for foo
-                    auth=x                 | Error decoding boolean for 'auth': strconv.ParseBool: parsing "x": invalid syntax
-                    subs=x                 | Error decoding boolean for 'subs': strconv.ParseBool: parsing "x": invalid syntax
-                    offset=1.5             | Error decoding int for 'offset': strconv.Atoi: parsing "1.5": invalid syntax
-                    limit=x                | Error decoding int for 'limit': strconv.Atoi: parsing "x": invalid syntax
-                    cid=-1                 | Error decoding uint64 for 'cid': strconv.ParseUint: parsing "-1": invalid syntax
-                    limit=x&sort=bad       | Error decoding int for 'limit': strconv.Atoi: parsing "x": invalid syntax
-                    limit=x&auth=y&cid=z   | Error decoding boolean for 'auth': strconv.ParseBool: parsing "y": invalid syntax
+                    auth=x                 | Error decoding boolean for 'auth': "x" is neither true nor false
+                    subs=x                 | Error decoding boolean for 'subs': "x" is neither true nor false
+                    offset=1.5             | Error decoding integer for 'offset': "1.5" has invalid syntax
+                    limit=x                | Error decoding integer for 'limit': "x" has invalid syntax
+                    cid=-1                 | Error decoding unsigned integer for 'cid': "-1" has invalid syntax
+                    limit=x&sort=bad       | Error decoding integer for 'limit': "x" has invalid syntax
+                    limit=x&auth=y&cid=z   | Error decoding boolean for 'auth': "y" is neither true nor false
                     """)
     void shouldRejectParametersThatMakeNoSense(String query, String message) {
         HttpResponse<String> response = broker.get("/connz?" + query);

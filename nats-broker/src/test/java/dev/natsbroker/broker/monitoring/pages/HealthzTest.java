@@ -56,8 +56,7 @@ class HealthzTest {
 
         assertThat(response.statusCode()).isEqualTo(400);
         assertThat(response.body())
-                .isEqualTo(
-                        "Error decoding boolean for '" + name + "': strconv.ParseBool: parsing \"x\": invalid syntax");
+                .isEqualTo("Error decoding boolean for '" + name + "': \"x\" is neither true nor false");
     }
 
     @Test

@@ -89,29 +89,27 @@ class OtherServersPagesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "/routez, subs, boolean, ParseBool",
-        "/gatewayz, subs, boolean, ParseBool",
-        "/gatewayz, accs, boolean, ParseBool",
-        "/leafz, subs, boolean, ParseBool",
-        "/jsz, accounts, boolean, ParseBool",
-        "/jsz, streams, boolean, ParseBool",
-        "/jsz, consumers, boolean, ParseBool",
-        "/jsz, direct-consumers, boolean, ParseBool",
-        "/jsz, config, boolean, ParseBool",
-        "/jsz, offset, int, Atoi",
-        "/jsz, limit, int, Atoi",
-        "/jsz, leader-only, boolean, ParseBool",
-        "/jsz, raft, boolean, ParseBool",
-        "/jsz, stream-leader-only, boolean, ParseBool",
-        "/ipqueuesz, all, boolean, ParseBool"
+        "/routez, subs, boolean, is neither true nor false",
+        "/gatewayz, subs, boolean, is neither true nor false",
+        "/gatewayz, accs, boolean, is neither true nor false",
+        "/leafz, subs, boolean, is neither true nor false",
+        "/jsz, accounts, boolean, is neither true nor false",
+        "/jsz, streams, boolean, is neither true nor false",
+        "/jsz, consumers, boolean, is neither true nor false",
+        "/jsz, direct-consumers, boolean, is neither true nor false",
+        "/jsz, config, boolean, is neither true nor false",
+        "/jsz, offset, integer, has invalid syntax",
+        "/jsz, limit, integer, has invalid syntax",
+        "/jsz, leader-only, boolean, is neither true nor false",
+        "/jsz, raft, boolean, is neither true nor false",
+        "/jsz, stream-leader-only, boolean, is neither true nor false",
+        "/ipqueuesz, all, boolean, is neither true nor false"
     })
-    void shouldRejectParametersThatMakeNoSense(String path, String name, String type, String function) {
+    void shouldRejectParametersThatMakeNoSense(String path, String name, String type, String problem) {
         HttpResponse<String> response = broker.get(path + "?" + name + "=x");
 
         assertThat(response.statusCode()).isEqualTo(400);
-        assertThat(response.body())
-                .isEqualTo("Error decoding " + type + " for '" + name + "': strconv." + function
-                        + ": parsing \"x\": invalid syntax");
+        assertThat(response.body()).isEqualTo("Error decoding " + type + " for '" + name + "': \"x\" " + problem);
     }
 
     @Test

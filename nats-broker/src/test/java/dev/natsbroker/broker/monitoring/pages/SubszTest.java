@@ -168,9 +168,9 @@ class SubszTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-                    subs=detail         | Error decoding boolean for 'subs': strconv.ParseBool: parsing "detail": invalid syntax
-                    offset=a            | Error decoding int for 'offset': strconv.Atoi: parsing "a": invalid syntax
-                    limit=a             | Error decoding int for 'limit': strconv.Atoi: parsing "a": invalid syntax
+                    subs=detail         | Error decoding boolean for 'subs': "detail" is neither true nor false
+                    offset=a            | Error decoding integer for 'offset': "a" has invalid syntax
+                    limit=a             | Error decoding integer for 'limit': "a" has invalid syntax
                     test=foo.*          | invalid test subject, must be valid publish subject: foo.*
                     test=foo..bar       | invalid test subject, must be valid publish subject: foo..bar
                     subs=1&test=%3E     | invalid test subject, must be valid publish subject: >

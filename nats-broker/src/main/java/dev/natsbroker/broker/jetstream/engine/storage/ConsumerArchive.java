@@ -15,8 +15,7 @@ import tools.jackson.core.JsonGenerator;
  * @param state its delivery and ack state
  */
 public record ConsumerArchive(ConsumerConfig config, ConsumerStateJson state) implements JsonWritable {
-    private static final JsonFields<ConsumerArchive, Draft> FIELDS = JsonFields.<ConsumerArchive, Draft>of(
-                    "ConsumerArchive")
+    private static final JsonFields<ConsumerArchive, Draft> FIELDS = JsonFields.<ConsumerArchive, Draft>of()
             .field("config", ConsumerConfig.jsonType(), ConsumerArchive::config, (draft, value) -> draft.config = value)
             .field("state", ConsumerStateJson.JSON, ConsumerArchive::state, (draft, value) -> draft.state = value)
             .build();

@@ -18,8 +18,7 @@ import tools.jackson.core.JsonGenerator;
  * @param config its configuration
  */
 public record ConsumerDefinition(String name, Instant created, ConsumerConfig config) implements JsonWritable {
-    private static final JsonFields<ConsumerDefinition, Draft> FIELDS = JsonFields.<ConsumerDefinition, Draft>of(
-                    "ConsumerDefinition")
+    private static final JsonFields<ConsumerDefinition, Draft> FIELDS = JsonFields.<ConsumerDefinition, Draft>of()
             .field("name", JsonType.TEXT, ConsumerDefinition::name, (draft, value) -> draft.name = value)
             .field("created", JsonType.TIME, ConsumerDefinition::created, (draft, value) -> draft.created = value)
             .field(

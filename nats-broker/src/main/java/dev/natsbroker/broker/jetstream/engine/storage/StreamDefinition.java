@@ -20,8 +20,7 @@ import tools.jackson.core.JsonGenerator;
  */
 public record StreamDefinition(String account, Instant created, StreamConfig config, String assignment)
         implements JsonWritable {
-    private static final JsonFields<StreamDefinition, Draft> FIELDS = JsonFields.<StreamDefinition, Draft>of(
-                    "StreamDefinition")
+    private static final JsonFields<StreamDefinition, Draft> FIELDS = JsonFields.<StreamDefinition, Draft>of()
             .field("account", JsonType.TEXT, StreamDefinition::account, (draft, value) -> draft.account = value)
             .field("created", JsonType.TIME, StreamDefinition::created, (draft, value) -> draft.created = value)
             .field("config", StreamConfig.jsonType(), StreamDefinition::config, (draft, value) -> draft.config = value)

@@ -33,7 +33,7 @@ final class CounterRule {
         PublishHeader.EXPECTED_LAST_SUBJECT_SEQUENCE
     };
 
-    private static final JsonFields<Value, Value> VALUE = JsonFields.<Value, Value>of("server.CounterValue")
+    private static final JsonFields<Value, Value> VALUE = JsonFields.<Value, Value>of()
             .field("val", JsonType.TEXT, value -> value.text, (value, text) -> value.text = text)
             .build();
 

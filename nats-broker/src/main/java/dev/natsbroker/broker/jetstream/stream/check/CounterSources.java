@@ -21,10 +21,10 @@ final class CounterSources {
 
     /** The header's value is an object with arbitrary keys; it is read as the value of a field. */
     private static final JsonFields<CounterSources, CounterSources> WRAPPED =
-            JsonFields.<CounterSources, CounterSources>of("server.CounterSources")
+            JsonFields.<CounterSources, CounterSources>of()
                     .field(
                             "s",
-                            JsonType.mapOf(JsonType.TEXT_MAP, "map[string]string"),
+                            JsonType.mapOf(JsonType.TEXT_MAP),
                             sources -> sources.totals,
                             (sources, totals) ->
                                     totals.forEach((stream, each) -> sources.totals.put(stream, new TreeMap<>(each))))

@@ -13,24 +13,22 @@ import org.jspecify.annotations.Nullable;
 
 /** The relevant fields of an origin's response to a mirror's or source's consumer request. Read once. */
 final class OriginAnswer {
-    private static final JsonFields<Failure, Failure> FAILURE = JsonFields.<Failure, Failure>of("server.ApiError")
+    private static final JsonFields<Failure, Failure> FAILURE = JsonFields.<Failure, Failure>of()
             .field("code", INT, each -> each.code, (each, value) -> each.code = value)
             .field("err_code", INT, each -> each.errCode, (each, value) -> each.errCode = value)
             .field("description", TEXT, each -> each.description, (each, value) -> each.description = value)
             .build();
 
-    private static final JsonFields<Config, Config> CONFIG = JsonFields.<Config, Config>of("server.ConsumerConfig")
+    private static final JsonFields<Config, Config> CONFIG = JsonFields.<Config, Config>of()
             .field("deliver_subject", TEXT, each -> each.deliverSubject, (each, value) -> each.deliverSubject = value)
             .field("ack_policy", TEXT, each -> each.ackPolicy, (each, value) -> each.ackPolicy = value)
             .build();
 
-    private static final JsonFields<Delivered, Delivered> DELIVERED = JsonFields.<Delivered, Delivered>of(
-                    "server.SequenceInfo")
+    private static final JsonFields<Delivered, Delivered> DELIVERED = JsonFields.<Delivered, Delivered>of()
             .field("stream_seq", UINT64, each -> each.sequence, (each, value) -> each.sequence = value)
             .build();
 
-    private static final JsonFields<OriginAnswer, OriginAnswer> FIELDS = JsonFields.<OriginAnswer, OriginAnswer>of(
-                    "server.JSApiConsumerCreateResponse")
+    private static final JsonFields<OriginAnswer, OriginAnswer> FIELDS = JsonFields.<OriginAnswer, OriginAnswer>of()
             .field("error", JsonType.object(FAILURE, Failure::new, x -> x), a -> a.failure, (a, v) -> a.failure = v)
             .field("name", TEXT, answer -> answer.name, (answer, value) -> answer.name = value)
             .field("config", JsonType.object(CONFIG, Config::new, x -> x), a -> a.config, (a, v) -> a.config = v)

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The body of a {@code STREAM.MSG.GET} or {@code DIRECT.GET} request (ADR-31). Filled by the parser, then not changed. */
 public final class MessageGetRequest {
     private static final JsonFields<MessageGetRequest, MessageGetRequest> FIELDS =
-            JsonFields.<MessageGetRequest, MessageGetRequest>of("server.JSApiMsgGetRequest")
+            JsonFields.<MessageGetRequest, MessageGetRequest>of()
                     .optional("seq", JsonType.UINT64, request -> request.sequence, (r, value) -> r.sequence = value)
                     .optional(
                             "last_by_subj",
