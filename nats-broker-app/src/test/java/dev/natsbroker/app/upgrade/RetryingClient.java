@@ -25,6 +25,7 @@ final class RetryingClient implements AutoCloseable {
     private @Nullable Socket socket;
     private @Nullable BufferedReader input;
     private String inbox = "";
+    private int sid;
 
     record Request(String subject, String headers, String body) {
         Request(String subject, String body) {
@@ -75,6 +76,7 @@ final class RetryingClient implements AutoCloseable {
             if (socket == null) {
                 connect();
             }
+            changeInbox();
             send(requests.stream().map(this::encode).collect(Collectors.joining()));
             List<Answer> answers = new ArrayList<>();
             for (Request request : requests) {
@@ -82,7 +84,7 @@ final class RetryingClient implements AutoCloseable {
             }
             return answers;
         } catch (IOException e) {
-            close(); // with its inbox, so that a late answer is not taken for that of the next request
+            close();
             throw e;
         }
     }
@@ -101,8 +103,15 @@ final class RetryingClient implements AutoCloseable {
         socket.setSoTimeout(RETRY_MILLIS);
         socket.setTcpNoDelay(true);
         input = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
+        send("CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true}\r\n");
+    }
+
+    /** A late or second answer, which a change of leader can cause, must not be taken for that of the next request. */
+    private void changeInbox() throws IOException {
         inbox = "_INBOX." + UUID.randomUUID();
-        send("CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true}\r\nSUB " + inbox + " 1\r\n");
+        send("UNSUB " + sid + "\r\n");
+        sid++;
+        send("SUB " + inbox + ' ' + sid + "\r\n");
     }
 
     private Answer receive(String subject) throws IOException {
@@ -110,6 +119,8 @@ final class RetryingClient implements AutoCloseable {
             String[] words = readLine().split(" +");
             if (words[0].equals("PING")) {
                 send("PONG\r\n");
+            } else if (words[0].endsWith("MSG") && Integer.parseInt(words[2]) != sid) {
+                skip(Integer.parseInt(words[words.length - 1]));
             } else if (words[0].equals("MSG")) {
                 return new Answer(words.length == 5 ? words[3] : "", readLine());
             } else if (words[0].equals("HMSG")) {
@@ -122,6 +133,13 @@ final class RetryingClient implements AutoCloseable {
                 }
                 return new Answer(words.length == 6 ? words[3] : "", readLine());
             }
+        }
+    }
+
+    /** Skips a body and its line end. */
+    private void skip(int length) throws IOException {
+        for (int left = length + 2; left > 0; ) {
+            left -= readLine().length() + 2;
         }
     }
 
