@@ -219,7 +219,11 @@ final class Ingest implements Intake {
         store.beginGroup();
         try {
             if (store.remove(expired, false)) {
-                sequence = store(marker);
+                sequence = append(marker);
+            }
+            if (sequence > 0) {
+                marker.lastOfSubject(expired); // subscribers of the republished subject detect gaps by it
+                applyEffects(sequence, marker, isRetained(marker));
             }
         } finally {
             store.endGroup();

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.jetstream.model.Republish;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import java.time.Duration;
@@ -206,6 +207,25 @@ class AgeLimitTest {
             s.advance(Duration.ofSeconds(2));
 
             assertThat(s.logged()).containsExactly("append", "beginGroup", "remove", "append", "endGroup");
+        }
+    }
+
+    @Test
+    void shouldRepublishAMarkerWithTheSequenceOfTheMessageThatItReplaces() {
+        try (var s = new StreamFixture(c -> c.allowMsgTtl(true)
+                .allowRollup(true)
+                .subjectDeleteMarkerTtlNanos(Duration.ofSeconds(1).toNanos())
+                .republish(new Republish("s.>", "copy.>", false)))) {
+            s.publish("s.a", "", "Nats-TTL: 1s");
+            LaneFixture.Inbox copies = s.lane().subscribe("copy.>");
+
+            s.advance(Duration.ofSeconds(1));
+
+            assertThat(copies.take())
+                    .singleElement()
+                    .extracting(LaneFixture.Received::headers)
+                    .asString()
+                    .contains("Nats-Marker-Reason: MaxAge", "Nats-Last-Sequence: 1\r\n");
         }
     }
 }
