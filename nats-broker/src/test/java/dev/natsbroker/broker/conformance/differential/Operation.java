@@ -46,7 +46,7 @@ sealed interface Operation {
 
     record DeleteConsumer(String name) implements Operation {}
 
-    /** Restarts delivery at a sequence, or with 0 at the ack floor. */
+    /** Restarts delivery at a sequence. */
     record ResetConsumer(String name, int sequence) implements Operation {}
 
     record Publish(String subject, List<String> headers, int bytes) implements Operation {

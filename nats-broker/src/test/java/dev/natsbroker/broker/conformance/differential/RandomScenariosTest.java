@@ -68,12 +68,10 @@ class RandomScenariosTest {
         Outcome outcome = run(scenario, brokers, PATIENCE);
         System.out.printf("seed %d: %d of %d operations%n", seed, outcome.admitted(), scenario.size());
         outcome.difference().ifPresent(found -> {
-            List<Operation> shortest = Shrinker.shrink(
-                    scenario.subList(0, outcome.steps()),
-                    part -> run(part, brokers, PATIENCE_OF_SHRINKING)
-                            .difference()
-                            .filter(found::isLike)
-                            .isPresent());
+            System.out.printf(
+                    "Shrinking, because after %s:%n%s%n", scenario.get(outcome.steps() - 1), found.getMessage());
+            List<Operation> shortest =
+                    Shrinker.shrink(scenario.subList(0, outcome.steps()), part -> reproduces(found, part, brokers));
             Difference shown =
                     run(shortest, brokers, PATIENCE_OF_SHRINKING).difference().orElse(found);
             String steps = shortest.stream().map(Operation::toString).collect(Collectors.joining("\n  "));
@@ -82,6 +80,17 @@ class RandomScenariosTest {
             System.out.println(report); // a long search shows its failures only at its end
             fail(report);
         });
+    }
+
+    private boolean reproduces(Difference found, List<Operation> part, Supplier<BrokerUnderTest> brokers) {
+        try {
+            return run(part, brokers, PATIENCE_OF_SHRINKING)
+                    .difference()
+                    .filter(found::isLike)
+                    .isPresent();
+        } catch (AssertionError noResponse) {
+            return false; // another failure, which must not hide the one that was found
+        }
     }
 
     private Outcome run(List<Operation> scenario, Supplier<BrokerUnderTest> brokers, Duration patience) {

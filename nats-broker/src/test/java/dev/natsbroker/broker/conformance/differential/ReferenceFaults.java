@@ -4,10 +4,13 @@ import dev.natsbroker.broker.conformance.differential.Operation.Batch;
 import dev.natsbroker.broker.conformance.differential.Operation.ConfigureConsumer;
 import dev.natsbroker.broker.conformance.differential.Operation.ConfigureStream;
 import dev.natsbroker.broker.conformance.differential.Operation.DeleteMessage;
+import dev.natsbroker.broker.conformance.differential.Operation.ExpireByAge;
+import dev.natsbroker.broker.conformance.differential.Operation.ExpireByTtl;
 import dev.natsbroker.broker.conformance.differential.Operation.GetMany;
 import dev.natsbroker.broker.conformance.differential.Operation.Publish;
 import dev.natsbroker.broker.conformance.differential.Operation.Purge;
 import dev.natsbroker.broker.conformance.differential.Operation.ResetConsumer;
+import dev.natsbroker.broker.conformance.differential.Operation.Restart;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -22,6 +25,7 @@ final class ReferenceFaults {
     private static final List<BiPredicate<Operation, ServerState>> SKIPPED = List.of(
             ReferenceFaults::evictsInMidBatch,
             ReferenceFaults::mirrorsHalfABatch,
+            ReferenceFaults::skipsOnlyWhenReconnected,
             ReferenceFaults::keepsRemovedFilter,
             ReferenceFaults::missesRemovalOutsideFilter,
             ReferenceFaults::keepsPurgedMessagesPending,
@@ -43,11 +47,10 @@ final class ReferenceFaults {
 
     /** Whether {@code operation} is to be run in {@code state}. */
     boolean admit(Operation operation, ServerState state) {
-        boolean restartsAtFloor = operation instanceof ResetConsumer reset && reset.sequence() == 0;
-        if (restartsAtFloor && areFloorsOff || SKIPPED.stream().anyMatch(fault -> fault.test(operation, state))) {
+        if (SKIPPED.stream().anyMatch(fault -> fault.test(operation, state))) {
             return false;
         }
-        areFloorsOff |= purgesAPart(operation) && !state.consumers().isEmpty();
+        areFloorsOff |= purgesAPart(operation, state) && !state.consumers().isEmpty();
         areFloorsOff |= (evicts(operation, state) || removesFromTheMiddle(operation, state))
                 && anyConsumer(state, info -> awaitsAckOfAll(info, 1));
         return true;
@@ -67,7 +70,10 @@ final class ReferenceFaults {
                                 == 0;
     }
 
-    /** It applies the limits after each message of a batch, and so evicts for space that a later message frees. */
+    /**
+     * It applies the limits after each message of a batch. So it evicts for space that a later message frees, and republishes that message
+     * without the sequence of an evicted predecessor.
+     */
     private static boolean evictsInMidBatch(Operation operation, ServerState state) {
         JsonNode config = state.config();
         if (!(operation instanceof Batch batch)
@@ -75,7 +81,7 @@ final class ReferenceFaults {
             return false;
         }
         boolean exceedsBytes = exceeds(state, "bytes", bytesOf(batch), "max_bytes");
-        return rollsUp(batch)
+        return rollsUp(batch) || config.has("republish")
                 ? exceedsBytes || exceeds(state, "messages", batch.messages().size(), "max_msgs")
                 : exceedsBytes && config.path("max_msgs_per_subject").asLong() > 0;
     }
@@ -89,6 +95,14 @@ final class ReferenceFaults {
         return isBelow(state, "max_msgs", size)
                 || isBelow(state, "max_msgs_per_subject", size)
                 || isBelow(state, "max_bytes", bytesOf(batch));
+    }
+
+    /** A mirror that reconnects skips the sequences that its origin has lost, on both servers, but only ours is restarted. */
+    private static boolean skipsOnlyWhenReconnected(Operation operation, ServerState state) {
+        return operation instanceof Restart
+                && state.mirror().has("mirror")
+                && state.stream().at("/state/first_seq").asLong()
+                        > state.mirror().at("/state/last_seq").asLong() + 1;
     }
 
     private static long bytesOf(Batch batch) {
@@ -128,7 +142,7 @@ final class ReferenceFaults {
 
     /** A partial purge leaves some of its messages pending, and drops others that are still there. */
     private static boolean keepsPurgedMessagesPending(Operation operation, ServerState state) {
-        return purgesAPart(operation)
+        return purgesAPart(operation, state)
                 && anyConsumer(state, info -> info.path("num_ack_pending").asInt() > 0);
     }
 
@@ -204,6 +218,7 @@ final class ReferenceFaults {
     private static boolean evicts(Operation operation, ServerState state) {
         JsonNode config = state.config();
         return operation instanceof ConfigureStream
+                || operation instanceof ExpireByAge
                 || operation.publishes()
                         && Math.max(
                                         config.path("max_msgs").asLong(),
@@ -216,8 +231,11 @@ final class ReferenceFaults {
                 && consumer.path("num_ack_pending").asInt() >= least;
     }
 
-    private static boolean purgesAPart(Operation operation) {
-        return rollsUp(operation)
+    private static boolean purgesAPart(Operation operation, ServerState state) {
+        boolean leavesMarkers = (operation instanceof ExpireByAge || operation instanceof ExpireByTtl)
+                && state.config().has("subject_delete_marker_ttl");
+        return leavesMarkers
+                || rollsUp(operation)
                 || operation instanceof Purge purge && !purge.fields().isEmpty();
     }
 

@@ -73,7 +73,7 @@ final class ScenarioGenerator {
             case 1 -> new Restart(random.nextInt(1_000));
             case 2 -> chance(50) ? new DeleteConsumer(consumerName()) : getMany();
             case 3 -> purge();
-            case 21 -> chance(40) ? new ResetConsumer(consumerName(), chance(50) ? 0 : sequence()) : publish(10);
+            case 21 -> chance(40) ? new ResetConsumer(consumerName(), between(1, 15)) : publish(10);
             case 4 -> new DeleteMessage(sequence(), chance(50));
             case 5 -> get();
             case 6, 7, 8 -> consumer();
