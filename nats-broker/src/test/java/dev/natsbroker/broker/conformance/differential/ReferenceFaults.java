@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.conformance.differential;
 
+import dev.natsbroker.broker.conformance.differential.Operation.Acknowledge;
 import dev.natsbroker.broker.conformance.differential.Operation.Batch;
 import dev.natsbroker.broker.conformance.differential.Operation.ConfigureConsumer;
 import dev.natsbroker.broker.conformance.differential.Operation.ConfigureStream;
@@ -44,16 +45,25 @@ final class ReferenceFaults {
     private static final int OVERHEAD_BYTES = 150;
 
     private boolean areFloorsOff;
+    private int naks;
 
     /** Whether {@code operation} is to be run in {@code state}. */
     boolean admit(Operation operation, ServerState state) {
-        if (SKIPPED.stream().anyMatch(fault -> fault.test(operation, state))) {
+        if (SKIPPED.stream().anyMatch(fault -> fault.test(operation, state)) || reordersNaks(operation, state)) {
             return false;
         }
         areFloorsOff |= purgesAPart(operation, state) && !state.consumers().isEmpty();
         areFloorsOff |= (evicts(operation, state) || removesFromTheMiddle(operation, state))
                 && anyConsumer(state, info -> awaitsAckOfAll(info, 1));
+        naks += operation instanceof Acknowledge ack && ack.payload().equals("-NAK") ? 1 : 0;
         return true;
+    }
+
+    /** After a restart, redeliveries are in the order of the stream, and no longer in that of their naks. */
+    private boolean reordersNaks(Operation operation, ServerState state) {
+        return operation instanceof Restart
+                && naks > 1
+                && anyConsumer(state, info -> info.path("num_ack_pending").asInt() > 1);
     }
 
     /**
