@@ -53,7 +53,7 @@ final class RetryingClient implements AutoCloseable {
                 .asLong();
     }
 
-    JsonNode json(String subject, String headers, String body) throws Exception {
+    private JsonNode json(String subject, String headers, String body) throws Exception {
         return ClusterServer.eventually(() -> {
             JsonNode answer = JsonMapper.shared()
                     .readTree(once(List.of(new Request(subject, headers, body)))

@@ -73,8 +73,10 @@ class RollingUpgradeTest {
         // when
         for (int i = 0; i < SERVERS; i++) {
             failJob(i);
+            if (i == SERVERS - 1) {
+                startRedrive();
+            }
             replace(i);
-            redriveJob(i);
         }
         loaded = false;
         for (Future<?> client : load) {
@@ -83,6 +85,7 @@ class RollingUpgradeTest {
 
         // then
         try (RetryingClient client = new RetryingClient(servers, 0)) {
+            assertThatAllJobsAreRedriven(client);
             consumeRest(client);
             assertThat(consumed).isEqualTo(acknowledged.keySet());
             for (int i = 0; i < SERVERS; i++) {
@@ -176,31 +179,48 @@ class RollingUpgradeTest {
         }
     }
 
+    /** S0 is upgraded first, so from the second job on, old replicas replay what a new leader logs. */
     private void failJob(int number) throws Exception {
         try (RetryingClient client = new RetryingClient(servers, 0)) {
+            makeLeader(client, "JOBS", "S0");
             client.publish("jobs", "job " + number);
-            answerJob(client, number, "+TERM");
+            assertThat(answerJob(client, "+TERM")).isEqualTo("job " + number);
             awaitState(client, "DEAD", "last_seq", number + 1);
         }
     }
 
-    /** The two streams are led by different versions while there are two: first the new one leads the jobs, then the old one. */
-    private void redriveJob(int number) throws Exception {
+    /** It waits for the upgrade of the last server. */
+    private void startRedrive() throws Exception {
         try (RetryingClient client = new RetryingClient(servers, 0)) {
-            makeLeader(client, "JOBS", number == 0 ? "S0" : "S2");
-            makeLeader(client, "DEAD", "S1");
-            client.json("$BROKER.API.REDRIVE.START.DEAD", "", "{}");
-            answerJob(client, number, "+ACK");
-            awaitState(client, "JOBS", "messages", 0);
-            awaitState(client, "DEAD", "messages", 0);
+            makeLeader(client, "DEAD", "S0");
+            eventually(() -> {
+                // A repeated start is rejected, so the status tells whether one has succeeded.
+                client.request(List.of(new Request("$BROKER.API.REDRIVE.START.DEAD", "")));
+                Answer status = client.request(List.of(new Request("$BROKER.API.REDRIVE.STATUS.DEAD", "")))
+                        .get(0);
+                if (!status.body().contains("\"state\"")) {
+                    throw new IOException("no redrive has begun: " + status.body());
+                }
+                return true;
+            });
         }
     }
 
-    private static void answerJob(RetryingClient client, int number, String ack) throws Exception {
+    private static void assertThatAllJobsAreRedriven(RetryingClient client) throws Exception {
+        List<String> jobs = new ArrayList<>();
+        for (int i = 0; i < SERVERS; i++) {
+            jobs.add(answerJob(client, "+ACK"));
+        }
+        assertThat(jobs).containsExactlyInAnyOrder("job 0", "job 1", "job 2");
+        awaitState(client, "JOBS", "messages", 0);
+        awaitState(client, "DEAD", "messages", 0);
+    }
+
+    private static String answerJob(RetryingClient client, String ack) throws Exception {
         Answer job = client.request(List.of(new Request("$JS.API.CONSUMER.MSG.NEXT.JOBS.worker", PULL)))
                 .get(0);
-        assertThat(job.body()).isEqualTo("job " + number);
         client.request(List.of(new Request(job.replyTo(), ack)));
+        return job.body();
     }
 
     private static void awaitState(RetryingClient client, String stream, String field, long expected) throws Exception {
