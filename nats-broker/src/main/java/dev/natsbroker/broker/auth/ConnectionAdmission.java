@@ -18,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * then checked.
  */
 public final class ConnectionAdmission {
-    private static final String PROXY_REQUIRED = "proxy connection required";
-
     private record Port(PortPolicy policy, Authenticator authenticator, LoginRequirements requirements) {}
 
     private final Map<ConnectionType, Port> ports = new EnumMap<>(ConnectionType.class);
@@ -136,9 +134,11 @@ public final class ConnectionAdmission {
         }
         AuthResult.ByCallout callout = accepted.callout();
         return new AuthResult.Rejected(
-                credentials.rejected(PROXY_REQUIRED, Rejection.PROXY_REQUIRED).reason(),
+                credentials
+                        .rejected("proxy connection required", Rejection.PROXY_REQUIRED)
+                        .reason(),
                 Rejection.PROXY_REQUIRED,
-                callout == null ? null : callout.because(PROXY_REQUIRED));
+                callout == null ? null : callout.because("Proxy connection required"));
     }
 
     /** Subscriptions cannot move to another account, so the peer must authenticate again. */

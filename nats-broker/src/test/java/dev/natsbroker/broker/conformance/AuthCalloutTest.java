@@ -177,7 +177,7 @@ class AuthCalloutTest {
 
             client.expect("-ERR 'Authorization Violation'\r\n");
             assertThat(service.next(rejections).json().path("reason").asString())
-                    .contains("proxy connection required");
+                    .isEqualTo("Proxy connection required");
         }
     }
 
