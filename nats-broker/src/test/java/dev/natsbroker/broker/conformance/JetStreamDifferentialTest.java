@@ -8,9 +8,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same requests of JetStream's API for our broker and a nats-server: but for times and chance the answers are the same bytes. */
+/** The same requests of JetStream's API for our broker and a nats-server: but for times, chance and the wording of type errors the answers are the same bytes. */
 @WithNatsServer
 class JetStreamDifferentialTest {
+    /** The rest of a description in which nats-server names Go's types or its layout of times, and our broker does not. */
+    private static final String TYPE_ERROR =
+            "(json: (cannot unmarshal|field|the document) |parsing time )(\\\\.|[^\"\\\\])*\"";
+
     @Test
     void shouldAnswerLikeTheReference(@TempDir Path ours, @TempDir Path theirs) {
         // given
@@ -36,6 +40,7 @@ class JetStreamDifferentialTest {
     private static String normalised(String answer) {
         return answer.replaceAll("\"(created|ts|time|first_ts|last_ts|last_active)\":\"2[^\"]*\"", "\"$1\":\"T\"")
                 .replaceAll("\"pause_remaining\":\\d+", "\"pause_remaining\":N")
+                .replaceAll(TYPE_ERROR, "TYPE\"")
                 .replaceAll("RESTORE\\.(\\w+)\\.\\w{22}", "RESTORE.$1.ID");
     }
 

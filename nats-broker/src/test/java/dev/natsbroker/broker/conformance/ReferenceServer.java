@@ -30,6 +30,7 @@ public final class ReferenceServer implements TestServer {
     private static final Pattern CLUSTER_PORT = Pattern.compile("Listening for route connections on .*:(\\d+)$");
     private static final Pattern LEAF_PORT = Pattern.compile("Listening for leafnode connections on .*:(\\d+)$");
     private static final Pattern GATEWAY_PORT = Pattern.compile("Listening for gateways connections on .*:(\\d+)$");
+    private static final Pattern CLUSTER_WITH_PORT = Pattern.compile("cluster \\{(?! name: \\S+ })");
     private static final int ASK_MAX = 200;
 
     private final Process process;
@@ -73,7 +74,7 @@ public final class ReferenceServer implements TestServer {
     private void awaitReady() throws IOException {
         BufferedReader log = process.inputReader(StandardCharsets.UTF_8);
         StringBuilder seen = new StringBuilder();
-        boolean hasCluster = Files.readString(conf).contains("cluster {"); // its port opens last
+        boolean hasCluster = CLUSTER_WITH_PORT.matcher(Files.readString(conf)).find(); // its port opens last
         boolean isReady = false;
         for (String line = log.readLine(); line != null; line = log.readLine()) {
             seen.append(line).append('\n');
