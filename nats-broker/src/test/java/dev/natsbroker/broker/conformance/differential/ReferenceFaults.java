@@ -26,7 +26,6 @@ final class ReferenceFaults {
     private static final List<BiPredicate<Operation, ServerState>> SKIPPED = List.of(
             ReferenceFaults::evictsInMidBatch,
             ReferenceFaults::mirrorsHalfABatch,
-            ReferenceFaults::skipsOnlyWhenReconnected,
             ReferenceFaults::keepsRemovedFilter,
             ReferenceFaults::missesRemovalOutsideFilter,
             ReferenceFaults::keepsPurgedMessagesPending,
@@ -39,40 +38,48 @@ final class ReferenceFaults {
 
     private static final Pattern POSITION =
             Pattern.compile("(consumer/\\w+|response)/(ack_floor/.*|delivered/stream_seq)");
+    private static final Pattern MIRRORED_RANGE = Pattern.compile("M/state/(deleted|num_deleted|first_seq|last_seq)");
     private static final Pattern GAPS = Pattern.compile("\\w/state/(deleted|num_deleted|first_seq)");
 
     /** More than the subject, the batch headers and the store add to a message. */
     private static final int OVERHEAD_BYTES = 150;
 
     private boolean areFloorsOff;
+    private boolean hasChangedFilter;
+    private boolean hasRestarted;
     private int naks;
 
     /** Whether {@code operation} is to be run in {@code state}. */
     boolean admit(Operation operation, ServerState state) {
-        if (SKIPPED.stream().anyMatch(fault -> fault.test(operation, state)) || reordersNaks(operation, state)) {
+        if (SKIPPED.stream().anyMatch(fault -> fault.test(operation, state)) || forgetsAtRestart(operation, state)) {
             return false;
         }
         areFloorsOff |= purgesAPart(operation, state) && !state.consumers().isEmpty();
         areFloorsOff |= (evicts(operation, state) || removesFromTheMiddle(operation, state))
                 && anyConsumer(state, info -> awaitsAckOfAll(info, 1));
+        hasChangedFilter |= operation instanceof ConfigureConsumer update && changesFilter(update, state);
+        hasRestarted |= operation instanceof Restart;
         naks += operation instanceof Acknowledge ack && ack.payload().equals("-NAK") ? 1 : 0;
         return true;
     }
 
-    /** After a restart, redeliveries are in the order of the stream, and no longer in that of their naks. */
-    private boolean reordersNaks(Operation operation, ServerState state) {
-        return operation instanceof Restart
-                && naks > 1
+    /**
+     * Neither server stores the order of naks, or how far a consumer has searched with its former filter. But only ours is restarted.
+     */
+    private boolean forgetsAtRestart(Operation operation, ServerState state) {
+        boolean reordersNaks = naks > 1
                 && anyConsumer(state, info -> info.path("num_ack_pending").asInt() > 1);
+        return operation instanceof Restart && (reordersNaks || hasChangedFilter);
     }
 
     /**
      * After a partial purge, nats-server moves ack floors even over messages that were not purged. With ack policy {@code all}, a removal
      * moves the floor only to that message, and not up to the next pending one. A file stream that never had a message
-     * counts sequence 0 as deleted, and starts at 1 after a purge.
+     * counts sequence 0 as deleted, and starts at 1 after a purge. A mirror skips what its origin has lost only when it reconnects.
      */
     boolean isUnreliable(String path, ServerState state) {
         return areFloorsOff && POSITION.matcher(path).matches()
+                || hasRestarted && MIRRORED_RANGE.matcher(path).matches()
                 || GAPS.matcher(path).matches()
                         && state.info(path.substring(0, 1))
                                         .at("/state/last_seq")
@@ -105,14 +112,6 @@ final class ReferenceFaults {
         return isBelow(state, "max_msgs", size)
                 || isBelow(state, "max_msgs_per_subject", size)
                 || isBelow(state, "max_bytes", bytesOf(batch));
-    }
-
-    /** A mirror that reconnects skips the sequences that its origin has lost, on both servers, but only ours is restarted. */
-    private static boolean skipsOnlyWhenReconnected(Operation operation, ServerState state) {
-        return operation instanceof Restart
-                && state.mirror().has("mirror")
-                && state.stream().at("/state/first_seq").asLong()
-                        > state.mirror().at("/state/last_seq").asLong() + 1;
     }
 
     private static long bytesOf(Batch batch) {
@@ -252,6 +251,14 @@ final class ReferenceFaults {
     private static boolean rollsUp(Operation operation) {
         return operation instanceof Publish message && has(message.headers(), "Nats-Rollup")
                 || operation instanceof Batch batch && batch.messages().stream().anyMatch(ReferenceFaults::rollsUp);
+    }
+
+    /** An update with another ack policy is rejected. */
+    private static boolean changesFilter(ConfigureConsumer update, ServerState state) {
+        JsonNode before = state.consumer(update.name());
+        return before.at("/config/ack_policy").equals(update.config().path("ack_policy"))
+                && !before.isMissingNode()
+                && has(update.fields(), "'filter_subject");
     }
 
     private static boolean anyConsumer(ServerState state, Predicate<JsonNode> condition) {
