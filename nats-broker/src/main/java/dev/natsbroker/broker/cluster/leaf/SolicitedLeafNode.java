@@ -196,7 +196,13 @@ final class SolicitedLeafNode extends LeafNode {
 
     @Override
     public void handshakeTimedOut() {
-        connection().fail("Stale Leaf Node Connection - Closing", CloseReason.STALE_CONNECTION);
+        String problem = "Stale Leaf Node Connection - Closing";
+        if (awaitsRepeatedInfo) { // before CONNECT, the hub would log an -ERR as a failed login
+            nodes().log().error(connection().label() + problem);
+            connection().close(CloseReason.STALE_CONNECTION);
+        } else {
+            connection().fail(problem, CloseReason.STALE_CONNECTION);
+        }
     }
 
     @Override
