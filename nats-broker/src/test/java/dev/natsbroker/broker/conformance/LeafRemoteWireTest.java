@@ -58,6 +58,21 @@ class LeafRemoteWireTest {
     }
 
     @Test
+    void shouldSendNoErrorBeforeItsConnectIfTheCompressedInfoIsMissing() {
+        try (TestServer server = start("", "");
+                RawClient hub = port.accept()) {
+            assumeTrue(server.hasManualClock());
+            assertThat(hub.send(port.info(",\"compression\":\"s2_auto\"")).readLine())
+                    .startsWith("INFO");
+
+            server.advance(Duration.ZERO);
+            server.advance(Duration.ofSeconds(2));
+
+            assertThat(hub.readUntilClosed()).doesNotContain("-ERR");
+        }
+    }
+
+    @Test
     void shouldNotWaitForASecondInfoThatWasNotPromised() {
         try (TestServer server = start("", "");
                 LeafPeer hub = port.greet(",\"info_on_connect\":false");
