@@ -9,10 +9,13 @@ import dev.natsbroker.broker.conformance.differential.Operation.ExpireByAge;
 import dev.natsbroker.broker.conformance.differential.Operation.ExpireByTtl;
 import dev.natsbroker.broker.conformance.differential.Operation.GetMany;
 import dev.natsbroker.broker.conformance.differential.Operation.Publish;
+import dev.natsbroker.broker.conformance.differential.Operation.Pull;
 import dev.natsbroker.broker.conformance.differential.Operation.Purge;
 import dev.natsbroker.broker.conformance.differential.Operation.ResetConsumer;
 import dev.natsbroker.broker.conformance.differential.Operation.Restart;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -30,7 +33,9 @@ final class ReferenceFaults {
             ReferenceFaults::missesRemovalOutsideFilter,
             ReferenceFaults::keepsPurgedMessagesPending,
             ReferenceFaults::missesPurgeOfOneMessage,
+            ReferenceFaults::missesRollupOfOneMessage,
             ReferenceFaults::miscountsLastPerSubject,
+            ReferenceFaults::widensLastPerSubjectBackward,
             ReferenceFaults::countsMessagesBeforeFutureStart,
             ReferenceFaults::retainsWhatLastPerSubjectSkips,
             ReferenceFaults::takesRemovalForAckOfAll,
@@ -47,6 +52,10 @@ final class ReferenceFaults {
     private boolean areFloorsOff;
     private boolean hasChangedFilter;
     private boolean hasRestarted;
+
+    /** Whose {@code delivered} counts the messages of other subjects before one that exceeded {@code max_bytes}. */
+    private final Set<String> aheadOfDeliveries = new HashSet<>();
+
     private int naks;
 
     /** Whether {@code operation} is to be run in {@code state}. */
@@ -59,6 +68,9 @@ final class ReferenceFaults {
                 && anyConsumer(state, info -> awaitsAckOfAll(info, 1));
         hasChangedFilter |= operation instanceof ConfigureConsumer update && changesFilter(update, state);
         hasRestarted |= operation instanceof Restart;
+        if (operation instanceof Pull pull && pull.maxBytes() > 0) {
+            aheadOfDeliveries.add("consumer/" + pull.consumer() + "/delivered/stream_seq");
+        }
         naks += operation instanceof Acknowledge ack && ack.payload().equals("-NAK") ? 1 : 0;
         return true;
     }
@@ -79,6 +91,7 @@ final class ReferenceFaults {
      */
     boolean isUnreliable(String path, ServerState state) {
         return areFloorsOff && POSITION.matcher(path).matches()
+                || aheadOfDeliveries.contains(path)
                 || hasRestarted && MIRRORED_RANGE.matcher(path).matches()
                 || GAPS.matcher(path).matches()
                         && state.info(path.substring(0, 1))
@@ -155,7 +168,7 @@ final class ReferenceFaults {
                 && anyConsumer(state, info -> info.path("num_ack_pending").asInt() > 0);
     }
 
-    /** {@code num_pending} still counts the message if a purge without a filter removes exactly one. */
+    /** {@code num_pending} still counts the message if a purge of all subjects removes exactly one. */
     private static boolean missesPurgeOfOneMessage(Operation operation, ServerState state) {
         if (!(operation instanceof Purge purge) || state.consumers().isEmpty()) {
             return false;
@@ -167,7 +180,22 @@ final class ReferenceFaults {
                 : sequences.stream()
                         .filter(sequence -> sequence < request.path("seq").asLong(0))
                         .count();
-        return !request.has("filter") && purged == 1;
+        return request.path("filter").asString("S.>").equals("S.>") && purged == 1;
+    }
+
+    /** A rollup of the whole stream is such a purge, also if a limit has evicted all but one message. */
+    private static boolean missesRollupOfOneMessage(Operation operation, ServerState state) {
+        return operation instanceof Publish message
+                && message.headers().contains("Nats-Rollup: all")
+                && (state.sequences().size() == 1 || evicts(operation, state))
+                && !state.consumers().isEmpty();
+    }
+
+    /** With a wider filter, a last-per-subject consumer that had no initial messages gets the last one from before its creation. */
+    private static boolean widensLastPerSubjectBackward(Operation operation, ServerState state) {
+        return operation instanceof ConfigureConsumer update
+                && changesFilter(update, state)
+                && is(state.consumer(update.name()), "deliver_policy", "last_per_subject");
     }
 
     /**
