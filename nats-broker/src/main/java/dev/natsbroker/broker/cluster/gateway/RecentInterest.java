@@ -58,10 +58,13 @@ final class RecentInterest implements InterestListener {
         }
     }
 
-    /** Whether the reply subject of {@code message} was subscribed to recently, either literally or by its prefix. */
+    /**
+     * Whether the reply subject of {@code message} was subscribed to recently, either literally or by its prefix. An ack subject never counts:
+     * servers and clients recognize a delivery by its beginning.
+     */
     boolean hasReplyOf(Message message) {
         long now = clock.nanoTime();
-        if (now - latestNanos > MEMORY_NANOS) {
+        if (now - latestNanos > MEMORY_NANOS || message.awaitsAck()) {
             return false;
         }
         String reply = text(message.buffer(), message.replyOffset(), message.replyLength());
