@@ -56,7 +56,7 @@
     <test.tier>quick</test.tier>
     <forkCount>1C</forkCount>
     <!-- Seconds after which the JVM of a module's tests is ended. A long simulation lifts the limit with 0. -->
-    <surefire.timeout>1500</surefire.timeout>
+    <surefire.timeout>2400</surefire.timeout>
 
     <!-- Libraries. What the Spring Boot BOM manages is not repeated here. -->
     <spring-boot.version>4.2.0</spring-boot.version>

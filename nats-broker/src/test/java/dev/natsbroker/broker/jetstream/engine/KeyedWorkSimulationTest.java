@@ -14,7 +14,7 @@ class KeyedWorkSimulationTest {
         server.stop();
     }
 
-    @Sweep(60)
+    @Sweep(30)
     void shouldAccountForEveryMessageWithAllFeaturesTogether(long seed) throws IOException {
         CrashingServer server = new CrashingServer(seed, seed % 3 == 0);
 

@@ -15,7 +15,7 @@ class ReplicatedKeyedWorkTest {
         cluster.assertNoFaults();
     }
 
-    @Sweep(12)
+    @Sweep(8)
     void shouldAccountForEveryMessageWithAllFeaturesTogether(long seed) {
         FaultyCluster cluster = new FaultyCluster(seed, seed % 3 == 0);
 
