@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.stream.origin;
 
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamNote;
@@ -13,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Persists the source positions of a work queue or interest stream. Other streams recover them from message headers, but here messages are
- * removed when they are acknowledged. A position is logged after the messages that it covers, as a line in the format of such a header. Owned
+ * Persists the source positions of a stream whose acknowledgements or limits can remove the last message of a source. Other streams recover
+ * them from message headers. A position is logged after the messages that it covers, as a line in the format of such a header. Owned
  * by the lane.
  */
 final class SourcePositions {
@@ -28,7 +29,7 @@ final class SourcePositions {
     private final Collection<SourceLink> links;
     private final Runnable saving = this::saveIfDue;
 
-    /** Whether a takeover or a migration has left positions: they may be beyond the stored messages. */
+    /** Whether a takeover, a migration or an earlier limit has left positions: they may be beyond the stored messages. */
     private boolean isInherited;
 
     private boolean isDue;
@@ -41,7 +42,13 @@ final class SourcePositions {
     }
 
     private boolean areKept() {
-        return isInherited || context.config().retention() != RetentionPolicy.LIMITS;
+        StreamConfig config = context.config();
+        return isInherited
+                || config.retention() != RetentionPolicy.LIMITS
+                || config.maxAgeNanos() > 0
+                || config.maxMsgs() > 0
+                || config.maxBytes() > 0
+                || config.maxMsgsPerSubject() > 0;
     }
 
     /** Restores the persisted positions of new links. */
