@@ -24,11 +24,11 @@ test('redrives some dead letters, cancels, and redrives the rest', async ({ page
   await expect(page.getByText('is done: 2 redriven')).toBeVisible();
   await expect(page.getByText('their messages are acknowledged: 2')).toBeVisible();
 
-  // The consumer is at max_ack_pending now, so this redrive waits until it is cancelled.
+  // The consumer is at max_ack_pending now, so this redrive waits at the second dead letter until it is cancelled.
   await act(page, 'Redrive all');
   await expect(page.getByText(`consumer worker of stream ${stream} is full`)).toBeVisible();
   await button(page, 'Cancel the redrive').click();
-  await expect(page.getByText('cancelled: 0 redriven, 0 skipped, 2 remaining')).toBeVisible();
+  await expect(page.getByText('cancelled: 1 redriven, 0 skipped, 3 remaining')).toBeVisible();
 
   const worker = await jsm.jetstream().consumers.get(stream, 'worker');
   async function handleTwo() {
