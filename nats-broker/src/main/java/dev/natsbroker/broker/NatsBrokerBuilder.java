@@ -30,7 +30,7 @@ public final class NatsBrokerBuilder {
     private @Nullable ServerLog log;
     private Disk disk = Disk.system();
     private Interceptors interceptors = Interceptors.NONE;
-    private Duration electionTimeout = Machine.ELECTION_TIMEOUT;
+    private @Nullable Duration electionTimeout;
     private @Nullable Runnable reload;
 
     NatsBrokerBuilder() {}
@@ -66,8 +66,8 @@ public final class NatsBrokerBuilder {
     }
 
     /**
-     * The approximate Raft election timeout: how long followers wait for a silent leader before they elect another; 1 second by default. A
-     * shorter one speeds up cluster tests. Use the same value on all servers of a cluster.
+     * Overrides the {@linkplain dev.natsbroker.broker.config.JetStreamOptions#electionTimeout election timeout} of the options. It may be
+     * shorter than they allow, which speeds up cluster tests; then use the same value on all servers of the cluster.
      *
      * @throws IllegalArgumentException if it is less than 400 ms
      */

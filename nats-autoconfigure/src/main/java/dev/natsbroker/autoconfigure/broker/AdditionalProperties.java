@@ -190,17 +190,20 @@ record AdditionalProperties(
      * @param key Secret with which the store is encrypted. Not encrypted by default.
      * @param prevKey Secret that the key replaces. Needed for one start.
      * @param cipher Cipher of an encrypted store: aes or chacha. Defaults to that of the store, and to aes for a new one.
+     * @param electionTimeout Time for which the replicas in a cluster wait for a silent leader before they elect another, from 1s to 30s.
      */
     record JetStream(
             @DefaultValue("none") ExtensionHint extensionHint,
             @Nullable String key,
             @Nullable String prevKey,
-            @Nullable String cipher) {
+            @Nullable String cipher,
+            @DefaultValue("1s") Duration electionTimeout) {
 
         /** Omits the keys. */
         @Override
         public String toString() {
-            return "JetStream[extensionHint=" + extensionHint + ", cipher=" + cipher + "]";
+            return "JetStream[extensionHint=" + extensionHint + ", cipher=" + cipher + ", electionTimeout="
+                    + electionTimeout + "]";
         }
     }
 

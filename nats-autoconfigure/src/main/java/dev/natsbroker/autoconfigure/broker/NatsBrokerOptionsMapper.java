@@ -140,6 +140,7 @@ public final class NatsBrokerOptionsMapper {
                 .allowNonTls(properties.allowNonTls())
                 .jetStream(jetStream -> JetStreamMapping.server(jetStream, properties.jetstream())
                         .extensionHint(additional.jetstream().extensionHint())
+                        .electionTimeout(additional.jetstream().electionTimeout())
                         .encryption(JetStreamMapping.encryption(additional.jetstream()))
                         .defaultDomains(additional.defaultJsDomain()))
                 .engine(engine -> engine.eventLoops(properties.engine().eventLoops())

@@ -78,6 +78,12 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     Duration lease();
 
+    /**
+     * The round trip to a majority, if this server leads and their responses arrive only after the {@linkplain #lease lease} that they grant has
+     * ended; otherwise zero.
+     */
+    Duration roundTripBeyondLease();
+
     /** This replica's current view of its group. */
     GroupStatus status();
 

@@ -88,6 +88,7 @@ final class JetStreamComparison {
         fixed("JetStreamInfoQueueLimit", JetStreamOptions::infoQueueLimit);
         fixed("StreamMaxBufferedMsgs", JetStreamOptions::maxBufferedMessages);
         fixed("StreamMaxBufferedSize", JetStreamOptions::maxBufferedBytes);
+        fixed("JetStreamElectionTimeout", options -> GoFormat.duration(options.electionTimeout()));
         fixed("JetStreamLanes", JetStreamOptions::lanes);
     }
 

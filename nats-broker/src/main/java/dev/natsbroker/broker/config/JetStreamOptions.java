@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param defaultDomains maps the name of an account without JetStream to the domain that receives its API requests without a domain prefix.
  *     With an empty domain, the requests cross leaf node connections unchanged
  * @param encryption the encryption of the files at rest
+ * @param electionTimeout about how long the replicas in a cluster wait for a silent leader before they elect another, from 1 to 30 seconds.
+ *     Leases and the other timeouts between servers are proportional to it. No effect on a standalone server
  */
 public record JetStreamOptions(
         boolean enabled,
@@ -53,7 +55,8 @@ public record JetStreamOptions(
         int lanes,
         ExtensionHint extensionHint,
         Map<String, String> defaultDomains,
-        EncryptionOptions encryption) {
+        EncryptionOptions encryption,
+        Duration electionTimeout) {
 
     /** Selects a share of the memory or disk that is determined at startup. */
     public static final long AUTOMATIC = -1;
@@ -65,6 +68,11 @@ public record JetStreamOptions(
     private static final int BUFFERED_MESSAGES = 100_000;
     private static final long BUFFERED_BYTES = 128L * 1024 * 1024;
     private static final Duration SYNC_INTERVAL = Duration.ofMinutes(2);
+
+    /** The default, and also the minimum: a leader of release 0.3.0 assumes that its followers wait this long. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Duration ELECTION_TIMEOUT_MAX = Duration.ofSeconds(30);
 
     /** Validates the ranges, and replaces zero or less with the default where nats-server does. */
     public JetStreamOptions {
@@ -86,7 +94,53 @@ public record JetStreamOptions(
             throw new IllegalArgumentException(
                     "lanes " + lanes + " is out of range: use 1 or more, or 0 for a default based on the machine");
         }
+        String timeoutProblem = problemOfElectionTimeout(electionTimeout);
+        if (timeoutProblem != null) {
+            throw new IllegalArgumentException(timeoutProblem);
+        }
         defaultDomains = Map.copyOf(defaultDomains);
+    }
+
+    /** Creates options with the default election timeout. */
+    public JetStreamOptions(
+            boolean enabled,
+            @Nullable Path storeDirectory,
+            long maxMemoryBytes,
+            long maxFileBytes,
+            @Nullable String domain,
+            boolean syncAlways,
+            Duration syncInterval,
+            boolean strict,
+            JetStreamLimitOptions limits,
+            int requestQueueLimit,
+            int infoQueueLimit,
+            int maxBufferedMessages,
+            long maxBufferedBytes,
+            @Nullable String uniqueTag,
+            int lanes,
+            ExtensionHint extensionHint,
+            Map<String, String> defaultDomains,
+            EncryptionOptions encryption) {
+        this(
+                enabled,
+                storeDirectory,
+                maxMemoryBytes,
+                maxFileBytes,
+                domain,
+                syncAlways,
+                syncInterval,
+                strict,
+                limits,
+                requestQueueLimit,
+                infoQueueLimit,
+                maxBufferedMessages,
+                maxBufferedBytes,
+                uniqueTag,
+                lanes,
+                extensionHint,
+                defaultDomains,
+                encryption,
+                ELECTION_TIMEOUT);
     }
 
     /** Creates options without encryption. */
@@ -186,6 +240,19 @@ public record JetStreamOptions(
         return null;
     }
 
+    /**
+     * Returns the error message if an election timeout is out of range; null if it is valid.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public static @Nullable String problemOfElectionTimeout(Duration timeout) {
+        return timeout.compareTo(ELECTION_TIMEOUT) < 0 || timeout.compareTo(ELECTION_TIMEOUT_MAX) > 0
+                ? "election timeout of " + GoFormat.duration(timeout)
+                        + " is out of range: use 1s to 30s, and at least three times the round trip between the servers"
+                : null;
+    }
+
     /** Returns the default options: JetStream is off. */
     public static JetStreamOptions defaults() {
         return builder().build();
@@ -233,6 +300,7 @@ public record JetStreamOptions(
         builder.extensionHint = extensionHint;
         builder.defaultDomains = defaultDomains;
         builder.encryption = encryption;
+        builder.electionTimeout = electionTimeout;
         return builder;
     }
 
@@ -256,6 +324,7 @@ public record JetStreamOptions(
         private ExtensionHint extensionHint = ExtensionHint.NONE;
         private Map<String, String> defaultDomains = Map.of();
         private EncryptionOptions encryption = EncryptionOptions.NONE;
+        private Duration electionTimeout = ELECTION_TIMEOUT;
 
         private Builder() {}
 
@@ -354,6 +423,11 @@ public record JetStreamOptions(
             return this;
         }
 
+        public Builder electionTimeout(Duration electionTimeout) {
+            this.electionTimeout = electionTimeout;
+            return this;
+        }
+
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public JetStreamOptions build() {
             return new JetStreamOptions(
@@ -374,7 +448,8 @@ public record JetStreamOptions(
                     lanes,
                     extensionHint,
                     defaultDomains,
-                    encryption);
+                    encryption,
+                    electionTimeout);
         }
     }
 }

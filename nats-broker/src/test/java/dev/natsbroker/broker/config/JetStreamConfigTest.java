@@ -93,6 +93,7 @@ class JetStreamConfigTest {
                 new Setting("sync_interval: \"0s\"", JetStreamOptions::syncAlways, true),
                 new Setting("sync_interval: \"5s\"", JetStreamOptions::syncAlways, false),
                 new Setting("sync: \"5s\"", JetStreamOptions::syncInterval, Duration.ofSeconds(5)),
+                new Setting("election_timeout: \"2.5s\"", JetStreamOptions::electionTimeout, Duration.ofMillis(2_500)),
                 new Setting("unique_tag: \"az:\"", JetStreamOptions::uniqueTag, "az:"),
                 new Setting("request_queue_limit: 5", JetStreamOptions::requestQueueLimit, 5),
                 new Setting("request_queue_limit: 5", JetStreamOptions::infoQueueLimit, 5),

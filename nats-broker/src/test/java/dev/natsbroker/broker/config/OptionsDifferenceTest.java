@@ -227,6 +227,7 @@ class OptionsDifferenceTest {
                 "cipher: aes|JetStreamCipher: old=, new=AES-GCM",
                 "sync: '5s'|SyncAlways: old=true, new=false",
                 "strict: false|NoJetStreamStrict: old=false, new=true",
+                "election_timeout: \"3s\"|JetStreamElectionTimeout: old=1s, new=3s",
                 "unique_tag: x|JetStreamUniqueTag: old=, new=x",
                 "request_queue_limit: 5|JetStreamRequestQueueLimit: old=10000, new=5",
                 "info_queue_limit: 5|JetStreamInfoQueueLimit: old=10000, new=5",

@@ -55,7 +55,7 @@ final class AppendHandler {
         return ratis.appendEntries(request.toProto(wire.address(leader, wire.self())))
                 .thenAccept(reply -> {
                     AppendReply answer = AppendReply.of(
-                            request, reply, committed, group.checkpoint().index());
+                            request, reply, committed, group.checkpoint().index(), group.leaseNanos());
                     wire.send(Packet.Kind.APPENDED, leader, answer.toBytes());
                 });
     }

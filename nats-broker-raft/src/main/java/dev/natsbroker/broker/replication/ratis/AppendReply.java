@@ -12,22 +12,38 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
  * @param index if so, the index of its last durable entry (-1 for a heartbeat); otherwise the entry to try next
  * @param committed the index up to which the follower's log is committed and durable
  * @param checkpoint the index of its owner's checkpoint
+ * @param leaseNanos for how long after this request the follower helps no other server to become the leader
  */
-record AppendReply(long leaderTerm, long call, long term, boolean fits, long index, long committed, long checkpoint) {
-    private static final int BYTES = 6 * Long.BYTES + 1;
+record AppendReply(
+        long leaderTerm,
+        long call,
+        long term,
+        boolean fits,
+        long index,
+        long committed,
+        long checkpoint,
+        long leaseNanos) {
+    private static final int BYTES = 7 * Long.BYTES + 1;
 
-    static AppendReply of(AppendEntries request, AppendEntriesReplyProto reply, long committed, long checkpoint) {
+    static AppendReply of(
+            AppendEntries request, AppendEntriesReplyProto reply, long committed, long checkpoint, long leaseNanos) {
         boolean fits = reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS;
         long index = fits ? reply.getMatchIndex() : reply.getNextIndex();
-        return new AppendReply(request.term(), request.call(), reply.getTerm(), fits, index, committed, checkpoint);
+        return new AppendReply(
+                request.term(), request.call(), reply.getTerm(), fits, index, committed, checkpoint, leaseNanos);
     }
 
     byte[] toBytes() {
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         bytes.putLong(leaderTerm).putLong(call).putLong(term).put((byte) (fits ? 1 : 0));
-        return bytes.putLong(index).putLong(committed).putLong(checkpoint).array();
+        return bytes.putLong(index)
+                .putLong(committed)
+                .putLong(checkpoint)
+                .putLong(leaseNanos)
+                .array();
     }
 
+    /** Releases before 0.4.0 have the default lease: they do not send it, and ignore it when they receive it. */
     static AppendReply read(ByteBuffer bytes) {
         return new AppendReply(
                 bytes.getLong(),
@@ -36,6 +52,7 @@ record AppendReply(long leaderTerm, long call, long term, boolean fits, long ind
                 bytes.get() != 0,
                 bytes.getLong(),
                 bytes.getLong(),
-                bytes.getLong());
+                bytes.getLong(),
+                bytes.hasRemaining() ? bytes.getLong() : Tuning.DEFAULT.leaseNanos());
     }
 }

@@ -10,26 +10,24 @@ final class ElectionGate {
     private final RollbackDetector oldCopies;
     private final GroupProgress progress;
     private final Syncer syncer;
-    private final long leaseEndNanos;
+    private final EarlierLeases leases;
     private volatile boolean isSuspended;
 
-    /** @param mayHaveGrantedLease whether the replica may have replied to a leader just before this start */
     ElectionGate(
             GroupContext group,
             RollbackDetector oldCopies,
             GroupProgress progress,
             Syncer syncer,
-            boolean mayHaveGrantedLease) {
+            EarlierLeases leases) {
         this.group = group;
         this.oldCopies = oldCopies;
         this.progress = progress;
         this.syncer = syncer;
-        this.leaseEndNanos = System.nanoTime() + (mayHaveGrantedLease ? group.nanos(RatisSettings.LEASE_TICKS + 1) : 0);
+        this.leases = leases;
     }
 
-    /** Once it has heard from a leader, Ratis honors that leader's lease by itself. */
     boolean mayVote() {
-        return oldCopies.hasHeardMembers() && (progress.hasHeardLeader() || System.nanoTime() - leaseEndNanos >= 0);
+        return oldCopies.hasHeardMembers() && leases.allowVote(progress.hasHeardLeader());
     }
 
     boolean mayAskForVotes() {

@@ -162,9 +162,20 @@ final class Followers {
         return leastOfMajority(PipelinedAppender::silentTicks, 0);
     }
 
-    /** The time since the latest requests that a majority has acknowledged were sent. For any thread. */
-    long majorityHeardNanosAgo() {
-        return leastOfMajority(PipelinedAppender::heardNanosAgo, Long.MAX_VALUE);
+    /** What is left of the leases that a majority has granted; not positive if they have ended. For any thread. */
+    long leaseNanos() {
+        return group.leaseNanos() - leastOfMajority(appender -> appender.lease().shortfallNanos(), Long.MAX_VALUE);
+    }
+
+    /** The round trip to a majority if it responds, but too late to grant a lease; otherwise 0. For any thread. */
+    long lateNanos() {
+        long silentTicksMax = group.timeoutTicks(RatisSettings.ELECTION_TENTHS_MAX);
+        long nanos = leastOfMajority(
+                appender -> appender.silentTicks() < silentTicksMax
+                        ? appender.lease().lateNanos()
+                        : Long.MAX_VALUE,
+                Long.MAX_VALUE);
+        return nanos == Long.MAX_VALUE ? 0 : nanos;
     }
 
     /** The least value that a majority does not exceed, in both parts of a joint configuration. The leader's own is 0. */

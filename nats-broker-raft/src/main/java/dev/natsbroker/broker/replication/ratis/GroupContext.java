@@ -91,6 +91,18 @@ final class GroupContext {
         return host.tuning().nanos(ticks);
     }
 
+    long timeoutNanos(int tenths) {
+        return host.tuning().timeoutNanos(tenths);
+    }
+
+    long timeoutTicks(int tenths) {
+        return host.tuning().timeoutTicks(tenths);
+    }
+
+    long leaseNanos() {
+        return host.tuning().leaseNanos();
+    }
+
     void warnRarely(String text) {
         warnings.warn(line(text));
     }

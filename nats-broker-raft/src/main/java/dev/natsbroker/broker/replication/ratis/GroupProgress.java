@@ -6,12 +6,17 @@ import dev.natsbroker.broker.replication.LogPosition;
 final class GroupProgress {
 
     /** Counted in ticks, not time, so that a process that was paused reads its messages before it considers its leader lost. */
-    private static final int LEADER_SILENT_TICKS = RatisSettings.ELECTION_TICKS_MAX + 1;
+    private static final int LEADER_SILENT_TENTHS = RatisSettings.ELECTION_TENTHS_MAX + 1;
 
+    private final long silentTicksMax;
     private volatile long committedAtLeader = LogPosition.START.index();
     private volatile long oldestCheckpoint = -1;
     private volatile boolean hasHeardLeader;
-    private volatile int silentTicks;
+    private volatile long silentTicks;
+
+    GroupProgress(Tuning tuning) {
+        this.silentTicksMax = tuning.timeoutTicks(LEADER_SILENT_TENTHS);
+    }
 
     void heard(AppendEntries fromLeader) {
         committedAtLeader = fromLeader.committed();
@@ -21,8 +26,8 @@ final class GroupProgress {
     }
 
     void tick() {
-        int ticks = silentTicks;
-        silentTicks = Math.min(ticks + 1, LEADER_SILENT_TICKS);
+        long ticks = silentTicks;
+        silentTicks = ticks + 1;
     }
 
     /** Whether any leader has made contact since the start. */
@@ -31,7 +36,7 @@ final class GroupProgress {
     }
 
     boolean hearsLeader() {
-        return hasHeardLeader && silentTicks < LEADER_SILENT_TICKS;
+        return hasHeardLeader && silentTicks < silentTicksMax;
     }
 
     /** The latest commit index reported by a leader; that of a lagging follower is much lower. */

@@ -10,16 +10,16 @@ import org.apache.ratis.protocol.RaftPeerId;
 /** Notifies the owner when it leads, and has Ratis transfer the leadership when this replica should not keep it. Owned by the worker. */
 final class LeaderRole {
 
-    private static final int QUORUM_TICKS = 15;
-    private static final int TRANSFER_TICKS = 20;
-    private static final int RESIGN_TICKS = 6;
-    private static final int ALIVE_TICKS = 10;
+    private static final int QUORUM_TENTHS = 15;
+    private static final int TRANSFER_TENTHS = 20;
+    private static final int RESIGN_TENTHS = 6;
+    private static final int ALIVE_TENTHS = 10;
 
     /** How long a leadership transfer waits for the last blocks to be confirmed here; otherwise the owner would not learn their outcome. */
-    private static final int CONFIRM_TICKS = 2;
+    private static final int CONFIRM_TENTHS = 2;
 
     /** If all disks are slow, another leader would not help. */
-    private static final int QUICK_ANSWER_TICKS = 5;
+    private static final int QUICK_ANSWER_TENTHS = 5;
 
     private final GroupContext group;
     private final NodeTasks tasks;
@@ -54,9 +54,9 @@ final class LeaderRole {
             if (isAnnounced || !ratis.isAlone()) {
                 resign();
             }
-        } else if (followers.majoritySilentTicks() >= QUORUM_TICKS) {
+        } else if (followers.majoritySilentTicks() >= group.timeoutTicks(QUORUM_TENTHS)) {
             stepDown(); // Ratis checks only while it is idle, and a minority that responds keeps it busy
-        } else if (syncer.isStalled() && followers.hasQuickVoter(group.nanos(QUICK_ANSWER_TICKS))) {
+        } else if (syncer.isStalled() && followers.hasQuickVoter(group.timeoutNanos(QUICK_ANSWER_TENTHS))) {
             resign();
         } else if (!isAnnounced && ratis.info().isLeaderReady()) {
             group.events.committed(ratis.division().getRaftLog().getLastCommittedIndex());
@@ -79,7 +79,7 @@ final class LeaderRole {
             stepDown();
             return;
         }
-        leaving = ratis.transferLeadership(successor.id(), group.nanos(RESIGN_TICKS))
+        leaving = ratis.transferLeadership(successor.id(), group.timeoutNanos(RESIGN_TENTHS))
                 .exceptionally(failure -> {
                     tasks.execute(() -> stepDownIn(term));
                     return null;
@@ -93,7 +93,7 @@ final class LeaderRole {
     }
 
     private void stepDown() throws IOException {
-        leaving = ratis.transferLeadership(null, group.nanos(RESIGN_TICKS));
+        leaving = ratis.transferLeadership(null, group.timeoutNanos(RESIGN_TENTHS));
     }
 
     /** See {@link ReplicatedLog#transferLeadership}. */
@@ -105,10 +105,10 @@ final class LeaderRole {
             return CompletableFuture.completedFuture(null);
         }
         PipelinedAppender successor = followers.voterOn(server).orElse(null);
-        if (successor == null || successor.silentTicks() >= ALIVE_TICKS) {
+        if (successor == null || successor.silentTicks() >= group.timeoutTicks(ALIVE_TENTHS)) {
             return CompletableFuture.failedFuture(rejection(server, "that server is not a voter, or does not respond"));
         }
-        return ratis.transferLeadership(successor.id(), group.nanos(TRANSFER_TICKS))
+        return ratis.transferLeadership(successor.id(), group.timeoutNanos(TRANSFER_TENTHS))
                 .exceptionally(failure -> {
                     throw rejection(server, "that server did not take over, or a membership change is in progress");
                 });
@@ -120,7 +120,7 @@ final class LeaderRole {
 
     /** Sends Ratis's start-election request to the successor. For any thread. */
     void sendTakeOver(StartLeaderElectionRequestProto request) {
-        long deadline = System.nanoTime() + group.nanos(CONFIRM_TICKS);
+        long deadline = System.nanoTime() + group.timeoutNanos(CONFIRM_TENTHS);
         tasks.execute(() -> sendWhenConfirmed(request, deadline));
     }
 

@@ -9,10 +9,10 @@ import org.apache.ratis.protocol.RaftPeerId;
 
 /** Has Ratis carry out the membership changes that the owner requests, one server at a time. Owned by the worker. */
 final class MembershipChanges {
-    private static final int ASK_TICKS = 3;
+    private static final int ASK_TENTHS = 3;
 
     /** A member is replaced only after this much silence; otherwise two servers with the same name would keep replacing each other. */
-    private static final int GONE_TICKS = 8;
+    private static final int GONE_TENTHS = 8;
 
     private static final int RIVAL_REQUESTS = 10;
 
@@ -37,7 +37,7 @@ final class MembershipChanges {
     void tick(boolean hasLeader) throws IOException {
         if (mayChange()) {
             removeOne();
-        } else if (ticks++ % ASK_TICKS == 0 && !hasLeader) {
+        } else if (ticks++ % group.timeoutTicks(ASK_TENTHS) == 0 && !hasLeader) {
             wire.askToJoin(); // even as a member: it may have been removed or replaced while it was offline
         }
     }
@@ -63,7 +63,7 @@ final class MembershipChanges {
         return server.equals(group.host.name())
                 || followers
                         .voterOn(server)
-                        .filter(voter -> voter.silentTicks() < GONE_TICKS)
+                        .filter(voter -> voter.silentTicks() < group.timeoutTicks(GONE_TENTHS))
                         .isPresent();
     }
 
@@ -82,7 +82,9 @@ final class MembershipChanges {
 
     /** A change needs a majority of the current members. Without one, it would only leave a joint configuration that cannot be completed. */
     private boolean mayChange() {
-        return ratis.info().isLeaderReady() && change.isDone() && followers.majoritySilentTicks() < GONE_TICKS;
+        return ratis.info().isLeaderReady()
+                && change.isDone()
+                && followers.majoritySilentTicks() < group.timeoutTicks(GONE_TENTHS);
     }
 
     private Stream<RaftPeerId> membersWithout(String server) {

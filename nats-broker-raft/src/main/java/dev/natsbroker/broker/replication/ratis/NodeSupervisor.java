@@ -69,11 +69,11 @@ final class NodeSupervisor implements RaftNode.Owner {
                 GroupStatus.Stored.NOTHING);
     }
 
-    /** A full disk does not prevent a server from starting. */
+    /** A full disk or a damaged file does not prevent a server from starting. */
     void open() throws IOException {
         try {
             start();
-        } catch (DiskFullException e) {
+        } catch (DiskFullException | DamagedLogException e) {
             failed(e);
         }
     }

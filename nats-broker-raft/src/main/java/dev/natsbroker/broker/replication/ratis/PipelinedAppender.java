@@ -33,11 +33,8 @@ final class PipelinedAppender extends ThreadlessAppender {
             GroupProgress progress,
             Followers followers) {}
 
-    /** Call ids are the time since this epoch, so that a reply reveals when its request was sent. */
-    private static final long CALL_EPOCH_NANOS = System.nanoTime();
-
     private static final int HEARTBEAT_TICKS = 2;
-    private static final int REPEAT_TICKS = 10;
+    private static final int REPEAT_TENTHS = 10;
     private static final int REQUEST_BYTES = 256 << 10;
     private static final int WINDOW_BYTES = 2 << 20;
 
@@ -52,11 +49,10 @@ final class PipelinedAppender extends ThreadlessAppender {
     private final Followers followers;
     private final FollowerInfo follower;
     private final long term;
+    private final FollowerLease lease;
     private final Queue<Sent> unanswered = new ArrayDeque<>();
     private final AppendBatching batching = new AppendBatching(System.nanoTime());
     private volatile boolean isRunning = true;
-    private volatile long answeredCall;
-    private long lastCall;
     private int unansweredBytes;
     private long next;
     private boolean isProbing;
@@ -80,6 +76,7 @@ final class PipelinedAppender extends ThreadlessAppender {
         this.followers = parts.followers();
         this.follower = follower;
         this.term = ratis.info().getCurrentTerm();
+        this.lease = new FollowerLease(group.leaseNanos());
         this.next = follower.getNextIndex();
         this.isProbing = leader.isFollowerBootstrapping(follower);
         follower.setAttemptedToInstallSnapshot(); // Ratis admits no member before this is set
@@ -128,15 +125,8 @@ final class PipelinedAppender extends ThreadlessAppender {
         return silentTicks;
     }
 
-    /** The time since the latest request that the follower has acknowledged was sent. It grants no pre-vote for some time after that. */
-    long heardNanosAgo() {
-        long call = answeredCall;
-        return call == 0 ? Long.MAX_VALUE : System.nanoTime() - CALL_EPOCH_NANOS - call;
-    }
-
-    private long nextCall() {
-        lastCall = Math.max(lastCall + 1, System.nanoTime() - CALL_EPOCH_NANOS);
-        return lastCall;
+    FollowerLease lease() {
+        return lease;
     }
 
     GroupStatus.Follower status(long committed) {
@@ -153,7 +143,7 @@ final class PipelinedAppender extends ThreadlessAppender {
 
     void tick() {
         silentTicks++;
-        if (!unanswered.isEmpty() && ++stuckTicks >= REPEAT_TICKS) {
+        if (!unanswered.isEmpty() && ++stuckTicks >= group.timeoutTicks(REPEAT_TENTHS)) {
             probeAt(unanswered.element().first());
         }
         if (++idleTicks >= HEARTBEAT_TICKS || isProbing) {
@@ -240,7 +230,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     /** On a slow link a full window would delay each reply for longer than the lease that it renews. */
     private boolean isCongested() {
         Sent oldest = unanswered.peek();
-        return oldest != null && System.nanoTime() - oldest.nanos() > group.nanos(RatisSettings.LEASE_TICKS);
+        return oldest != null && System.nanoTime() - oldest.nanos() > group.leaseNanos();
     }
 
     private void sendNext(LogIndex log, List<Entry> entries) {
@@ -278,7 +268,14 @@ final class PipelinedAppender extends ThreadlessAppender {
     private int send(LogPosition previous, List<Entry> entries) {
         long committed = group.events.committed();
         AppendEntries request = new AppendEntries(
-                term, nextCall(), committed, progress.oldestCheckpoint(), previous, acknowledged, isVoter(), entries);
+                term,
+                lease.nextCall(),
+                committed,
+                progress.oldestCheckpoint(),
+                previous,
+                acknowledged,
+                isVoter(),
+                entries);
         wire.send(Packet.Kind.APPEND, id(), request.toParts());
         // A follower advances its commit index only up to its durable entries.
         notifiedCommitted = Math.min(committed, entries.isEmpty() ? matched() : previous.index() + entries.size());
@@ -295,7 +292,7 @@ final class PipelinedAppender extends ThreadlessAppender {
             return;
         }
         silentTicks = 0;
-        answeredCall = Math.max(answeredCall, answer.call());
+        lease.answered(answer);
         checkpoint = answer.checkpoint();
         follower.updateLastRpcResponseTime();
         acknowledge(Math.max(answer.committed(), answer.fits() ? answer.index() : -1));
@@ -312,7 +309,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     /** Ratis ignores the term of a server that is being admitted, which would then reject this leader forever. */
     private void followerHasTerm(long higherTerm) throws IOException {
         if (!onFollowerTerm(higherTerm) && isRunning) {
-            ratis.transferLeadership(null, group.nanos(REPEAT_TICKS));
+            ratis.transferLeadership(null, group.timeoutNanos(REPEAT_TENTHS));
         }
     }
 
@@ -352,7 +349,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     private void probeAt(long index) {
         next = Math.max(index, matched() + 1);
         isProbing = true;
-        staleCalls = nextCall();
+        staleCalls = lease.nextCall();
         unanswered.clear();
         unansweredBytes = 0;
         stuckTicks = 0;

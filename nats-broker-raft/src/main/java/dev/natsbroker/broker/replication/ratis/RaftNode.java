@@ -37,7 +37,7 @@ final class RaftNode implements PeerRpc.Sender {
     }
 
     final NodeTasks tasks;
-    final GroupProgress progress = new GroupProgress();
+    final GroupProgress progress;
     final Followers followers;
     final LeaderRole leaderRole;
     final Proposals proposals;
@@ -64,6 +64,8 @@ final class RaftNode implements PeerRpc.Sender {
         this.store = store;
         this.owner = owner;
         this.tasks = new NodeTasks(group.worker, group.background, owner::failed);
+        EarlierLeases leases = EarlierLeases.open(group, tasks, store);
+        this.progress = new GroupProgress(group.host.tuning());
         this.oldCopies = new RollbackDetector(group, tasks, store, self, this::sendStamp);
         this.wire = new PacketSender(
                 group.host.network(),
@@ -80,7 +82,7 @@ final class RaftNode implements PeerRpc.Sender {
         this.plug = new LogPlug(ratis.division());
         this.faults = new RatisFaults(ratis, plug);
         this.syncer = new Syncer(group, tasks, store, this::synced);
-        this.gate = new ElectionGate(group, oldCopies, progress, syncer, !BootstrapEntry.isUntouched(store));
+        this.gate = new ElectionGate(group, oldCopies, progress, syncer, leases);
         this.voteRequests = new VoteRequests(group, ratis, wire, gate);
         this.voter = new Voter(ratis, faults, store, wire, gate, progress);
         this.followers = new Followers(group, tasks, ratis, store, progress);
@@ -219,7 +221,7 @@ final class RaftNode implements PeerRpc.Sender {
 
     /** See {@link ReplicatedLog#lease}. */
     Duration lease() {
-        long left = group.nanos(RatisSettings.LEASE_TICKS) - followers.majorityHeardNanosAgo();
+        long left = followers.leaseNanos();
         return ratis.info().isLeader() && left > 0 ? Duration.ofNanos(left) : Duration.ZERO;
     }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** The owner's facade of a replica: dispatches each call to the right thread and node. Thread-safe. */
 final class RatisReplica implements ReplicatedLog {
     /** Times out a leadership transfer whose node has stopped meanwhile. */
-    private static final int TRANSFER_TICKS_MAX = 50;
+    private static final int TRANSFER_TENTHS_MAX = 50;
 
     private final GroupContext group;
     private final NodeSupervisor supervisor;
@@ -138,7 +138,7 @@ final class RatisReplica implements ReplicatedLog {
                 node.tasks.execute(node.proposals::writeWaiting);
             }
         }));
-        return done.orTimeout(group.nanos(TRANSFER_TICKS_MAX), TimeUnit.NANOSECONDS);
+        return done.orTimeout(group.timeoutNanos(TRANSFER_TENTHS_MAX), TimeUnit.NANOSECONDS);
     }
 
     @Override
@@ -150,6 +150,12 @@ final class RatisReplica implements ReplicatedLog {
     public Duration lease() {
         RaftNode node = supervisor.node();
         return node == null ? Duration.ZERO : node.lease();
+    }
+
+    @Override
+    public Duration roundTripBeyondLease() {
+        RaftNode node = supervisor.node();
+        return node == null ? Duration.ZERO : Duration.ofNanos(node.followers.lateNanos());
     }
 
     @Override

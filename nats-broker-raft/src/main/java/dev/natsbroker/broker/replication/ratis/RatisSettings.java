@@ -16,22 +16,22 @@ import org.apache.ratis.util.TimeDuration;
 /** The Ratis configuration for one group. */
 final class RatisSettings {
     /** Also the time for which a follower rejects pre-votes after hearing from its leader. */
-    static final int ELECTION_TICKS_MIN = 9;
+    static final int ELECTION_TENTHS_MIN = 9;
 
-    static final int ELECTION_TICKS_MAX = 12;
+    static final int ELECTION_TENTHS_MAX = 12;
 
     /** The election timeout of the preferred first leader, when all servers start together. */
-    static final int FIRST_ELECTION_TICKS = 8;
+    static final int FIRST_ELECTION_TENTHS = 8;
 
     /** Allows for clock drift; also, a follower of version 0.2.0 rejects pre-votes for no longer than this. */
-    static final int LEASE_TICKS = 6;
+    static final int LEASE_TENTHS = 6;
 
     /** The owner already limits unconfirmed blocks, and a block that Ratis rejects waits for the next tick. */
     private static final int PENDING_WRITES_MAX = 1 << 20;
 
     private static final SizeInBytes PENDING_BYTES_MAX = SizeInBytes.valueOf(1L << 40);
 
-    private static final int SILENT_NEWCOMER_TICKS = 50;
+    private static final int SILENT_NEWCOMER_TENTHS = 50;
     private static final int NEWCOMER_LAG_MAX = 64;
 
     private RatisSettings() {}
@@ -45,7 +45,7 @@ final class RatisSettings {
         setTimeouts(properties, tuning, isFirstLeader);
         setWrites(properties);
         RaftServerConfigKeys.ThreadPool.setServerSize(properties, 1); // keeps replies in order
-        RaftServerConfigKeys.setStagingTimeout(properties, ticks(tuning, SILENT_NEWCOMER_TICKS));
+        RaftServerConfigKeys.setStagingTimeout(properties, timeout(tuning, SILENT_NEWCOMER_TENTHS));
         RaftServerConfigKeys.setStagingCatchupGap(properties, NEWCOMER_LAG_MAX);
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false); // would be a second sync for each commit
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false); // one thread appends
@@ -53,13 +53,13 @@ final class RatisSettings {
     }
 
     private static void setTimeouts(RaftProperties properties, Tuning tuning, boolean isFirstLeader) {
-        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, ticks(tuning, ELECTION_TICKS_MIN));
-        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, ticks(tuning, ELECTION_TICKS_MAX));
+        RaftServerConfigKeys.Rpc.setTimeoutMin(properties, timeout(tuning, ELECTION_TENTHS_MIN));
+        RaftServerConfigKeys.Rpc.setTimeoutMax(properties, timeout(tuning, ELECTION_TENTHS_MAX));
         if (isFirstLeader) {
-            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, ticks(tuning, FIRST_ELECTION_TICKS));
-            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, ticks(tuning, FIRST_ELECTION_TICKS));
+            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, timeout(tuning, FIRST_ELECTION_TENTHS));
+            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, timeout(tuning, FIRST_ELECTION_TENTHS));
         }
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, ticks(tuning, ELECTION_TICKS_MAX));
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, timeout(tuning, ELECTION_TENTHS_MAX));
         // A process that was suspended keeps running.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(Integer.MAX_VALUE, TimeUnit.SECONDS));
     }
@@ -91,7 +91,7 @@ final class RatisSettings {
         return directory.resolve("ratis");
     }
 
-    private static TimeDuration ticks(Tuning tuning, int ticks) {
-        return TimeDuration.valueOf(TimeUnit.NANOSECONDS.toMillis(tuning.nanos(ticks)), TimeUnit.MILLISECONDS);
+    private static TimeDuration timeout(Tuning tuning, int tenths) {
+        return TimeDuration.valueOf(TimeUnit.NANOSECONDS.toMillis(tuning.timeoutNanos(tenths)), TimeUnit.MILLISECONDS);
     }
 }

@@ -20,7 +20,7 @@ final class RollbackDetector {
     private static final int IDLE_TICKS = 600;
 
     /** How long a starting replica waits to hear from all members before it takes part in an election anyway. */
-    private static final int HEARING_TICKS = 10;
+    private static final int HEARING_TENTHS = 10;
 
     private final GroupContext group;
     private final NodeTasks tasks;
@@ -86,7 +86,7 @@ final class RollbackDetector {
      * rollback must not be overtaken by one that cannot.
      */
     boolean hasHeardMembers() {
-        return ticks > HEARING_TICKS
+        return ticks > group.timeoutTicks(HEARING_TENTHS)
                 || members.stream().allMatch(member -> heard.contains(member) || member.equals(self));
     }
 
@@ -105,7 +105,7 @@ final class RollbackDetector {
                     + " is from an old copy of the disk: it has generation " + generations.own() + ", and server '"
                     + Peers.serverOf(from) + "' has seen " + stamp.receiver());
         }
-        if (ticks <= HEARING_TICKS) {
+        if (ticks <= group.timeoutTicks(HEARING_TENTHS)) {
             heard.add(from);
         }
         if (members.size() == 2 && stamp.sender() < generations.of(from.toString())) {

@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 /** The thread that makes entries durable. Entries that arrive during one fsync are batched for the next. Thread-safe. */
 final class Syncer {
     private static final int SETTLE_TICKS = 10;
-    private static final int STALL_TICKS = 10;
+    private static final int STALL_TENTHS = 10;
 
     private record Waiter(long index, CompletableFuture<Long> durable) {}
 
@@ -61,7 +61,7 @@ final class Syncer {
 
     /** Whether the disk has been unresponsive for so long that another server should lead. */
     boolean isStalled() {
-        return isBusy && System.nanoTime() - busySinceNanos > group.nanos(STALL_TICKS);
+        return isBusy && System.nanoTime() - busySinceNanos > group.timeoutNanos(STALL_TENTHS);
     }
 
     void stop() {

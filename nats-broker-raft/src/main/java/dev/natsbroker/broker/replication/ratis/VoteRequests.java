@@ -25,7 +25,7 @@ final class VoteRequests {
      * partitioned candidate would raise its term again and again, and depose the leader on its return. After a failed round, it becomes a
      * follower.
      */
-    private static final int VOTE_TICKS = RatisSettings.FIRST_ELECTION_TICKS - 1;
+    private static final int VOTE_TENTHS = RatisSettings.FIRST_ELECTION_TENTHS - 1;
 
     private final GroupContext group;
     private final RatisServer ratis;
@@ -66,7 +66,7 @@ final class VoteRequests {
             throws IOException, InterruptedException {
         RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
         int polls = 0;
-        long deadline = System.nanoTime() + group.nanos(VOTE_TICKS);
+        long deadline = System.nanoTime() + group.timeoutNanos(VOTE_TENTHS);
         while (isCandidate() && (request.getPreVote() || System.nanoTime() - deadline < 0)) {
             boolean mayAsk = gate.mayAskForVotes();
             if (mayAsk && (polls % POLLS_A_TICK == 0 || Integer.bitCount(polls) == 1)) {

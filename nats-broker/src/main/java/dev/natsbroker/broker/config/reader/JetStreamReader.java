@@ -214,7 +214,17 @@ final class JetStreamReader {
     /** Keys that only matter in a cluster. */
     private void addClusterOnly() {
         fields.text(tag -> options.jetStream(js -> js.uniqueTag(tag.isEmpty() ? null : tag)), "unique_tag")
-                .add((key, value) -> extensionHint(value), "extension_hint");
+                .add((key, value) -> extensionHint(value), "extension_hint")
+                .add(this::electionTimeout, "election_timeout");
+    }
+
+    private void electionTimeout(String key, ConfigValue value) {
+        Duration timeout = ConfigScalars.duration(key, value, problems);
+        String problem = JetStreamOptions.problemOfElectionTimeout(timeout);
+        if (problem != null) {
+            throw value.error(problem);
+        }
+        options.jetStream(js -> js.electionTimeout(timeout));
     }
 
     /** Keys that tune nats-server's own replication and file storage: validated and logged. */

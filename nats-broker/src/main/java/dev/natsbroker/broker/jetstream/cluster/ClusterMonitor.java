@@ -87,6 +87,9 @@ record ClusterMonitor(
                 problem = "its group waits for a majority of "
                         + stream.assignment().servers() + ": start them, or move or scale down the stream";
             }
+            if (problem == null && joined != null && joined.leaseProblem() != null) {
+                problem = "the replica " + joined.leaseProblem();
+            }
             if (problem != null) {
                 problems.put(stream.key(), problem);
             }

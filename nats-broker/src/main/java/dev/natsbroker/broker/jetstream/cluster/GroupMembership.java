@@ -120,6 +120,11 @@ final class GroupMembership {
         }
     }
 
+    /** See {@link ReplicatedLog#roundTripBeyondLease}. */
+    Duration roundTripBeyondLease() {
+        return isOpen && !isClosed ? replica.log().roundTripBeyondLease() : Duration.ZERO;
+    }
+
     /** The progress that a server last reported for its replica. Thread-safe. */
     ReplicaProgress progressOn(String server) {
         return cluster.livePeers().progressOf(server, replica.group());

@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** This server's replicas of the groups that the catalog assigns to it. Owned by the control lane, except where noted. */
 final class Groups {
@@ -38,6 +39,7 @@ final class Groups {
         private final StreamGroup streams;
         private final GroupMembership membership;
         private final LeaderWatch watch;
+        private final LeaseWatch lease;
 
         private Joined(GroupRecord group) {
             String name = cluster.bootstrapRecord().id() + '-' + group.id();
@@ -45,6 +47,13 @@ final class Groups {
                     new StreamGroup(cluster.replicas(), cluster.hosting(), name, directoryOf(group.id()), times, this);
             this.membership = new GroupMembership(cluster, identity, group, streams.replica());
             this.watch = new LeaderWatch(cluster, membership, streams);
+            this.lease = new LeaseWatch(cluster, membership);
+        }
+
+        /** Why the consumers of the group deliver nothing although this server leads it, or null. */
+        @Nullable
+        String leaseProblem() {
+            return lease.problem();
         }
 
         StreamGroup streams() {
@@ -230,6 +239,7 @@ final class Groups {
     /** Called about once a second. */
     void review() {
         joined.values().forEach(group -> group.watch.review());
+        joined.values().forEach(group -> group.lease.review());
         if (!joined.isEmpty()) {
             ReplicaContext replicas = cluster.replicas();
             replicas.read(cluster.control(), () -> replicas.disk().usableBytes(cluster.directory()) < SPACE_BYTES_MIN)

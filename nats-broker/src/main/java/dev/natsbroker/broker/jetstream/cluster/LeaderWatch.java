@@ -61,7 +61,7 @@ final class LeaderWatch {
         read(wantedMode());
         if (isStarting()) {
             reportedAt = cluster.clusterClock().nanoTime();
-        } else if (cluster.clusterClock().hasPassed(REPORT_INTERVAL, reportedAt)
+        } else if (cluster.clusterClock().hasPassed(cluster.clusterClock().scaled(REPORT_INTERVAL), reportedAt)
                 && cluster.catalog().isUsed(membership.group())) {
             reportedAt = cluster.clusterClock().nanoTime();
             cluster.log()
@@ -84,7 +84,7 @@ final class LeaderWatch {
             return FollowerReads.Mode.OFF;
         }
         if (reviewsWithoutLeader >= READS_AFTER_REVIEWS
-                && cluster.clusterClock().hasPassed(READS_AFTER, ledAt)) {
+                && cluster.clusterClock().hasPassed(cluster.clusterClock().scaled(READS_AFTER), ledAt)) {
             return status.lag() == 0 ? FollowerReads.Mode.ALONE : FollowerReads.Mode.OFF;
         }
         return FollowerReads.Mode.CONFIRMED;

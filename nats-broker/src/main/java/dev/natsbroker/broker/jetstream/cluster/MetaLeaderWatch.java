@@ -28,7 +28,7 @@ final class MetaLeaderWatch {
         if (log.leader() != null || cluster.livePeers().leaderOf(MetaGroup.ID) != null) {
             pause = REPORT_AFTER;
             since = cluster.clusterClock().nanoTime();
-        } else if (cluster.clusterClock().hasPassed(pause, since)) {
+        } else if (cluster.clusterClock().hasPassed(cluster.clusterClock().scaled(pause), since)) {
             pause = REPORT_INTERVAL;
             since = cluster.clusterClock().nanoTime();
             String voters =
@@ -37,7 +37,17 @@ final class MetaLeaderWatch {
                     .warn("JetStream: the meta group has no leader: a majority of " + voters
                             + " has to run with its data and be connected, and "
                             + cluster.livePeers().online().keySet()
-                            + " are online. If that majority is permanently lost, send META.RESCUE");
+                            + " are online. If that majority is permanently lost, send META.RESCUE"
+                            + adviceOnDistance(log));
         }
+    }
+
+    /** Votes that arrive after an election has timed out do not count. */
+    private String adviceOnDistance(GroupStatus log) {
+        long online =
+                log.voters().stream().filter(cluster.livePeers()::isOnline).count();
+        return online > log.voters().size() / 2
+                ? ". If the servers are far apart, raise jetstream.election_timeout to three times their round trip"
+                : "";
     }
 }

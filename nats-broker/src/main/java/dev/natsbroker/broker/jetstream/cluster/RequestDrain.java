@@ -23,7 +23,9 @@ record RequestDrain(ClusterContext cluster) {
         CompletableFuture<?> echoes = CompletableFuture.allOf(cluster.livePeers().online().keySet().stream()
                 .map(server -> cluster.ask(server, ECHO, true).exceptionally(failure -> false))
                 .toArray(CompletableFuture[]::new));
-        return CompletableFuture.anyOf(echoes, cluster.clusterClock().pause(TIMEOUT, cluster.control()))
+        return CompletableFuture.anyOf(
+                        echoes,
+                        cluster.clusterClock().pause(cluster.clusterClock().scaled(TIMEOUT), cluster.control()))
                 .thenCompose(over -> cluster.clusterClock().pause(MARGIN, cluster.control()));
     }
 }

@@ -158,7 +158,7 @@ final class ReadBarrier {
     }
 
     private boolean isOverdue(Wait wait) {
-        return clusterClock.hasPassed(WAIT_MAX, wait.sinceNanos);
+        return clusterClock.hasPassed(clusterClock.scaled(WAIT_MAX), wait.sinceNanos);
     }
 
     /** Releases the readers for which the replica has applied enough. */
@@ -179,7 +179,8 @@ final class ReadBarrier {
         isTicking = false;
         keepTicking();
         release();
-        while (!confirmed.isEmpty() && clusterClock.hasPassed(LAG_MAX, confirmed.element().atNanos)) {
+        while (!confirmed.isEmpty()
+                && clusterClock.hasPassed(clusterClock.scaled(LAG_MAX), confirmed.element().atNanos)) {
             confirmed.remove().waits.forEach(Wait::fail);
         }
         if (asked != null && isInVain(asked)) {
@@ -192,7 +193,7 @@ final class ReadBarrier {
     }
 
     private boolean isInVain(Asked question) {
-        return clusterClock.hasPassed(SILENCE_MAX, question.atNanos)
+        return clusterClock.hasPassed(clusterClock.scaled(SILENCE_MAX), question.atNanos)
                 || isOverdue(question.waits.get(0))
                 || !question.leader.equals(leader());
     }

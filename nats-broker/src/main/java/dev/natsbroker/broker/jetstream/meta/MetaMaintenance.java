@@ -127,7 +127,7 @@ public final class MetaMaintenance {
                 .filter(stream -> stream.frozenAt() != 0)
                 .map(stream -> Objects.requireNonNull(MoveDecisions.Stage.of(stream)))
                 .collect(Collectors.toSet());
-        overdue(frozenSince, frozen, FROZEN_MAX).forEach(moves::unfreeze);
+        overdue(frozenSince, frozen, clusterClock.scaled(FROZEN_MAX)).forEach(moves::unfreeze);
     }
 
     private void endUnusedGroups() {

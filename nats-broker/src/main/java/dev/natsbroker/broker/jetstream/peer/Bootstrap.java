@@ -78,7 +78,8 @@ public final class Bootstrap {
         }
         boolean isSure = around.otherClusters() == Topology.Gateways.NONE
                 && online.size() >= Math.max(around.expected(), around.connected());
-        return backers.contains(self) && clusterClock.hasPassed(isSure ? CALM : CALM_IN_DOUBT, calmSince)
+        return backers.contains(self)
+                        && clusterClock.hasPassed(isSure ? CALM : clusterClock.scaled(CALM_IN_DOUBT), calmSince)
                 ? found(online)
                 : null;
     }

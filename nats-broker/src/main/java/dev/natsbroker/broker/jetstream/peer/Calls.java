@@ -74,12 +74,15 @@ public final class Calls implements AutoCloseable {
         return ask(server, call, question, owner, TIMEOUT);
     }
 
-    /** Calls a server with a custom timeout, for large responses. */
+    /** Calls a server with a custom timeout, for large responses. It is {@linkplain ClusterClock#scaled scaled}. */
     public <Q, A> CompletableFuture<A> ask(
             String server, Call<Q, A> call, Q question, Executor owner, Duration timeout) {
         long number = numbers.incrementAndGet();
         CompletableFuture<A> answer = ask(number, server, call, question, owner);
-        clusterClock.after(timeout, owner, () -> reject(number, JetStreamError.CLUSTER_NOT_AVAILABLE.toError()));
+        clusterClock.after(
+                clusterClock.scaled(timeout),
+                owner,
+                () -> reject(number, JetStreamError.CLUSTER_NOT_AVAILABLE.toError()));
         return answer;
     }
 

@@ -55,7 +55,7 @@ public final class LivePeers {
 
     private boolean isRecent(Heard heard) {
         return heard.heartbeat.presence() != Heartbeat.Presence.GONE
-                && !clusterClock.hasPassed(SILENCE_MAX, heard.atNanos);
+                && !clusterClock.hasPassed(clusterClock.scaled(SILENCE_MAX), heard.atNanos);
     }
 
     /** Whether a server has sent a heartbeat recently. */

@@ -10,7 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Retries operations that fail while the cluster is changing. Used on the owner's thread, where all futures complete.
+ * Retries operations that fail while the cluster is changing. Used on the owner's thread, where all futures complete. Timeouts are
+ * {@linkplain ClusterClock#scaled scaled}.
  *
  * @param clusterClock times the attempts
  * @param owner runs the attempts
@@ -22,7 +23,7 @@ public record Retries(ClusterClock clusterClock, Executor owner) {
 
     /** The result of the first attempt that succeeds, or the last failure after the timeout. */
     public <T> CompletableFuture<T> repeat(Duration timeout, Supplier<CompletableFuture<T>> attempt) {
-        return repeat(timeout, attempt, clusterClock.nanoTime());
+        return repeat(clusterClock.scaled(timeout), attempt, clusterClock.nanoTime());
     }
 
     private <T> CompletableFuture<T> repeat(Duration timeout, Supplier<CompletableFuture<T>> attempt, long begin) {

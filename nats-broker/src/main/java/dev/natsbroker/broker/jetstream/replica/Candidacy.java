@@ -45,6 +45,6 @@ final class Candidacy {
         if (leader != null && !leader.equals(context.self())) {
             restartDelay();
         }
-        return context.clusterClock().hasPassed(INCOMPLETE_DELAY, otherLeaderAt);
+        return context.clusterClock().hasPassed(context.clusterClock().scaled(INCOMPLETE_DELAY), otherLeaderAt);
     }
 }

@@ -38,7 +38,8 @@ final class CopySource {
 
     /** Whether the files have to stay as they are. */
     boolean isInUse() {
-        return offer != null && !context.clusterClock().hasPassed(TIMEOUT, usedAt);
+        return offer != null
+                && !context.clusterClock().hasPassed(context.clusterClock().scaled(TIMEOUT), usedAt);
     }
 
     /** The files are about to change. */

@@ -17,6 +17,7 @@ import dev.natsbroker.broker.replication.ratis.Tuning;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.service.Environment;
 import dev.natsbroker.broker.server.service.ServerContext;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -28,6 +29,7 @@ final class Replication implements AutoCloseable {
     private final ServerContext server;
     private final BrokerView broker;
     private final SystemNetwork network;
+    private final Duration electionTimeout;
     private final RatisConsensus consensus;
     private final OutboundMessage outbound = new OutboundMessage();
     private final Nuid ids;
@@ -45,7 +47,10 @@ final class Replication implements AutoCloseable {
                 broker.loops(),
                 environment.random(),
                 server.log());
-        Tuning tuning = Tuning.DEFAULT.withElectionTimeout(environment.machine().electionTimeout());
+        this.electionTimeout = environment
+                .machine()
+                .electionTimeout(broker.options().jetStream().electionTimeout());
+        Tuning tuning = Tuning.DEFAULT.withElectionTimeout(electionTimeout);
         this.consensus = new RatisConsensus(broker.serverName(), network, operatorLogOf(server.log()), tuning, disk);
     }
 
@@ -79,7 +84,7 @@ final class Replication implements AutoCloseable {
         return new ClusterParts(
                 network,
                 consensus,
-                ClusterClock.REAL,
+                ClusterClock.real(electionTimeout),
                 ClusterParts.CHECKPOINT_BYTES,
                 topology,
                 () -> broker.options().identity().tags(),

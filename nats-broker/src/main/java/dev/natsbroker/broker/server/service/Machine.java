@@ -16,28 +16,27 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Provides the sockets and threads of core messaging: the system's, unless a subclass overrides them. There is no separate interface, because
  * each type adds startup time.
  */
 public class Machine {
-    /** The default election timeout; see {@link NatsBrokerBuilder#electionTimeout}. */
-    public static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
-
-    private final Duration electionTimeout;
+    private final @Nullable Duration electionTimeout;
 
     public Machine() {
-        this(ELECTION_TIMEOUT);
+        this(null);
     }
 
-    public Machine(Duration electionTimeout) {
+    /** @param electionTimeout see {@link NatsBrokerBuilder#electionTimeout}; null for the configured one */
+    public Machine(@Nullable Duration electionTimeout) {
         this.electionTimeout = electionTimeout;
     }
 
     /** Runs in real time, as the network does, whichever clock the broker has. */
-    public Duration electionTimeout() {
-        return electionTimeout;
+    public Duration electionTimeout(Duration configured) {
+        return electionTimeout == null ? configured : electionTimeout;
     }
 
     /** Starts the event loops. */

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.NatsBrokerBuilder;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
@@ -28,6 +29,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
@@ -41,7 +43,7 @@ final class ReplicatedCluster implements AutoCloseable {
     private final Map<String, NatsBroker> running = new TreeMap<>();
     private final List<Connection> connections = new ArrayList<>();
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
-    private Duration electionTimeout = Duration.ofSeconds(1);
+    private UnaryOperator<NatsBrokerBuilder> elections = UnaryOperator.identity();
 
     ReplicatedCluster(Path folder) {
         this(folder, Disk.system());
@@ -59,7 +61,7 @@ final class ReplicatedCluster implements AutoCloseable {
     /** For tests that wait for elections, and do not mind one more on a busy machine. */
     static ReplicatedCluster withShortElections(Path folder, int count) {
         ReplicatedCluster cluster = new ReplicatedCluster(folder);
-        cluster.electionTimeout = Duration.ofMillis(400);
+        cluster.elections = builder -> builder.electionTimeout(Duration.ofMillis(400));
         return cluster.startAll(count);
     }
 
@@ -105,10 +107,10 @@ final class ReplicatedCluster implements AutoCloseable {
         BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)
                 .loadText(text, BrokerOptions.defaults())
                 .options();
-        NatsBroker server = NatsBroker.builder()
+        NatsBroker server = elections
+                .apply(NatsBroker.builder())
                 .options(options)
                 .disk(disk)
-                .electionTimeout(electionTimeout)
                 .log(new Lines(name))
                 .start();
         running.put(name, server);

@@ -330,6 +330,11 @@ final class AdversarialGroup {
         }
 
         @Override
+        public Duration roundTripBeyondLease() {
+            return leader == this ? world.roundTripBeyondLease : Duration.ZERO;
+        }
+
+        @Override
         public GroupStatus status() {
             List<GroupStatus.Follower> followers = quorumOf(this).stream()
                     .filter(other -> leader == this && other != this)

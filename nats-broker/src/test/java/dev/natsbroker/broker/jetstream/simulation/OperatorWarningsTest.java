@@ -99,6 +99,27 @@ class OperatorWarningsTest {
     }
 
     @Test
+    void shouldNameTheElectionTimeoutWhileARoundTripOutlastsTheLease() {
+        String leader = client.insist("STREAM.CREATE.s", "{'name':'s','num_replicas':3}", any -> true)
+                .at("/cluster/leader")
+                .asString();
+        String advice = "takes 900 ms. Check the network, or set jetstream.election_timeout to 3s on all servers";
+
+        world.roundTripBeyondLease = Duration.ofMillis(900);
+        world.runFor(Duration.ofSeconds(30));
+
+        assertThat(linesOf(leader, advice)).hasSize(1);
+        assertThat(world.servers.get(leader).figures().streamProblems().values())
+                .singleElement()
+                .asString()
+                .contains("consumers deliver nothing", advice);
+
+        world.roundTripBeyondLease = Duration.ZERO;
+        cluster.awaitHealth();
+        assertThat(linesOf(leader, "holds a lease again")).hasSameSizeAs(linesOf(leader, advice));
+    }
+
+    @Test
     void shouldContinueWithWhatIsLeftIfAllReplicasAreDamaged() {
         client.insist("STREAM.CREATE.s", "{'name':'s','num_replicas':3}", any -> true);
         for (int i = 0; i < 20; i++) {

@@ -41,6 +41,9 @@ final class World implements ClusterClock {
     /** The least time that the commit of a block takes. */
     Duration commitDelay = Duration.ZERO;
 
+    /** What the log of a leader reports. */
+    Duration roundTripBeyondLease = Duration.ZERO;
+
     private final Queue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));
     private long now;

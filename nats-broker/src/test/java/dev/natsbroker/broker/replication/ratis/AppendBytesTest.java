@@ -40,13 +40,23 @@ class AppendBytesTest {
 
     @Test
     void shouldKeepTheBytesOfAnAnswer() {
-        AppendReply answer = new AppendReply(8, 2, 9, true, 7, 5, 3);
+        AppendReply answer = new AppendReply(8, 2, 9, true, 7, 5, 3, 4);
+        ByteBuffer pinned = bytes("""
+                0000000000000008 0000000000000002 0000000000000009 01
+                0000000000000007 0000000000000005 0000000000000003 0000000000000004
+                """);
+
+        assertThat(answer.toBytes()).isEqualTo(pinned.array());
+        assertThat(AppendReply.read(pinned)).isEqualTo(answer);
+    }
+
+    @Test
+    void shouldTakeTheDefaultLeaseForAnAnswerOfAnEarlierRelease() {
         ByteBuffer pinned = bytes("""
                 0000000000000008 0000000000000002 0000000000000009 01
                 0000000000000007 0000000000000005 0000000000000003
                 """);
 
-        assertThat(answer.toBytes()).isEqualTo(pinned.array());
-        assertThat(AppendReply.read(pinned)).isEqualTo(answer);
+        assertThat(AppendReply.read(pinned)).isEqualTo(new AppendReply(8, 2, 9, true, 7, 5, 3, 600_000_000));
     }
 }

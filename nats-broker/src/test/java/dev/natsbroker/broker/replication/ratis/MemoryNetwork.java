@@ -3,21 +3,26 @@ package dev.natsbroker.broker.replication.ratis;
 import dev.natsbroker.broker.replication.Parts;
 import dev.natsbroker.broker.replication.PeerNetwork;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The network of a test: delivers at once, on the sender's thread, unless the way is cut. */
+/** The network of a test: delivers at once, on the sender's thread, unless the way is cut or delayed. */
 final class MemoryNetwork {
     private record Listening(PeerNetwork end, String server, String topic, PeerNetwork.Receiver receiver) {}
 
     private final List<Listening> listening = new CopyOnWriteArrayList<>();
     private final Map<String, Consumer<byte[]>> overheard = new ConcurrentHashMap<>();
+    private final Map<String, Executor> senders = new ConcurrentHashMap<>();
     private volatile BiPredicate<String, String> loses = (from, to) -> false;
 
     void lose(BiPredicate<String, String> fromTo) {
@@ -34,6 +39,11 @@ final class MemoryNetwork {
         overheard.put(server, messages);
     }
 
+    /** Delays what a server sends from now on. */
+    void delay(String server, Duration delay) {
+        senders.put(server, CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run));
+    }
+
     void heal() {
         isolate();
     }
@@ -44,7 +54,7 @@ final class MemoryNetwork {
             public void send(String server, String topic, List<ByteBuffer> parts) {
                 byte[] message = Parts.join(parts);
                 overheard.getOrDefault(name, unheard -> {}).accept(message);
-                deliver(server::equals, topic, message);
+                senders.getOrDefault(name, Runnable::run).execute(() -> deliver(server::equals, topic, message));
             }
 
             @Override

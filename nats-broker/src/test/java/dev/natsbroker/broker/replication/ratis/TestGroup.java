@@ -16,11 +16,12 @@ import java.util.stream.IntStream;
 /** Replicas that agree by Ratis, on simulated disks and in real time. */
 final class TestGroup extends GroupOfLogs<TestMember> {
 
-    private static final Tuning TUNING = new Tuning(Duration.ofMillis(20), 16 << 10, 32 << 10);
+    private static final Tuning TUNING = new Tuning(Duration.ofMillis(200), 16 << 10, 32 << 10);
 
     final MemoryNetwork network = new MemoryNetwork();
     private final Map<String, String> initialMembers = new HashMap<>();
     private final Path directory;
+    private final Map<String, Duration> electionTimeouts;
 
     /** Founds a group of the servers {@code s0}, {@code s1} and so on. */
     TestGroup(Path directory, int size) {
@@ -29,7 +30,13 @@ final class TestGroup extends GroupOfLogs<TestMember> {
 
     /** The same, but only the first servers reach each other. */
     TestGroup(Path directory, int size, int connected) {
+        this(directory, size, connected, Map.of());
+    }
+
+    /** The same, with other election timeouts for some servers. The map is read whenever a replica is opened. */
+    TestGroup(Path directory, int size, int connected, Map<String, Duration> electionTimeouts) {
         this.directory = directory;
+        this.electionTimeouts = electionTimeouts;
         isolate(IntStream.range(connected, size).mapToObj(i -> "s" + i).toArray(String[]::new));
         IntStream.range(0, size).forEach(i -> initialMembers.put("s" + i, "store" + i));
         IntStream.range(0, size).forEach(i -> add("s" + i, true));
@@ -61,7 +68,8 @@ final class TestGroup extends GroupOfLogs<TestMember> {
     }
 
     private void open(TestMember member, boolean isBootstrapping) {
-        var consensus = new RatisConsensus(member.name, network.endOf(member.name), member, TUNING, member.disk);
+        var consensus =
+                new RatisConsensus(member.name, network.endOf(member.name), member, tuningOf(member), member.disk);
         var membership =
                 new Membership("group", placeOf(member), initialMembers, isBootstrapping, "s0", member.checkpoint);
         member.open(invariants, listener -> {
@@ -71,6 +79,10 @@ final class TestGroup extends GroupOfLogs<TestMember> {
                 throw new UncheckedIOException(e);
             }
         });
+    }
+
+    private Tuning tuningOf(TestMember member) {
+        return TUNING.withElectionTimeout(electionTimeouts.getOrDefault(member.name, TUNING.electionTimeout()));
     }
 
     Path placeOf(TestMember member) {
