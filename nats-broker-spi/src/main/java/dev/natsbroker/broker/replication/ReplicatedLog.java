@@ -60,8 +60,12 @@ public interface ReplicatedLog extends AutoCloseable {
     /** Sets whether this replica may lead; a leader that may not steps down. It votes in both cases. */
     void eligible(boolean isEligible);
 
-    /** Transfers the leadership to another member. Fails within a few seconds if that member does not take over, and during a membership change. */
-    CompletableFuture<Void> transferLeadership(String server);
+    /**
+     * Transfers the leadership to another member. Fails within a few seconds if that member does not take over, and during a membership change.
+     *
+     * @param reason for the server's log, where it follows "because"
+     */
+    CompletableFuture<Void> transferLeadership(String server, String reason);
 
     /**
      * Sets the desired members, which at first are the initial members. While this server leads, it admits those that request to join.

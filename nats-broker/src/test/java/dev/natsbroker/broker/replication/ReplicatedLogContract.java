@@ -114,7 +114,7 @@ public abstract class ReplicatedLogContract<M extends LogOwner, G extends GroupO
 
     private boolean handsOverTo(M successor) {
         return outcomeOf(
-                group.leader().log.transferLeadership(successor.name).handle((done, failure) -> failure == null));
+                group.leader().log.transferLeadership(successor.name, "a test asks").handle((done, failure) -> failure == null));
     }
 
     private <T> T outcomeOf(CompletableFuture<T> future) {
@@ -129,7 +129,7 @@ public abstract class ReplicatedLogContract<M extends LogOwner, G extends GroupO
 
         leader.log.eligible(false);
         group.await("a successor", () -> !leader.leads() && group.leader() != leader);
-        CompletableFuture<Void> back = group.leader().log.transferLeadership(leader.name);
+        CompletableFuture<Void> back = group.leader().log.transferLeadership(leader.name, "a test asks");
         group.commit("last");
 
         group.await("the refusal", back::isCompletedExceptionally);
@@ -211,7 +211,7 @@ public abstract class ReplicatedLogContract<M extends LogOwner, G extends GroupO
             Map<String, CompletableFuture<LogPosition>> outcomes = new LinkedHashMap<>();
             for (int i = 0; i < 10; i++) {
                 if (i == 5) {
-                    leader.log.transferLeadership("s" + round % 3);
+                    leader.log.transferLeadership("s" + round % 3, "a test asks");
                 }
                 outcomes.put(round + "." + i, leader.propose(round + "." + i));
             }

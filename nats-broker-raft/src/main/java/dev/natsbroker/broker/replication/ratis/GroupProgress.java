@@ -35,6 +35,11 @@ final class GroupProgress {
         return hasHeardLeader;
     }
 
+    /** The number of ticks since a leader has made contact. */
+    long silentTicks() {
+        return silentTicks;
+    }
+
     boolean hearsLeader() {
         return hasHeardLeader && silentTicks < silentTicksMax;
     }

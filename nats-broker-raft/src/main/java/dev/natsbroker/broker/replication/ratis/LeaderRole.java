@@ -27,6 +27,7 @@ final class LeaderRole {
     private final PacketSender wire;
     private final Followers followers;
     private final Syncer syncer;
+    private final LeaderChanges changes;
     private CompletableFuture<?> leaving = CompletableFuture.completedFuture(this);
 
     LeaderRole(
@@ -35,31 +36,37 @@ final class LeaderRole {
             RatisServer ratis,
             PacketSender wire,
             Followers followers,
-            Syncer syncer) {
+            Syncer syncer,
+            LeaderChanges changes) {
         this.group = group;
         this.tasks = tasks;
         this.ratis = ratis;
         this.wire = wire;
         this.followers = followers;
         this.syncer = syncer;
+        this.changes = changes;
     }
 
     void review() throws IOException {
         long term = ratis.info().getCurrentTerm();
+        changes.review(term, ratis.info().getLeaderId(), leads(term));
         if (!leads(term) || !leaving.isDone()) {
             return;
         }
         boolean isAnnounced = group.events.leads(term);
+        long silentTicks = followers.majoritySilentTicks();
+        changes.majoritySilent(silentTicks);
         if (!group.isEligible) {
             if (isAnnounced || !ratis.isAlone()) {
-                resign();
+                resign("its replica has to be reloaded or repaired");
             }
-        } else if (followers.majoritySilentTicks() >= group.timeoutTicks(QUORUM_TENTHS)) {
+        } else if (silentTicks >= group.timeoutTicks(QUORUM_TENTHS)) {
             stepDown(); // Ratis checks only while it is idle, and a minority that responds keeps it busy
         } else if (syncer.isStalled() && followers.hasQuickVoter(group.timeoutNanos(QUICK_ANSWER_TENTHS))) {
-            resign();
+            resign("its disk does not respond");
         } else if (!isAnnounced && ratis.info().isLeaderReady()) {
             group.events.committed(ratis.division().getRaftLog().getLastCommittedIndex());
+            changes.elected(term);
             group.events.leading(term, () -> leads(term));
         }
     }
@@ -69,10 +76,11 @@ final class LeaderRole {
     }
 
     /** Transfers the leadership to the most up-to-date follower, which saves an election timeout, or else steps down. */
-    void resign() throws IOException {
+    void resign(String reason) throws IOException {
         if (!leaving.isDone()) {
             return;
         }
+        changes.intend(reason);
         long term = ratis.info().getCurrentTerm();
         PipelinedAppender successor = followers.furthestVoter().orElse(null);
         if (successor == null) {
@@ -97,7 +105,7 @@ final class LeaderRole {
     }
 
     /** See {@link ReplicatedLog#transferLeadership}. */
-    CompletableFuture<Void> transferLeadership(String server) throws IOException {
+    CompletableFuture<Void> transferLeadership(String server, String reason) throws IOException {
         if (!ratis.info().isLeader()) {
             return CompletableFuture.failedFuture(rejection(server, "this server does not lead"));
         }
@@ -108,10 +116,19 @@ final class LeaderRole {
         if (successor == null || successor.silentTicks() >= group.timeoutTicks(ALIVE_TENTHS)) {
             return CompletableFuture.failedFuture(rejection(server, "that server is not a voter, or does not respond"));
         }
+        changes.intend("it has handed over to server '" + server + "' because " + reason);
         return ratis.transferLeadership(successor.id(), group.timeoutNanos(TRANSFER_TENTHS))
                 .exceptionally(failure -> {
+                    tasks.execute(this::transferFailed);
                     throw rejection(server, "that server did not take over, or a membership change is in progress");
                 });
+    }
+
+    /** Ratis also reports a failure if a third server has won the election. */
+    private void transferFailed() {
+        if (ratis.info().isLeader() && leaving.isDone()) {
+            changes.intend(null);
+        }
     }
 
     private IllegalStateException rejection(String server, String reason) {

@@ -76,7 +76,7 @@ final class MembershipChanges {
             }
         }
         if (removed.contains(group.host.name()) && ratis.members().size() > 1) {
-            leaderRole.resign(); // the successor removes it
+            leaderRole.resign("it is being removed from the group"); // the successor removes it
         }
     }
 

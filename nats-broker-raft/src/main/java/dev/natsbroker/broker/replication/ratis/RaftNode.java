@@ -53,6 +53,7 @@ final class RaftNode implements PeerRpc.Sender {
     private final Syncer syncer;
     private final ElectionGate gate;
     private final VoteRequests voteRequests;
+    private final LeaderChanges leaderChanges;
     private final Voter voter;
     private final MembershipChanges changes;
     private boolean areElectionsPaused;
@@ -84,10 +85,11 @@ final class RaftNode implements PeerRpc.Sender {
         this.syncer = new Syncer(group, tasks, store, this::synced);
         this.gate = new ElectionGate(group, oldCopies, progress, syncer, leases);
         this.voteRequests = new VoteRequests(group, ratis, wire, gate);
-        this.voter = new Voter(ratis, faults, store, wire, gate, progress);
+        this.leaderChanges = new LeaderChanges(group, progress);
+        this.voter = new Voter(ratis, faults, store, wire, gate, progress, leaderChanges);
         this.followers = new Followers(group, tasks, ratis, store, progress);
         this.proposals = new Proposals(ratis, store, group.events, followers);
-        this.leaderRole = new LeaderRole(group, tasks, ratis, wire, followers, syncer);
+        this.leaderRole = new LeaderRole(group, tasks, ratis, wire, followers, syncer, leaderChanges);
         this.changes = new MembershipChanges(group, ratis, wire, followers, leaderRole);
     }
 
@@ -117,6 +119,7 @@ final class RaftNode implements PeerRpc.Sender {
     void close() throws IOException {
         tasks.stop();
         stopListening.run();
+        leaderChanges.closed();
         group.events.deposed();
         syncer.stop();
         ratis.close();

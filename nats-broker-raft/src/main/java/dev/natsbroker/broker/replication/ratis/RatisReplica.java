@@ -124,13 +124,13 @@ final class RatisReplica implements ReplicatedLog {
     }
 
     @Override
-    public CompletableFuture<Void> transferLeadership(String server) {
+    public CompletableFuture<Void> transferLeadership(String server, String reason) {
         RaftNode node = supervisor.node();
         if (node == null) {
             return CompletableFuture.failedFuture(new IllegalStateException(group.line("is not led by this server")));
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
-        node.tasks.execute(() -> node.leaderRole.transferLeadership(server).whenComplete((nothing, failure) -> {
+        node.tasks.execute(() -> node.leaderRole.transferLeadership(server, reason).whenComplete((nothing, failure) -> {
             if (failure == null || server.equals(node.leader())) {
                 done.complete(null);
             } else {

@@ -19,6 +19,7 @@ final class Voter {
     private final PacketSender wire;
     private final ElectionGate gate;
     private final GroupProgress progress;
+    private final LeaderChanges changes;
 
     Voter(
             RatisServer ratis,
@@ -26,13 +27,15 @@ final class Voter {
             LogStore store,
             PacketSender wire,
             ElectionGate gate,
-            GroupProgress progress) {
+            GroupProgress progress,
+            LeaderChanges changes) {
         this.ratis = ratis;
         this.faults = faults;
         this.store = store;
         this.wire = wire;
         this.gate = gate;
         this.progress = progress;
+        this.changes = changes;
     }
 
     void vote(RaftPeerId candidate, RequestVoteRequestProto request) throws IOException {
@@ -89,6 +92,7 @@ final class Voter {
         if (gate.mayAskForVotes()
                 && ratis.isMember()
                 && leader.equals(ratis.info().getLeaderId())) {
+            changes.handedOver(leader, ratis.info().getCurrentTerm());
             ratis.startElection(request);
         }
     }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
+import dev.natsbroker.broker.jetstream.cluster.LeadershipTransfer.Departure;
 import dev.natsbroker.broker.jetstream.engine.ClusterAdvisory;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
@@ -267,8 +268,10 @@ public final class ClusterMember implements MetaGroup.Listener {
         metaWatch.review();
         catalogFetch.review();
         groups.review();
-        if (isLeaving || isRemoved) {
-            leadership.resignAll();
+        if (isRemoved) {
+            leadership.resignAll(Departure.REMOVAL);
+        } else if (isLeaving) {
+            leadership.resignAll(lacksSpace() ? Departure.DISK_FULL : Departure.SHUTDOWN);
         } else {
             leadership.leaveMetaToHub();
             leadership.leaveToCompleteReplicas();
@@ -344,7 +347,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         isClosed = true;
         reconciler.stop();
         metaRescue.close();
-        return CompletableFuture.allOf(groups.stopReads(), leadership.resignAll())
+        return CompletableFuture.allOf(groups.stopReads(), leadership.resignAll(Departure.SHUTDOWN))
                 .thenCompose(resigned -> CompletableFuture.allOf(groups.close(), metaMembership.close()))
                 .whenComplete((done, failure) -> cluster.replicas().calls().close());
     }

@@ -376,7 +376,7 @@ public final class ClusterNode {
         presence = Heartbeat.Presence.LEAVING;
         beat(null);
         if (member != null) {
-            member.leadership().resignAll();
+            member.leadership().resignAll(LeadershipTransfer.Departure.SHUTDOWN);
         }
     }
 

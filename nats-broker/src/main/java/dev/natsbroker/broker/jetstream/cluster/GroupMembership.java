@@ -158,8 +158,8 @@ final class GroupMembership {
                 .forEach(replica.log()::notifyCommitted);
     }
 
-    CompletableFuture<Void> transferLeadership(String server) {
-        return cluster.onControl(replica.log().transferLeadership(server));
+    CompletableFuture<Void> transferLeadership(String server, String reason) {
+        return cluster.onControl(replica.log().transferLeadership(server, reason));
     }
 
     CompletableFuture<Void> close() {

@@ -21,6 +21,20 @@ import org.jspecify.annotations.Nullable;
 public final class LeadershipTransfer {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final String REQUESTED = "a step-down was requested";
+
+    /** Why a server gives up all its leaderships. */
+    enum Departure {
+        SHUTDOWN("it is shutting down"),
+        DISK_FULL("its disk is full"),
+        REMOVAL("it was removed from the cluster");
+
+        private final String reason;
+
+        Departure(String reason) {
+            this.reason = reason;
+        }
+    }
 
     private final ClusterContext cluster;
     private final StreamOwners streamOwners;
@@ -46,31 +60,31 @@ public final class LeadershipTransfer {
 
     /** Transfers the leadership of a group with all its streams. Completes when that server serves them. */
     CompletableFuture<Boolean> stepDown(ReplicatedStreamOwner streamOwner, String server) {
-        return transferLeadership(streamOwner, server).thenCompose(done -> awaitSuccessor(streamOwner.membership()));
+        return transferLeadership(streamOwner, server, REQUESTED).thenCompose(done -> awaitSuccessor(streamOwner.membership()));
     }
 
     /** Transfers the leadership of the meta group. */
     public CompletableFuture<Boolean> stepDownMeta(@Nullable Placement wanted) {
         return refused(metaMembership.transferLeadership(
-                        successors(metaMembership, wanted).get(0)))
+                        successors(metaMembership, wanted).get(0), REQUESTED))
                 .thenCompose(done -> awaitSuccessor(metaMembership));
     }
 
     /** Transfers every leadership for which there is a successor. Never fails. */
-    CompletableFuture<?> resignAll() {
+    CompletableFuture<?> resignAll(Departure departure) {
         if (resigning.isDone()) {
             List<CompletableFuture<Void>> all = new ArrayList<>();
             for (ReplicatedStreamOwner streamOwner :
                     List.copyOf(streamOwners.led().values())) {
                 List<String> successors = streamOwner.membership().successors();
                 if (!successors.isEmpty()) {
-                    all.add(transferLeadership(streamOwner, successors.get(all.size() % successors.size())));
+                    all.add(transferLeadership(streamOwner, successors.get(all.size() % successors.size()), departure.reason));
                 }
             }
             if (meta.isLeader()) {
                 metaSuccessors().stream()
                         .findFirst()
-                        .map(metaMembership::transferLeadership)
+                        .map(server -> metaMembership.transferLeadership(server, departure.reason))
                         .ifPresent(all::add);
             }
             resigning = CompletableFuture.allOf(all.toArray(CompletableFuture[]::new))
@@ -88,7 +102,7 @@ public final class LeadershipTransfer {
             metaSuccessors().stream()
                     .findFirst()
                     .ifPresent(server -> resigning =
-                            metaMembership.transferLeadership(server).exceptionally(failure -> null));
+                            metaMembership.transferLeadership(server, "the meta group belongs on the hub").exceptionally(failure -> null));
         }
     }
 
@@ -105,7 +119,7 @@ public final class LeadershipTransfer {
             if (before.contains(streamOwner)) {
                 streamOwner.membership().successors().stream()
                         .findFirst()
-                        .ifPresent(server -> transferLeadership(streamOwner, server));
+                        .ifPresent(server -> transferLeadership(streamOwner, server, "its own replica is incomplete"));
             }
         }
     }
@@ -121,8 +135,8 @@ public final class LeadershipTransfer {
         return heard != null && heard.isExtension();
     }
 
-    private CompletableFuture<Void> transferLeadership(ReplicatedStreamOwner streamOwner, String server) {
-        CompletableFuture<Void> transfer = streamOwner.transferLeadership(server, onChange);
+    private CompletableFuture<Void> transferLeadership(ReplicatedStreamOwner streamOwner, String server, String reason) {
+        CompletableFuture<Void> transfer = streamOwner.transferLeadership(server, reason, onChange);
         streamOwners.trackTransfer(streamOwner.membership().group().id(), transfer);
         return refused(transfer);
     }

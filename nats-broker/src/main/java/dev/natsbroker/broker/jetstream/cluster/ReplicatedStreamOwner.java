@@ -52,7 +52,7 @@ final class ReplicatedStreamOwner extends StreamOwner {
      *
      * @param onChange is notified when the streams are not served any more, and if they have to be served again
      */
-    CompletableFuture<Void> transferLeadership(String server, Runnable onChange) {
+    CompletableFuture<Void> transferLeadership(String server, String reason, Runnable onChange) {
         if (!isHandingOver()) {
             handingOver = cluster.onControl(lead.withdraw())
                     .thenCompose(withdrawn -> new RequestDrain(cluster).await())
@@ -61,7 +61,7 @@ final class ReplicatedStreamOwner extends StreamOwner {
                         onChange.run();
                         return cluster.onControl(lead.rest());
                     })
-                    .thenCompose(rested -> membership.transferLeadership(server))
+                    .thenCompose(rested -> membership.transferLeadership(server, reason))
                     .whenComplete((done, failure) -> {
                         isResting = failure == null; // the notification that the term has ended may come later
                         onChange.run();

@@ -303,7 +303,7 @@ final class AdversarialGroup {
         }
 
         @Override
-        public CompletableFuture<Void> transferLeadership(String name) {
+        public CompletableFuture<Void> transferLeadership(String name, String reason) {
             CompletableFuture<Void> done = new CompletableFuture<>();
             world.at(world.soon(20), () -> {
                 if (leader == this && mayLead(members.get(name)) && world.random.nextInt(8) > 0) {

@@ -29,7 +29,7 @@ class ElectionTimeoutsTest {
         }
         TestGroup group = new TestGroup(directory, ofMembers.length, ofMembers.length, timeouts);
         group.await("the term of s0", () -> {
-            group.leader().log.transferLeadership("s0");
+            group.leader().log.transferLeadership("s0", "a test asks");
             return group.member(0).leads();
         });
         return group;

@@ -97,7 +97,7 @@ class RandomFaultsTest {
             case 2 -> group.network.lose((from, to) -> to.equals(leader));
             case 3 ->
                 group.network.lose((from, to) -> ThreadLocalRandom.current().nextInt(5) == 0);
-            case 4 -> group.leader().log.transferLeadership(any.name);
+            case 4 -> group.leader().log.transferLeadership(any.name, "a test asks");
             case 5 -> cutPower(group.members);
             case 6 -> cutPower(List.of(group.leader()));
             case 7 -> replaceDisk(any);

@@ -256,7 +256,7 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
             group.await("its election", () -> {
                 group.members.stream()
                         .filter(TestMember::leads)
-                        .forEach(leader -> leader.log.transferLeadership(hanging.name));
+                        .forEach(leader -> leader.log.transferLeadership(hanging.name, "a test asks"));
                 return hangs.get();
             });
             group.commit("last");

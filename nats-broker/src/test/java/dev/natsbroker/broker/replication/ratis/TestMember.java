@@ -11,6 +11,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class TestMember extends LogOwner implements OperatorLog {
 
     final List<String> lines = new CopyOnWriteArrayList<>();
+    /** The lines about its own terms as the leader, which any test may cause; not among {@link #lines}. */
+    final List<String> leaderChanges = new CopyOnWriteArrayList<>();
+
     SimulatedDisk disk;
 
     TestMember(String name, long seed) {
@@ -24,7 +27,7 @@ final class TestMember extends LogOwner implements OperatorLog {
 
     @Override
     public void write(Level level, String text) {
-        lines.add(text);
+        (text.contains(" led by this server ") ? leaderChanges : lines).add(text);
         if (text.contains("cannot trust its log") && log != null) {
             leaveInvariants();
         }
@@ -32,6 +35,6 @@ final class TestMember extends LogOwner implements OperatorLog {
 
     @Override
     public String toString() {
-        return super.toString() + " " + lines + "\n";
+        return super.toString() + " " + lines + leaderChanges + "\n";
     }
 }
