@@ -67,7 +67,7 @@ final class RaftNode implements PeerRpc.Sender {
         this.tasks = new NodeTasks(group.worker, group.background, owner::failed);
         EarlierLeases leases = EarlierLeases.open(group, tasks, store);
         this.progress = new GroupProgress(group.host.tuning());
-        this.oldCopies = new RollbackDetector(group, tasks, store, self, this::sendStamp);
+        this.oldCopies = new RollbackDetector(group, tasks, store, self, this::sendStamp, this::reviewSoon);
         this.wire = new PacketSender(
                 group.host.network(),
                 group.topic,
@@ -175,15 +175,20 @@ final class RaftNode implements PeerRpc.Sender {
 
     private void review() throws IOException {
         leaderRole.review();
-        // Neither case can disrupt a leader: the first leader stands only once, for the earliest term that can have a
-        // leader.
-        boolean needsNoTimeout = ratis.isAlone() || (isFirstLeader() && BootstrapEntry.isUntouched(store));
-        if (needsNoTimeout && group.isEligible && ratis.info().isFollower()) {
+        if (needsNoTimeout() && group.isEligible && ratis.info().isFollower()) {
             ratis.startElection(StartLeaderElectionRequestProto.newBuilder()
                     .setServerRequest(wire.address(ratis.self(), ratis.self()))
                     .setLeaderLastEntry(Protos.of(store.logIndex().last()))
                     .build());
         }
+    }
+
+    /**
+     * Neither case can disrupt a leader: the first leader stands only once, for the earliest term that can have one. It waits until the others
+     * run, because a round without replies would cost it a whole election timeout.
+     */
+    private boolean needsNoTimeout() {
+        return ratis.isAlone() || (isFirstLeader() && BootstrapEntry.isUntouched(store) && gate.mayAskForVotes());
     }
 
     private boolean isFirstLeader() {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import javax.management.ObjectName;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -57,12 +58,19 @@ final class RatisServer {
         this.writes = division instanceof RaftClientAsynchronousProtocol direct ? direct : server;
     }
 
+    /** Without Ratis's MBean: starting the JVM's MBean server for it would delay the first election. */
     void start() throws IOException {
+        nameMBean(ObjectName.WILDCARD);
         server.start();
     }
 
     void close() throws IOException {
+        nameMBean(null);
         server.close();
+    }
+
+    private void nameMBean(@Nullable ObjectName name) {
+        PrivateMember.MBEAN_NAME.set(PrivateMember.MBEAN.get(division), name);
     }
 
     RaftPeerId self() {

@@ -26,6 +26,7 @@ final class RollbackDetector {
     private final NodeTasks tasks;
     private final RaftPeerId self;
     private final Consumer<RaftPeerId> stampSender;
+    private final Runnable onFirstContact;
     private final LogStore store;
     private final Generations generations;
     private volatile List<RaftPeerId> members = List.of();
@@ -34,14 +35,18 @@ final class RollbackDetector {
     private long advancedTick = -IDLE_TICKS;
     private long advancedIndex;
 
-    /** @param stampSender sends a member a packet without content */
+    /**
+     * @param stampSender sends a member a packet without content
+     * @param onFirstContact is notified when {@link #hasHeardMembers} may have changed
+     */
     RollbackDetector(
-            GroupContext group, NodeTasks tasks, LogStore store, RaftPeerId self, Consumer<RaftPeerId> stampSender) {
+            GroupContext group, NodeTasks tasks, LogStore store, RaftPeerId self, Consumer<RaftPeerId> stampSender, Runnable onFirstContact) {
         this.group = group;
         this.tasks = tasks;
         this.store = store;
         this.self = self;
         this.stampSender = stampSender;
+        this.onFirstContact = onFirstContact;
         this.generations = store.generations();
     }
 
@@ -105,8 +110,8 @@ final class RollbackDetector {
                     + " is from an old copy of the disk: it has generation " + generations.own() + ", and server '"
                     + Peers.serverOf(from) + "' has seen " + stamp.receiver());
         }
-        if (ticks <= group.timeoutTicks(HEARING_TENTHS)) {
-            heard.add(from);
+        if (ticks <= group.timeoutTicks(HEARING_TENTHS) && heard.add(from)) {
+            onFirstContact.run();
         }
         if (members.size() == 2 && stamp.sender() < generations.of(from.toString())) {
             // A copy that has caught up must not be reported as rolled back when a third member joins.

@@ -7,11 +7,17 @@ import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ReplicatedLogContract;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.management.MalformedObjectNameException;
+import javax.management.ObjectName;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.junit.jupiter.api.Tag;
@@ -219,14 +225,40 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
 
     @Test
     void shouldGoBackToPreVotesWhenAnElectionWithoutThemGetsNoReplies() {
-        group = new TestGroup(directory, 3, 1);
+        group = new TestGroup(directory, 3, 1, Map.of("s0", Duration.ofSeconds(1)));
         TestMember first = group.member(0);
         AtomicBoolean hasAskedForPreVote = new AtomicBoolean();
         group.network.overhear(first.name, message -> hasAskedForPreVote.compareAndSet(false, isPreVote(message)));
 
+        group.network.lose((from, to) -> !to.equals(first.name));
+
         group.await("a pre-vote after the election that it has begun at once", hasAskedForPreVote::get);
 
         assertThat(first.leads()).isFalse();
+    }
+
+    @Test
+    void shouldSpendNoTermOnAFirstElectionBeforeTheOthersRun() {
+        Duration patient = Duration.ofSeconds(30);
+        group = new TestGroup(directory, 3, 1, Map.of("s0", patient, "s1", patient, "s2", patient));
+        TestMember first = group.member(0);
+        AtomicInteger stamps = new AtomicInteger();
+        group.network.overhear(first.name, message -> stamps.incrementAndGet());
+        group.await("its next greeting", () -> stamps.get() > 2);
+        assertThat(first.term()).isEqualTo(1);
+
+        group.heal();
+
+        assertThat(group.leader()).isSameAs(first);
+        assertThat(first.term()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldRegisterNoMBean() throws MalformedObjectNameException {
+        found(1);
+
+        assertThat(ManagementFactory.getPlatformMBeanServer().queryNames(new ObjectName("Ratis:*"), null))
+                .noneMatch(name -> name.toString().contains("s0/store0"));
     }
 
     private static boolean isPreVote(byte[] message) {
