@@ -5,8 +5,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * This server's replica of a log of blocks. A block is committed when a majority of the members has it on disk. Thread-safe; only
- * {@link #close} blocks. Futures complete on any thread.
+ * This server's replica of a log of blocks. A block is committed when a majority of the members has it on disk, which need not include the
+ * leader. Thread-safe; only {@link #close} blocks. Futures complete on any thread.
  */
 public interface ReplicatedLog extends AutoCloseable {
 

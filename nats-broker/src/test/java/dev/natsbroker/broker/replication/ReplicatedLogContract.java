@@ -113,8 +113,10 @@ public abstract class ReplicatedLogContract<M extends LogOwner, G extends GroupO
     }
 
     private boolean handsOverTo(M successor) {
-        return outcomeOf(
-                group.leader().log.transferLeadership(successor.name, "a test asks").handle((done, failure) -> failure == null));
+        return outcomeOf(group.leader()
+                .log
+                .transferLeadership(successor.name, "a test asks")
+                .handle((done, failure) -> failure == null));
     }
 
     private <T> T outcomeOf(CompletableFuture<T> future) {

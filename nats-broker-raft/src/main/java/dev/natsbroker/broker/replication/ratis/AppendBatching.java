@@ -16,6 +16,9 @@ final class AppendBatching {
     /** The smoothing divisor of the moving average of response times. */
     private static final int SMOOTHING = 4;
 
+    /** Scheduling alone makes a sync of a quick disk this much longer. */
+    private static final long JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
     private long usualNanos;
     private long gatherEndNanos;
     private long gatheredBytes;
@@ -23,6 +26,11 @@ final class AppendBatching {
 
     AppendBatching(long nowNanos) {
         this.gatherEndNanos = nowNanos;
+    }
+
+    /** Whether a follower responds so much sooner than the leader's disk that it should take the leader's place in a majority. */
+    static boolean outrunsLeader(long answerNanos, long leaderSyncNanos) {
+        return answerNanos < (leaderSyncNanos - JITTER_NANOS) / 2;
     }
 
     /** Records that entries were sent. */

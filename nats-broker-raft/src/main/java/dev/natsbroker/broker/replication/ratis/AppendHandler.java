@@ -51,7 +51,8 @@ final class AppendHandler {
             progress.heard(request);
             group.isRemoved = false;
         }
-        long committed = group.events.committed(); // read now: later it might refer to a newer leader's log
+        // Read now: later it might refer to a newer leader's log.
+        long committed = Math.min(group.events.committed(), store.durable());
         return ratis.appendEntries(request.toProto(wire.address(leader, wire.self())))
                 .thenAccept(reply -> {
                     AppendReply answer = AppendReply.of(
@@ -70,8 +71,8 @@ final class AppendHandler {
 
     /** Handles a leader that has compacted its log up to {@code base}. The owner's checkpoints replace Raft's snapshots. */
     void continueAfter(RaftPeerId leader, LogBase base) {
-        boolean isStale =
-                base.index() <= group.events.committed() || store.logIndex().contains(base.mark());
+        boolean isStale = base.index() <= group.events.committedIn(store)
+                || store.logIndex().contains(base.mark());
         if (isStale || !leader.equals(ratis.info().getLeaderId())) {
             return;
         }

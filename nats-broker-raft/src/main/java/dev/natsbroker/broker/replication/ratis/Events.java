@@ -2,6 +2,7 @@ package dev.natsbroker.broker.replication.ratis;
 
 import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ReplicatedLog;
+import dev.natsbroker.broker.replication.log.LogStore;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.ReentrantLock;
@@ -26,6 +27,11 @@ final class Events {
 
     long committed() {
         return committed;
+    }
+
+    /** The commit index as far as {@code store} reaches: a leader whose disk has failed may have lost entries that it had committed. */
+    long committedIn(LogStore store) {
+        return Math.min(committed, store.logIndex().last().index());
     }
 
     /** Whether the owner was notified that it leads {@code term}, and has not been deposed since. */

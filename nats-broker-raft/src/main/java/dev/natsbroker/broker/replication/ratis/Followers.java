@@ -23,16 +23,24 @@ final class Followers {
     private final RatisServer ratis;
     private final LogStore store;
     private final GroupProgress progress;
+    private final Syncer syncer;
     private final List<PipelinedAppender> appenders = new CopyOnWriteArrayList<>();
     private final AtomicBoolean willFlush = new AtomicBoolean();
     private final CommitNoticeDelay noticeDelay = new CommitNoticeDelay();
 
-    Followers(GroupContext group, NodeTasks tasks, RatisServer ratis, LogStore store, GroupProgress progress) {
+    Followers(
+            GroupContext group,
+            NodeTasks tasks,
+            RatisServer ratis,
+            LogStore store,
+            GroupProgress progress,
+            Syncer syncer) {
         this.group = group;
         this.tasks = tasks;
         this.ratis = ratis;
         this.store = store;
         this.progress = progress;
+        this.syncer = syncer;
     }
 
     void add(PipelinedAppender appender) {
@@ -79,10 +87,13 @@ final class Followers {
         appenders.forEach(PipelinedAppender::sendIfDue);
     }
 
-    /** Whether the leader and the faster followers do not form a majority. A wrong guess delays a commit until the next {@link #flush}. */
+    /**
+     * Whether the faster followers, with the leader unless its disk is slow, do not form a majority. A wrong guess delays a commit until the next
+     * {@link #flush}.
+     */
     private boolean isNeededForCommit(PipelinedAppender appender, long now) {
         long own = appender.answerNanos(now);
-        int quicker = 0;
+        int quicker = AppendBatching.outrunsLeader(own, syncer.syncNanos(now)) ? -1 : 0;
         for (PipelinedAppender other : appenders) {
             quicker += other.answerNanos(now) < own ? 1 : 0;
         }

@@ -87,7 +87,7 @@ final class RaftNode implements PeerRpc.Sender {
         this.voteRequests = new VoteRequests(group, ratis, wire, gate);
         this.leaderChanges = new LeaderChanges(group, progress);
         this.voter = new Voter(ratis, faults, store, wire, gate, progress, leaderChanges);
-        this.followers = new Followers(group, tasks, ratis, store, progress);
+        this.followers = new Followers(group, tasks, ratis, store, progress, syncer);
         this.proposals = new Proposals(ratis, store, group.events, followers);
         this.leaderRole = new LeaderRole(group, tasks, ratis, wire, followers, syncer, leaderChanges);
         this.changes = new MembershipChanges(group, ratis, wire, followers, leaderRole);
@@ -100,9 +100,10 @@ final class RaftNode implements PeerRpc.Sender {
                 logIndex.contains(checkpoint)
                         ? checkpoint.index()
                         : logIndex.base().index());
-        RaftLog log =
-                new StoredRaftLog(ratis.division(), store, syncer, plug, group.events, tasks, followers::flushSoon);
-        log.open(group.events.committed(), entry -> {});
+        long committed = group.events.committedIn(store);
+        RaftLog log = new StoredRaftLog(
+                ratis.division(), store, syncer, plug, committed, group.events, tasks, followers::flushSoon);
+        log.open(committed, entry -> {});
         plug.install(log, scratch);
         logIndex.members().values().forEach(plug::addConfiguration);
         oldCopies.members(ratis.members());

@@ -49,7 +49,7 @@ final class RatisReplica implements ReplicatedLog {
     @Override
     public CompletableFuture<CommittedBlocks> read(LogPosition after, int bytesMax) {
         LogStore store = supervisor.store();
-        long committed = store == null ? -1 : Math.min(group.events.committed(), store.durable());
+        long committed = store == null ? -1 : group.events.committedIn(store);
         if (store == null || after.index() >= committed) {
             return CompletableFuture.completedFuture(new CommittedBlocks(List.of(), after));
         }
@@ -130,14 +130,17 @@ final class RatisReplica implements ReplicatedLog {
             return CompletableFuture.failedFuture(new IllegalStateException(group.line("is not led by this server")));
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
-        node.tasks.execute(() -> node.leaderRole.transferLeadership(server, reason).whenComplete((nothing, failure) -> {
-            if (failure == null || server.equals(node.leader())) {
-                done.complete(null);
-            } else {
-                done.completeExceptionally(failure instanceof CompletionException ? failure.getCause() : failure);
-                node.tasks.execute(node.proposals::writeWaiting);
-            }
-        }));
+        node.tasks.execute(() -> node.leaderRole
+                .transferLeadership(server, reason)
+                .whenComplete((nothing, failure) -> {
+                    if (failure == null || server.equals(node.leader())) {
+                        done.complete(null);
+                    } else {
+                        done.completeExceptionally(
+                                failure instanceof CompletionException ? failure.getCause() : failure);
+                        node.tasks.execute(node.proposals::writeWaiting);
+                    }
+                }));
         return done.orTimeout(group.timeoutNanos(TRANSFER_TENTHS_MAX), TimeUnit.NANOSECONDS);
     }
 

@@ -40,7 +40,12 @@ final class RollbackDetector {
      * @param onFirstContact is notified when {@link #hasHeardMembers} may have changed
      */
     RollbackDetector(
-            GroupContext group, NodeTasks tasks, LogStore store, RaftPeerId self, Consumer<RaftPeerId> stampSender, Runnable onFirstContact) {
+            GroupContext group,
+            NodeTasks tasks,
+            LogStore store,
+            RaftPeerId self,
+            Consumer<RaftPeerId> stampSender,
+            Runnable onFirstContact) {
         this.group = group;
         this.tasks = tasks;
         this.store = store;

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class StoredRaftLog extends RaftLogBase {
     private static final int APPLY_BATCH_BYTES = 256 << 10;
 
+    /** How much a leader commits ahead of its own disk. It holds these entries in memory. */
+    private static final int AHEAD_BYTES_MAX = 8 << 20;
+
     private final LogStore store;
     private final Syncer syncer;
     private final LogPlug plug;
@@ -46,19 +49,20 @@ final class StoredRaftLog extends RaftLogBase {
 
     private final AtomicLong ownBytes = new AtomicLong();
 
-    /** Takes the initial commit index from {@code events}. */
+    /** Set only while a leader commits entries that a majority has without it. */
+    private volatile long durableElsewhere = -1;
+
+    /** @param committed the initial commit index */
     StoredRaftLog(
             RaftServer.Division division,
             LogStore store,
             Syncer syncer,
             LogPlug plug,
+            long committed,
             Events events,
             NodeTasks tasks,
             Runnable onLeaderCommit) {
-        super(
-                division.getMemberId(),
-                events::committed,
-                division.getRaftServer().getProperties());
+        super(division.getMemberId(), () -> committed, division.getRaftServer().getProperties());
         this.store = store;
         this.syncer = syncer;
         this.plug = plug;
@@ -74,7 +78,7 @@ final class StoredRaftLog extends RaftLogBase {
     @Override
     public boolean updateCommitIndex(long majorityIndex, long currentTerm, boolean isLeader) {
         long before = getLastCommittedIndex();
-        if (!super.updateCommitIndex(majorityIndex, currentTerm, isLeader)) {
+        if (!commit(majorityIndex, currentTerm, isLeader)) {
             return false;
         }
         events.committed(getLastCommittedIndex());
@@ -82,6 +86,31 @@ final class StoredRaftLog extends RaftLogBase {
             onLeaderCommit.run();
         }
         return ownBytes.get() >= APPLY_BATCH_BYTES || store.logIndex().members().higherKey(before) != null;
+    }
+
+    /** Ratis commits nothing beyond a leader's own flush index. Raft does not need that, and one slow disk would delay every commit. */
+    private boolean commit(long majorityIndex, long currentTerm, boolean isLeader) {
+        if (!isLeader || majorityIndex <= store.durable()) {
+            return super.updateCommitIndex(majorityIndex, currentTerm, isLeader);
+        }
+        durableElsewhere = lastAheadOfDisk(majorityIndex);
+        try {
+            return super.updateCommitIndex(majorityIndex, currentTerm, true);
+        } finally {
+            durableElsewhere = -1;
+        }
+    }
+
+    /** A configuration waits for the leader's disk, so that no restart takes the leader back to other members. */
+    private long lastAheadOfDisk(long majorityIndex) {
+        long last = store.durable();
+        for (Entry entry : store.recent(last + 1, majorityIndex, AHEAD_BYTES_MAX)) {
+            if (entry.tag() == Entry.MEMBERS) {
+                break;
+            }
+            last = entry.index();
+        }
+        return last;
     }
 
     /** Entries that are already present may not be durable yet, so the reply waits for them too. */
@@ -198,7 +227,7 @@ final class StoredRaftLog extends RaftLogBase {
 
     @Override
     public long getFlushIndex() {
-        return store.durable();
+        return Math.max(store.durable(), durableElsewhere);
     }
 
     @Override

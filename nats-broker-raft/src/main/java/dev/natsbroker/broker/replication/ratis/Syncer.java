@@ -24,6 +24,7 @@ final class Syncer {
     private volatile boolean isStopped;
     private volatile boolean isBusy;
     private volatile long busySinceNanos;
+    private volatile long lastSyncNanos;
     private long settledNanos = System.nanoTime();
     private long settledIndex;
 
@@ -64,6 +65,11 @@ final class Syncer {
         return isBusy && System.nanoTime() - busySinceNanos > group.timeoutNanos(STALL_TENTHS);
     }
 
+    /** The expected duration of a sync: that of the last one, or of the running one if that takes longer. */
+    long syncNanos(long nowNanos) {
+        return Math.max(lastSyncNanos, isBusy ? nowNanos - busySinceNanos : 0);
+    }
+
     void stop() {
         isStopped = true;
         wake();
@@ -97,6 +103,7 @@ final class Syncer {
             waiters.remove().durable().complete(first.index());
         } else if (store.durable() < store.logIndex().last().index()) {
             onDevice(store::sync);
+            lastSyncNanos = System.nanoTime() - busySinceNanos;
             onSynced.run();
         } else {
             LockSupport.parkNanos(settleNanos);

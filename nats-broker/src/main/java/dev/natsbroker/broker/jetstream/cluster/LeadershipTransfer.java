@@ -60,7 +60,8 @@ public final class LeadershipTransfer {
 
     /** Transfers the leadership of a group with all its streams. Completes when that server serves them. */
     CompletableFuture<Boolean> stepDown(ReplicatedStreamOwner streamOwner, String server) {
-        return transferLeadership(streamOwner, server, REQUESTED).thenCompose(done -> awaitSuccessor(streamOwner.membership()));
+        return transferLeadership(streamOwner, server, REQUESTED)
+                .thenCompose(done -> awaitSuccessor(streamOwner.membership()));
     }
 
     /** Transfers the leadership of the meta group. */
@@ -78,7 +79,8 @@ public final class LeadershipTransfer {
                     List.copyOf(streamOwners.led().values())) {
                 List<String> successors = streamOwner.membership().successors();
                 if (!successors.isEmpty()) {
-                    all.add(transferLeadership(streamOwner, successors.get(all.size() % successors.size()), departure.reason));
+                    all.add(transferLeadership(
+                            streamOwner, successors.get(all.size() % successors.size()), departure.reason));
                 }
             }
             if (meta.isLeader()) {
@@ -101,8 +103,9 @@ public final class LeadershipTransfer {
         if (meta.isLeader() && resigning.isDone() && isExtension(cluster.self())) {
             metaSuccessors().stream()
                     .findFirst()
-                    .ifPresent(server -> resigning =
-                            metaMembership.transferLeadership(server, "the meta group belongs on the hub").exceptionally(failure -> null));
+                    .ifPresent(server -> resigning = metaMembership
+                            .transferLeadership(server, "the meta group belongs on the hub")
+                            .exceptionally(failure -> null));
         }
     }
 
@@ -135,7 +138,8 @@ public final class LeadershipTransfer {
         return heard != null && heard.isExtension();
     }
 
-    private CompletableFuture<Void> transferLeadership(ReplicatedStreamOwner streamOwner, String server, String reason) {
+    private CompletableFuture<Void> transferLeadership(
+            ReplicatedStreamOwner streamOwner, String server, String reason) {
         CompletableFuture<Void> transfer = streamOwner.transferLeadership(server, reason, onChange);
         streamOwners.trackTransfer(streamOwner.membership().group().id(), transfer);
         return refused(transfer);

@@ -57,4 +57,16 @@ class AppendBatchingTest {
 
         assertThat(batching.usualNanos()).isBetween(1_500L, 2_000L);
     }
+
+    @Test
+    void shouldReplaceOnlyALeaderWhoseDiskIsMuchSlower() {
+        long millisecond = 1_000_000;
+
+        assertThat(AppendBatching.outrunsLeader(millisecond, 10 * millisecond)).isTrue();
+        assertThat(AppendBatching.outrunsLeader(6 * millisecond, 10 * millisecond))
+                .isFalse();
+        assertThat(AppendBatching.outrunsLeader(millisecond / 10, millisecond)).isFalse();
+        assertThat(AppendBatching.outrunsLeader(Long.MAX_VALUE, 10 * millisecond))
+                .isFalse();
+    }
 }

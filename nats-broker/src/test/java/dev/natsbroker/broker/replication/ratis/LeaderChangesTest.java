@@ -50,7 +50,10 @@ class LeaderChangesTest {
 
     private void handOver(TestMember leader, long term) {
         String successor = group.member((group.members.indexOf(leader) + 1) % 3).name;
-        leader.log.transferLeadership(successor, "it rains").exceptionally(failure -> null).join();
+        leader.log
+                .transferLeadership(successor, "it rains")
+                .exceptionally(failure -> null)
+                .join();
     }
 
     private void cutOff(TestMember leader, long term) {
@@ -62,13 +65,17 @@ class LeaderChangesTest {
 
     @Test
     void shouldNameBothSidesOfATransfer() {
-        expect("is no longer led by this server after term \\d+: it has handed over to server 's.' because it rains", this::handOver);
+        expect(
+                "is no longer led by this server after term \\d+: it has handed over to server 's.' because it rains",
+                this::handOver);
         expect("is led by this server in term \\d+: server 's.' has handed over", this::handOver);
     }
 
     @Test
     void shouldNameTheSilenceOnBothSidesOfAPartition() {
-        expect("is no longer led by this server after term \\d+: no majority has responded for \\d{3,} ms", this::cutOff);
+        expect(
+                "is no longer led by this server after term \\d+: no majority has responded for \\d{3,} ms",
+                this::cutOff);
         expect("is led by this server in term \\d+: server 's.' has been silent for \\d{3,} ms", this::cutOff);
     }
 
@@ -89,11 +96,13 @@ class LeaderChangesTest {
     /** Its worker sends the heartbeats, so it is held up with them. */
     @Test
     void shouldNameAPause() {
-        expect(".*: this process was paused or overloaded for \\d{3,} ms. .*jetstream.election_timeout", (leader, term) -> {
-            var resumed = new CompletableFuture<Boolean>().completeOnTimeout(true, 500, TimeUnit.MILLISECONDS);
-            group.network.overhear(leader.name, message -> resumed.join());
-            cutOff(leader, term);
-        });
+        expect(
+                ".*: this process was paused or overloaded for \\d{3,} ms. .*jetstream.election_timeout",
+                (leader, term) -> {
+                    var resumed = new CompletableFuture<Boolean>().completeOnTimeout(true, 500, TimeUnit.MILLISECONDS);
+                    group.network.overhear(leader.name, message -> resumed.join());
+                    cutOff(leader, term);
+                });
     }
 
     @Test

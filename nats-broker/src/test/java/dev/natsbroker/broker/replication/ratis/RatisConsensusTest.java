@@ -175,7 +175,7 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
 
         try {
             group.commit("last");
-            assertThat(group.leader()).isNotSameAs(hanging);
+            group.await("a successor", () -> group.leader() != hanging);
         } finally {
             diskAnswers.complete(null);
         }
