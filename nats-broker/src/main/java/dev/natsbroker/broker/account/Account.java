@@ -8,7 +8,9 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.subject.MappingTable;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** An isolated subject space, with its subscriptions, subject mappings and limits. Thread-safe. */
@@ -26,6 +28,7 @@ public final class Account {
     private final LeafNodeCount leafNodes = new LeafNodeCount();
     private final AccountTraffic traffic = new AccountTraffic();
     private final RateLimiters rateLimiters = new RateLimiters();
+    private final AtomicReference<@Nullable Interest> awaited = new AtomicReference<>();
     private volatile @Nullable VerifiedSubjects verified;
     private volatile AccountLimits limits = AccountLimits.NONE;
     private volatile @Nullable MappingTable mappings;
@@ -52,6 +55,19 @@ public final class Account {
     /** The subscriptions of the account. */
     public Interest interest() {
         return interest;
+    }
+
+    /** The subjects for which a message without receivers waits, each with its {@link dev.natsbroker.broker.message.AwaitedSink}. */
+    public Interest awaited() {
+        if (!hasAwaited()) {
+            awaited.compareAndSet(null, new Interest());
+        }
+        return Objects.requireNonNull(awaited.get());
+    }
+
+    /** False if nothing has ever been {@linkplain #awaited awaited}, which then takes no memory. */
+    public boolean hasAwaited() {
+        return awaited.get() != null;
     }
 
     /** The connection limits of the account. */

@@ -61,12 +61,7 @@ final class ClientPublisher {
 
     /** Keeps a copy of a message that exceeds a rate limit until its turn has come. */
     void publishAfterPause(Message message) {
-        Message copy = new OutboundMessage()
-                .addressedLike(message)
-                .openBody(message.headersLength(), message.bodyLength() - message.headersLength())
-                .put(message.buffer(), message.bodyOffset(), message.bodyLength())
-                .close()
-                .view();
+        Message copy = OutboundMessage.copyOf(message);
         connection.throttle().defer(() -> publish(copy));
     }
 

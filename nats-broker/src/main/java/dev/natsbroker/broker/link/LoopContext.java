@@ -66,7 +66,7 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
         this.publishingThreads = publishingThreads;
         this.outboundMemory = outboundMemory;
         this.crossLoop = publishingThreads.add();
-        this.router = new Router(new DeliveryBatch(crossLoop.number(), crossLoop::send), random);
+        this.router = new Router(new DeliveryBatch(crossLoop.number(), crossLoop::send), random, this::publishLater);
         this.timers = new Timers(clock, new Timers.Wakeup() {
             @Override
             public void execute(Runnable task) {
@@ -130,6 +130,14 @@ public final class LoopContext extends dev.natsbroker.broker.connection.LoopCont
         } catch (RejectedExecutionException stopping) {
             // the broker is stopping
         }
+    }
+
+    private void publishLater(Runnable publishing) {
+        tryExecute(() -> {
+            publishing.run();
+            flush();
+            batch().takeStallNanos(); // the stall must not be charged to the next client of this loop
+        });
     }
 
     /** Like {@link #execute}, but returns false if the loop rejects the task because the broker is stopping. */

@@ -21,6 +21,16 @@ public final class OutboundMessage {
     private int payloadLength;
     private int shownLength;
 
+    /** A copy of {@code message}, without its origin, that stays valid. */
+    public static Message copyOf(Message message) {
+        return new OutboundMessage()
+                .addressedLike(message)
+                .openBody(message.headersLength(), message.bodyLength() - message.headersLength())
+                .put(message.buffer(), message.bodyOffset(), message.bodyLength())
+                .close()
+                .view();
+    }
+
     /** Begins a message that is routed to {@code subject}. */
     public OutboundMessage to(byte[] subject, int offset, int subjectSize) {
         length = 0;

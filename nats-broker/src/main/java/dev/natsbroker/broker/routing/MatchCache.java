@@ -3,6 +3,10 @@ package dev.natsbroker.broker.routing;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Interest;
 import dev.natsbroker.broker.account.PrefixedSubjects;
+import dev.natsbroker.broker.message.AwaitedSink;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.subject.Matches;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.IntSummaryStatistics;
 import org.jspecify.annotations.Nullable;
@@ -25,19 +29,41 @@ public final class MatchCache {
     /** The receivers of the last message. Publishers often repeat a subject, which then need not be hashed. */
     private @Nullable Receivers last;
 
+    /** Caches the matches of {@link Account#awaited}. */
+    private @Nullable MatchCache awaited;
+
     private int lastChange;
     private int displaced;
     private long hits;
     private long misses;
 
     MatchCache(Account account) {
+        this(account, account.interest());
+    }
+
+    private MatchCache(Account account, Interest interest) {
         this.account = account;
-        this.interest = account.interest();
+        this.interest = interest;
     }
 
     /** The account whose receivers are cached. */
     public Account account() {
         return account;
+    }
+
+    /** The receiver for which {@code message} may wait, or null. */
+    @Nullable
+    AwaitedSink awaitedFor(Message message) {
+        if (!account.hasAwaited()) {
+            return null;
+        }
+        if (awaited == null) {
+            awaited = new MatchCache(account, account.awaited());
+        }
+        Matches<Subscription> matches = awaited.find(
+                        message.subjectBuffer(), message.subjectOffset(), message.subjectLength())
+                .matches();
+        return matches.plainCount() > 0 && matches.plain(0).sink() instanceof AwaitedSink sink ? sink : null;
     }
 
     Receivers find(byte[] bytes, int offset, int length) {

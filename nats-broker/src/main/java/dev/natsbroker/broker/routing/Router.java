@@ -13,6 +13,7 @@ import dev.natsbroker.broker.trace.Trace;
 import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,7 @@ public final class Router {
     private final RandomGenerator random;
     private final RemoteDelivery remote;
     private final Tracing tracing;
+    private final UnroutedMessages unrouted;
     private final AccountHops hops = new AccountHops();
     private final OutboundMessage withSender = new OutboundMessage();
     private final ReadTime time = new ReadTime();
@@ -35,6 +37,12 @@ public final class Router {
 
     /** A router for the thread that owns {@code batch}; {@code random} picks queue members. */
     public Router(DeliveryBatch batch, RandomGenerator random) {
+        this(batch, random, null);
+    }
+
+    /** A router whose messages may {@linkplain UnroutedMessages wait} for a receiver. {@code thread} runs a task on its thread, and flushes. */
+    public Router(DeliveryBatch batch, RandomGenerator random, @Nullable Executor thread) {
+        this.unrouted = new UnroutedMessages(this, thread);
         this.batch = batch;
         this.random = random;
         this.remote = new RemoteDelivery(this, batch, random);
@@ -104,9 +112,18 @@ public final class Router {
      * Delivers {@code message} to the receivers of its subject.
      *
      * @param matchCache this thread's cache for the publisher's account
-     * @return how many receivers accepted it
+     * @return how many receivers accepted it; 1 if it waits for one
      */
     public int publish(Message message, MatchCache matchCache, MessageSource source) {
+        if (!unrouted.isEmpty() && unrouted.addBehindOthers(message, matchCache, source)) {
+            return 1;
+        }
+        int taken = route(message, matchCache, source);
+        return taken == 0 && unrouted.add(message, matchCache, source) ? 1 : taken;
+    }
+
+    /** Delivers to the present receivers. */
+    int route(Message message, MatchCache matchCache, MessageSource source) {
         Receivers receivers =
                 matchCache.find(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
         Matches<Subscription> matches = receivers.matches();

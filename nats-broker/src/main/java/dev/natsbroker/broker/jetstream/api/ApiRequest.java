@@ -156,6 +156,11 @@ final class ApiRequest {
         return body;
     }
 
+    /** Publishes the request once more, for a server that cannot have received it. */
+    void publishAgain() {
+        answers.publish(subject.getBytes(StandardCharsets.UTF_8), reply, headers, body);
+    }
+
     /** The approximate memory size. */
     int size() {
         return OVERHEAD + 2 * subject.length() + reply.length + headers.length + body.length;

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.FollowedStream;
+import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.ApiError;
@@ -12,14 +13,16 @@ import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether this server handles a request, since every JetStream server of a cluster receives all of them. A stream's leader responds
- * for the stream and its consumers, the meta leader for everything else. Without such a leader, a request waits briefly for one. Owned by the
+ * for the stream and its consumers, the meta leader for everything else. Without such a leader, a request waits for one. Owned by the
  * control lane.
  */
 final class ClusterDispatch {
@@ -44,7 +47,10 @@ final class ClusterDispatch {
             "CONSUMER.LEADER.>",
             "CONSUMER.PEER.>");
 
-    /** Below the two seconds that clients wait by default. */
+    /** How much longer than the timeouts below a request waits during an election: together less than the five seconds of most clients. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
+
+    /** Below the two seconds of the most impatient clients. */
     private static final Duration TIMEOUT = Duration.ofMillis(1_500);
     /** Shorter, so that a replica can report a leaderless stream before the other servers reject the request. */
     private static final Duration REPLICA_TIMEOUT = Duration.ofMillis(1_200);
@@ -110,16 +116,22 @@ final class ClusterDispatch {
         if (member == null) {
             return Leader.NONE;
         }
-        LivePeers livePeers = member.meta().livePeers();
         StreamRecord stream = streamOf(endpoint, request);
         if (stream == null) {
             boolean isOwn = member.meta().group().isLeader() || endpoint.scope() == ApiEndpoint.Scope.SERVER;
-            return isOwn ? Leader.SELF : otherIn(livePeers.leaderOf(MetaGroup.ID));
+            return isOwn ? Leader.SELF : otherIn(member.elections().workingLeaderOf(MetaGroup.ID));
         }
         if (member.queries().runsHere(stream.key())) {
             return Leader.SELF;
         }
-        return stream.frozenAt() == 0 ? otherIn(stream.assignment().leaderIn(livePeers)) : Leader.NONE;
+        if (stream.frozenAt() != 0) {
+            return Leader.NONE;
+        }
+        Assignment assignment = stream.assignment();
+        return otherIn(
+                assignment.isReplicated()
+                        ? member.elections().workingLeaderOf(assignment.group())
+                        : assignment.leaderIn(member.meta().livePeers()));
     }
 
     private Leader otherIn(@Nullable String leader) {
@@ -152,8 +164,11 @@ final class ClusterDispatch {
         boolean wasOwn = stream != null && joined().queries().isSuspendedHere(stream);
         waiting++;
         waitingBytes += request.size();
+        Set<String> reached = node.routedServers();
+        BooleanSupplier hasLeader = () -> leaderFor(endpoint, request) != Leader.NONE;
         node.attempts()
-                .await(timeoutFor(stream), () -> leaderFor(endpoint, request) != Leader.NONE)
+                .await(ELECTION_TIMEOUT, () -> hasLeader.getAsBoolean() || !expectsLeader(stream))
+                .thenCompose(isOver -> node.attempts().await(timeoutFor(stream), hasLeader))
                 .thenRun(() -> {
                     waiting--;
                     waitingBytes -= request.size();
@@ -165,8 +180,32 @@ final class ClusterDispatch {
                         reject(endpoint, request);
                     } else if (wasOwn) {
                         rejectLate(endpoint, request);
+                    } else if (hasMissedMetaLeader(endpoint, request, reached)) {
+                        request.publishAgain();
                     }
                 });
+    }
+
+    /** Whether a leader is being elected for this stream, or for null the meta leader, the first one of a new cluster included. */
+    private boolean expectsLeader(@Nullable StreamRecord stream) {
+        ClusterMember member = node.member();
+        if (member == null || stream == null) {
+            return member == null || member.elections().expectsLeaderOf(MetaGroup.ID);
+        }
+        return stream.assignment().isReplicated()
+                && !isOffline(stream)
+                && member.elections().expectsLeaderOf(stream.assignment().group());
+    }
+
+    /** The clients of a server that has just started may be faster than its routes. */
+    private boolean hasMissedMetaLeader(ApiEndpoint endpoint, ApiRequest request, Set<String> reached) {
+        String leader = joined().elections().workingLeaderOf(MetaGroup.ID);
+        return request.origin() != null
+                && endpoint.isRepeatable()
+                && streamOf(endpoint, request) == null
+                && leader != null
+                && !reached.contains(leader)
+                && node.routedServers().contains(leader);
     }
 
     /**

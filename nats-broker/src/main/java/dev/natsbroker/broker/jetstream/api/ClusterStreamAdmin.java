@@ -9,12 +9,14 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
 import dev.natsbroker.broker.jetstream.info.StreamAlternate;
+import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.Usage;
@@ -36,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements StreamAdmin {
 
     private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(3);
 
     @Override
     public CompletableFuture<Created> create(JetStreamAccount account, StreamConfigRequest request) {
@@ -43,9 +46,46 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
         boolean isNew = catalog().find(key) == null;
         return queries()
                 .originOf(key)
-                .thenCompose(cluster -> decisions().create(account, request, cluster))
-                .thenCompose(revision -> infoOf(key))
+                .thenCompose(cluster -> decisions()
+                        .create(account, request, cluster)
+                        .exceptionallyCompose(failure -> isUnavailable(failure)
+                                ? awaitCreation(account, request, key)
+                                : CompletableFuture.failedFuture(failure)))
+                .thenCompose(revision -> infoOf(key)
+                        .exceptionallyCompose(failure -> isNew && isUnavailable(failure)
+                                ? infoOfNew(key)
+                                : CompletableFuture.failedFuture(failure)))
                 .thenApply(info -> new Created(info, isNew));
+    }
+
+    private static boolean isUnavailable(Throwable failure) {
+        return Retries.causeOf(failure) instanceof JetStreamException rejection
+                && rejection.error().is(JetStreamError.CLUSTER_NOT_AVAILABLE);
+    }
+
+    /** The next meta leader may commit what this one has proposed. Fails if it does not, or if a different stream has got the name. */
+    private CompletableFuture<Long> awaitCreation(
+            JetStreamAccount account, StreamConfigRequest request, StreamKey key) {
+        return node.attempts()
+                .await(SUCCESSOR_TIMEOUT, () -> catalog().find(key) != null)
+                .thenCompose(exists -> {
+                    if (!exists) {
+                        return Retries.unavailable();
+                    }
+                    decisions().admission(account).forCreate(request.config(), request.pedantic());
+                    return CompletableFuture.completedFuture(catalog().revision());
+                });
+    }
+
+    /** A stream that only lacks its first leader has been created, and is empty. One that its server cannot set up has not. */
+    private CompletableFuture<String> infoOfNew(StreamKey key) {
+        StreamRecord stream = catalog().require(key);
+        StreamInfo empty = member().catalogInfos().ofOffline(stream);
+        return queries()
+                .offline(List.of(stream))
+                .thenCompose(broken -> broken.isEmpty()
+                        ? CompletableFuture.completedFuture(StreamQueries.json(empty, context.serverVersion()))
+                        : Retries.unavailable());
     }
 
     /** The stream's leader checks the update against the consumers, which the catalog does not have. */

@@ -46,7 +46,7 @@ public final class CatalogInfos {
                 || origin != null && origin.external() == null && origin.name().equals(name);
     }
 
-    /** The info of a stream whose servers are all offline, so that its state is unknown. */
+    /** The info of a stream that no server serves, without its state. */
     public StreamInfo ofOffline(StreamRecord stream) {
         Assignment assignment = stream.assignment();
         ClusterInfo servers = new ClusterInfo(

@@ -50,6 +50,9 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final LeadershipTransfer leadership;
     private final ClusterAccountUsage shares;
     private final StreamQueries queries;
+    private final Elections elections;
+    private final AwaitedStreams awaited;
+    private final Handovers handovers;
     private final StreamStepDowns stepDowns;
     private final RequestClients clients;
     private final RequestRights rights;
@@ -84,6 +87,9 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.leadership = new LeadershipTransfer(cluster, streamOwners, group, metaMembership, this::reviewStreams);
         this.shares = new ClusterAccountUsage(cluster, groups);
         this.queries = new StreamQueries(cluster, streamOwners, reconciler, groups);
+        this.elections = new Elections(cluster);
+        this.awaited = new AwaitedStreams(cluster, elections);
+        this.handovers = new Handovers(cluster, streamOwners, elections);
         this.streamRescue = new StreamRescue(cluster, meta, groups);
         this.stepDowns = new StreamStepDowns(cluster, streamOwners, leadership, queries, this::reviewStream);
         this.clients = new RequestClients(cluster);
@@ -102,6 +108,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         stepDowns.start(meta);
         new RequestDrain(cluster).start();
         queries.start();
+        handovers.start();
         clients.start();
         rights.start();
         redrives.start();
@@ -173,6 +180,11 @@ public final class ClusterMember implements MetaGroup.Listener {
         return queries;
     }
 
+    /** Knows which groups are worth waiting for. */
+    public Elections elections() {
+        return elections;
+    }
+
     /** Identifies the client that sent a request. */
     public RequestClients clients() {
         return clients;
@@ -242,18 +254,20 @@ public final class ClusterMember implements MetaGroup.Listener {
     void reviewStreams() {
         reconciler.reviewAll();
         groups.offers().review();
+        awaited.review();
         heartbeat.run();
     }
 
     /** Called when this server's own heartbeat was recorded: even a short term of its own ends a leaderless period. */
     void noteLeaders() {
+        elections.noteLeaders();
         groups.noteLeaders();
     }
 
     /** Called when another server's heartbeat was recorded. */
     void heard() {
         maintenance.enterServers();
-        groups.noteLeaders();
+        noteLeaders();
         if (streamOwners.led().values().stream().anyMatch(ReplicatedStreamOwner::reviewHold)) {
             reviewStreams();
         }
@@ -284,6 +298,8 @@ public final class ClusterMember implements MetaGroup.Listener {
             serversChanged();
         }
         groups.follow(change);
+        awaited.follow(change);
+        handovers.review(change.removedStreams());
         List<StreamKey> keys = new ArrayList<>(change.removedStreams());
         change.streams().forEach(stream -> keys.add(stream.key()));
         reconciler.review(keys);
@@ -348,7 +364,8 @@ public final class ClusterMember implements MetaGroup.Listener {
         reconciler.stop();
         metaRescue.close();
         return CompletableFuture.allOf(groups.stopReads(), leadership.resignAll(Departure.SHUTDOWN))
-                .thenCompose(resigned -> CompletableFuture.allOf(groups.close(), metaMembership.close()))
+                .thenCompose(resigned -> handovers.close())
+                .thenCompose(handedOver -> CompletableFuture.allOf(groups.close(), metaMembership.close()))
                 .whenComplete((done, failure) -> cluster.replicas().calls().close());
     }
 }

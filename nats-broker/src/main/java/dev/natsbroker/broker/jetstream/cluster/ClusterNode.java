@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -108,6 +109,11 @@ public final class ClusterNode {
     /** Whether the store belongs to the cluster of this server's hub. Thread-safe. */
     public boolean isExtension() {
         return identity.isExtension();
+    }
+
+    /** The names of the JetStream servers to which this one has routes. */
+    public Set<String> routedServers() {
+        return parts.topology().get().storing();
     }
 
     /** Retries and waits, using the cluster clock. */

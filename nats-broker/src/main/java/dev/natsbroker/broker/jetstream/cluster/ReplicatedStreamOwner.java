@@ -7,6 +7,8 @@ import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,7 @@ final class ReplicatedStreamOwner extends StreamOwner {
     private final GroupMembership membership;
     private final GroupLeader lead;
     private final Instant since;
+    private final Set<StreamKey> started = new HashSet<>();
     private CompletableFuture<Void> handingOver = CompletableFuture.completedFuture(null);
     private boolean isResting;
     private boolean isOnHold;
@@ -40,6 +43,11 @@ final class ReplicatedStreamOwner extends StreamOwner {
 
     long term() {
         return lead.term();
+    }
+
+    /** Records that a stream starts; returns whether it does so for the first time in this term. */
+    boolean noteStartOf(StreamKey key) {
+        return started.add(key);
     }
 
     boolean isResting() {

@@ -196,7 +196,8 @@ public final class StreamQueries {
                 });
     }
 
-    private static String json(StreamInfo info, String version) {
+    /** An info as JSON, with the metadata of a server of this version; empty for none. */
+    public static String json(StreamInfo info, String version) {
         return GoJson.compactText(
                 version.isEmpty() ? info : StreamInfos.withConfig(info, ApiLevel.shown(info.config(), version)));
     }

@@ -46,9 +46,14 @@ public final class AttachedLog {
         return new StreamReplica(stores, storage, definition);
     }
 
+    /** Passes the messages that wait for their turn to their streams, which have stopped. */
+    public void closeBacklogs() {
+        shares.close();
+    }
+
     /** Detaches the log from the lane after its streams have stopped. */
     public void detach() {
-        shares.close();
+        closeBacklogs();
         lane.remove(log);
     }
 }

@@ -28,6 +28,7 @@ import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.lsm.IndexMemory;
 import dev.natsbroker.broker.jetstream.store.memory.MemoryStreamStore;
+import dev.natsbroker.broker.jetstream.stream.PublishHandover;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
 import java.io.IOException;
@@ -69,6 +70,7 @@ final class LaneStores implements StreamStores {
     private final Map<Stream, StreamStorage> placed = new ConcurrentHashMap<>();
     private final Set<StreamReplica> stopped = ConcurrentHashMap.newKeySet();
     private volatile Supplier<@Nullable String> olderServer = () -> null;
+    private volatile @Nullable Function<StreamDefinition, PublishHandover.Coordinator> handovers;
 
     LaneStores(
             List<LaneResources> lanes,
@@ -97,6 +99,10 @@ final class LaneStores implements StreamStores {
     /** Sets the limits for pending batches, across all streams. */
     void limitBatches(JetStreamBatchOptions limits) {
         batches.limit(limits);
+    }
+
+    void coordinateHandoversBy(Function<StreamDefinition, PublishHandover.Coordinator> coordinators) {
+        handovers = coordinators;
     }
 
     void findOlderServerBy(Supplier<@Nullable String> finder) {
@@ -188,6 +194,10 @@ final class LaneStores implements StreamStores {
         storage.begin(config);
         AccountOnLane host = hostOf(storage, account, config, cluster);
         Stream stream = new Stream(storage.shared(), host, config, definition.created(), storage.store(), batches);
+        Function<StreamDefinition, PublishHandover.Coordinator> coordinators = handovers;
+        if (coordinators != null && !definition.assignment().isEmpty()) {
+            stream.handOverBy(coordinators.apply(definition));
+        }
         placed.put(stream, storage);
         return stream;
     }

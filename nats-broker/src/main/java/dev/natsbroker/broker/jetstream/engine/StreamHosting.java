@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.StreamStorage;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
+import dev.natsbroker.broker.jetstream.stream.PublishHandover;
 import dev.natsbroker.broker.jetstream.stream.core.StreamServices;
 import dev.natsbroker.broker.lane.Lane;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +65,11 @@ public final class StreamHosting {
     /** Sets what answers {@link dev.natsbroker.broker.jetstream.stream.core.StreamHost#olderServer}, on any thread. */
     public void findOlderServerBy(Supplier<@Nullable String> finder) {
         stores.findOlderServerBy(finder);
+    }
+
+    /** Sets what creates the coordinator for each start of a stream of the cluster, on the stream's lane. */
+    public void coordinateHandoversBy(Function<StreamDefinition, PublishHandover.Coordinator> coordinators) {
+        stores.coordinateHandoversBy(coordinators);
     }
 
     /** The lane for one more log. */

@@ -65,6 +65,8 @@ final class BlockLog implements SharedLog, LogWindow {
     private long durable;
     private long leaseEndNanos;
     private long lastCommitNanos;
+    private long confirmedProposalNanos;
+    private boolean areCommitsSlow;
     private long lastWriter;
     private long writerChangedAt;
     private boolean hasWriterChanged;
@@ -97,6 +99,7 @@ final class BlockLog implements SharedLog, LogWindow {
     void lead(@Nullable LeaderTerm present) {
         term = present;
         leaseEndNanos = clusterClock.nanoTime();
+        confirmedProposalNanos = leaseEndNanos;
     }
 
     /** Accepts no more entries, and discards those not yet proposed. Thread-safe. */
@@ -204,6 +207,8 @@ final class BlockLog implements SharedLog, LogWindow {
         long wanted = Math.max(LEASE.toNanos(), usual + usual / 4);
         leaseEndNanos = proposedAt + Math.min(wanted, took + proposer.lease().toNanos());
         lastCommitNanos = took;
+        confirmedProposalNanos = proposedAt;
+        areCommitsSlow = usual >= LEASE.toNanos();
         times.add(took);
     }
 
@@ -216,6 +221,21 @@ final class BlockLog implements SharedLog, LogWindow {
             probe();
         }
         return false;
+    }
+
+    /** {@inheritDoc} Where commits are slow, a leader would be in doubt most of the time, so it never is. */
+    @Override
+    public boolean isInDoubt() {
+        boolean isInDoubt = term != null
+                && !hasFailed
+                && !areCommitsSlow
+                && clusterClock.hasPassed(LEASE, confirmedProposalNanos)
+                && term.lease().isZero();
+        if (isInDoubt && position == durable) {
+            probe();
+            propose();
+        }
+        return isInDoubt;
     }
 
     /** Appends an entry that changes nothing. */

@@ -394,6 +394,7 @@ final class GroupStores implements BlockLog.Listener {
         log.abandon();
         attached.commits().fail(JetStreamError.CLUSTER_NOT_AVAILABLE.toError());
         members.values().forEach(member -> member.copy.close(false));
+        attached.closeBacklogs();
     }
 
     CompletableFuture<Void> close() {

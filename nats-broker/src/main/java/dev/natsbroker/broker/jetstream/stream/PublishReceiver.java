@@ -28,6 +28,7 @@ final class PublishReceiver implements LaneReceiver {
     private final MessageIds ids;
     private final StreamCommit commit;
     private final StreamRate rate;
+    private final PublishHandover handover;
     private final IncomingMessage incoming = new IncomingMessage();
     private boolean isFailureLogged;
 
@@ -46,6 +47,7 @@ final class PublishReceiver implements LaneReceiver {
         this.ids = ids;
         this.commit = commit;
         this.rate = new StreamRate(context);
+        this.handover = new PublishHandover(context, commit, this::store);
     }
 
     @Override
@@ -55,6 +57,18 @@ final class PublishReceiver implements LaneReceiver {
 
     @Override
     public void receive(Message message) {
+        if (handover.isServing()) {
+            store(message);
+        } else {
+            handover.receive(message);
+        }
+    }
+
+    PublishHandover handover() {
+        return handover;
+    }
+
+    private void store(Message message) {
         if (context.isActive()) {
             incoming.take(message, context.host().verifiesSenderOf(message));
             ingest.transform(incoming);

@@ -112,6 +112,11 @@ public final class Stream {
 
     // ---- lifecycle ----
 
+    /** Has the stream take over the publishes that its previous leader holds, and hold them for the next. Called before {@link #start}. */
+    public void handOverBy(PublishHandover.Coordinator coordinator) {
+        receiver.handover().join(coordinator);
+    }
+
     /**
      * Starts the stream, after the recovery of the store and of the consumers. It {@linkplain #isServing serves} once the messages that have
      * expired in the meantime are removed.
@@ -149,6 +154,7 @@ public final class Stream {
             if (context.isActive()) {
                 schedules.recover();
                 subscriptions.update();
+                receiver.handover().start(subscriptions.listening());
                 batches.recover();
                 origins.start();
                 retention.recover();
@@ -193,7 +199,8 @@ public final class Stream {
         }
         purges.stop(deleted);
         context.close();
-        subscriptions.close();
+        subscriptions.closeDirect();
+        receiver.handover().stop(deleted, subscriptions::closeSubjects);
         age.stop();
         ids.stop();
         origins.stop(deleted);

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.model.MigrationMark;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.stream.core.CommitState;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
+import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Subscription;
 import java.util.ArrayDeque;
@@ -80,11 +81,17 @@ final class StreamSubscriptions {
     private void change(String subject) {
         Subscription present = subjects.remove(subject);
         if (present == null) {
-            subjects.put(
-                    subject, context.host().serve(subject, null, context.host().withinShare(receiver)));
+            subjects.put(subject, subscribe(subject));
         } else {
             context.host().unsubscribe(present);
         }
+    }
+
+    /** Where all servers take part in a {@link PublishHandover}, they keep sending publishes during a leadership transfer. */
+    private Subscription subscribe(String subject) {
+        StreamHost host = context.host();
+        LaneReceiver share = host.withinShare(receiver);
+        return host.olderServer() == null ? host.subscribe(subject, null, share) : host.serve(subject, null, share);
     }
 
     /** Starts serving Direct Get for the origin, now that the mirror has caught up. */
@@ -99,9 +106,13 @@ final class StreamSubscriptions {
         return direct.answersFor(name);
     }
 
-    /** Unsubscribes from everything. */
-    void close() {
+    /** Unsubscribes from the stream's subjects. */
+    void closeSubjects() {
         listenTo(Set.of());
+    }
+
+    /** Stops serving Direct Get. */
+    void closeDirect() {
         direct.answerFor(Set.of());
     }
 }

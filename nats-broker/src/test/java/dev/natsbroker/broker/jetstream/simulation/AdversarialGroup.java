@@ -306,7 +306,9 @@ final class AdversarialGroup {
         public CompletableFuture<Void> transferLeadership(String name, String reason) {
             CompletableFuture<Void> done = new CompletableFuture<>();
             world.at(world.soon(20), () -> {
-                if (leader == this && mayLead(members.get(name)) && world.random.nextInt(8) > 0) {
+                if (leader == this
+                        && mayLead(members.get(name))
+                        && (world.random.nextInt(8) > 0 || !world.failsTransfers)) {
                     endTerm(Duration.ZERO);
                     elect(members.get(name));
                     done.complete(null);

@@ -31,6 +31,7 @@ class HandOverTest {
 
     @BeforeEach
     void createStream() {
+        world.failsTransfers = false;
         leader = world.servers.get(
                 client.insist("STREAM.CREATE.s", "{'name':'s','num_replicas':3,'allow_direct':true}", any -> true)
                         .at("/cluster/leader")

@@ -120,9 +120,19 @@ class StreamStepDownTest {
 
     @Test
     void shouldDivideStreamsThatStepDownAtOnceAmongTheOtherServers() {
+        world.failsTransfers = false;
         IntStream.range(0, 12).forEach(number -> group.create("more" + number));
         String leader = group.leaderOf("s");
         List<String> followers = group.followersOf("s");
+        List<String> others = client.insist("STREAM.NAMES", "", any -> true)
+                .path("streams")
+                .valueStream()
+                .map(name -> name.asString())
+                .filter(stream -> !group.leaderOf(stream).equals(leader))
+                .toList();
+        for (int i = 0; i < others.size(); i++) { // elections may have given one server far more than the other
+            group.lead(others.get(i), followers.get(i % followers.size()));
+        }
         List<String> led = IntStream.range(0, 12)
                 .mapToObj(number -> "more" + number)
                 .filter(stream -> group.leaderOf(stream).equals(leader))

@@ -38,6 +38,9 @@ final class World implements ClusterClock {
     /** A server draws from these after how much log it writes a checkpoint. */
     List<Integer> checkpointBytes = List.of(500, 4_000, 100_000);
 
+    /** Whether a leadership transfer fails now and then. */
+    boolean failsTransfers = true;
+
     /** The least time that the commit of a block takes. */
     Duration commitDelay = Duration.ZERO;
 

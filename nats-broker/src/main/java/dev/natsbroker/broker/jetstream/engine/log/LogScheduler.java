@@ -22,6 +22,9 @@ public final class LogScheduler {
 
     private final Runnable fillBlock = this::fillBlock;
     private boolean isScheduled;
+    private boolean isDoubtReviewed;
+    private boolean isInDoubt;
+    private boolean isClosed;
     private volatile boolean isCongested;
 
     public LogScheduler(Lane lane, LogWindow window, BacklogSpace space) {
@@ -37,12 +40,23 @@ public final class LogScheduler {
 
     /** Whether any stream may log now, without overtaking one that waits. */
     boolean isOpen() {
-        return waiting.isEmpty() && (!window.isShared() || !window.isBlockFull());
+        return waiting.isEmpty() && (!window.isShared() || !window.isBlockFull()) || isClosed;
+    }
+
+    /** Whether messages have to wait in their backlogs, from where they can still reach another leader. Reads the clock once for each batch. */
+    boolean isInDoubt() {
+        if (!isDoubtReviewed) {
+            isDoubtReviewed = true;
+            isInDoubt = window.isInDoubt();
+        }
+        return isInDoubt && !isClosed;
     }
 
     /** A stream that has the log to itself may use the whole uncommitted window, which a high-latency link needs. */
     private boolean admitsBacklog() {
-        return !waiting.isEmpty() && !(window.isShared() ? window.isBlockFull() : window.isOverloaded());
+        return !waiting.isEmpty()
+                && !(window.isShared() ? window.isBlockFull() : window.isOverloaded())
+                && !isInDoubt();
     }
 
     /** Called when a stream gets a backlog. */
@@ -57,6 +71,7 @@ public final class LogScheduler {
 
     /** Called at the end of each batch, when the log has sent what it can. */
     void review() {
+        isDoubtReviewed = false;
         boolean congested = window.isOverloaded() || space.isCrowded();
         if (isCongested != congested) {
             isCongested = congested;
@@ -65,6 +80,7 @@ public final class LogScheduler {
             isScheduled = true;
             lane.executeNext(fillBlock);
         }
+        isDoubtReviewed = false;
     }
 
     private void fillBlock() {
@@ -88,8 +104,9 @@ public final class LogScheduler {
         return size;
     }
 
-    /** Called when the log closes, after its streams have stopped: they reject the messages that still wait. */
+    /** Called when the log closes, after its streams have stopped: they hold or reject the messages that still wait, and all later ones. */
     public void close() {
+        isClosed = true;
         while (!waiting.isEmpty()) {
             serveFirst();
         }

@@ -13,4 +13,7 @@ public interface LogWindow {
 
     /** Whether so much is uncommitted that publishers have to pause. */
     boolean isOverloaded();
+
+    /** Whether another server may lead by now, so that what is logged would be lost. If so, a commit or the end of the term will follow. */
+    boolean isInDoubt();
 }

@@ -42,7 +42,7 @@ public final class StreamQuantum {
     }
 
     private void receive(LaneReceiver receiver, Message message) {
-        if (!hasBacklog() && (shares.isOpen() || fitsIntoFullBlock(message))) {
+        if (!hasBacklog() && !shares.isInDoubt() && (shares.isOpen() || fitsIntoFullBlock(message))) {
             busy(!window.isShared());
             receiver.receive(message);
         } else if (space.isFull() && space.isLong(backlog.bytes())) {

@@ -25,7 +25,7 @@ public final class CommitQueue {
         }
 
         @Override
-        public void failed(ApiError why, byte[] reply, int offset, int length) {
+        public void failed(ApiError why, long sequence, byte[] reply, int offset, int length) {
             onFailure.accept(why);
         }
     }
@@ -40,7 +40,7 @@ public final class CommitQueue {
         boolean durable(long sequence, byte[] reply, int offset, int length);
 
         /** The message will not become durable; the publisher expects its response at {@code reply} (length 0: it expects none). */
-        void failed(ApiError why, byte[] reply, int offset, int length);
+        void failed(ApiError why, long sequence, byte[] reply, int offset, int length);
 
         /** Called at the end of a batch in which something became durable. */
         default void settled() {}
@@ -199,7 +199,7 @@ public final class CommitQueue {
         repliesStart += replyLength;
         try {
             if (why != null) {
-                first.failed(why, replies, replyOffset, replyLength);
+                first.failed(why, sequence, replies, replyOffset, replyLength);
             } else if (first.durable(sequence, replies, replyOffset, replyLength)) {
                 touched.add(first);
             }

@@ -6,7 +6,9 @@ import dev.natsbroker.broker.jetstream.model.PersistMode;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.store.WritableStore;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,9 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     private static final Consumer<ApiError> NOTHING = why -> {};
     private static final ApiError FAILED = JetStreamError.STREAM_STORE_FAILED.with(
             "the store has failed and rejects every change until the server is restarted: see its log");
+
+    @SuppressWarnings("ArrayRecordComponent") // these records are never compared
+    private record InDoubt(long sequence, byte[] reply, ApiError why) {}
 
     private final StreamContext context;
     private final WritableStore store;
@@ -34,6 +39,9 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     private long removed;
 
     private boolean signalled;
+
+    /** Null unless failures are {@linkplain #deferFailures deferred}. */
+    private @Nullable Queue<InDoubt> inDoubt;
 
     public StreamCommit(StreamContext context, UsageReport usage, StreamListeners listeners) {
         this.context = context;
@@ -139,6 +147,13 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         refused(error, message.reply(), message.replyOffset(), message.replyLength());
     }
 
+    /** Rejects a message for a reason that does not depend on the stream's state. */
+    public void refusedAtOnce(ApiError error, byte[] reply, int offset, int length) {
+        if (length > 0 && !context.config().noAck()) {
+            acks.refused(error, reply, offset, length);
+        }
+    }
+
     /** Rejects a message that arrived while the lane's queue was full. */
     public void tooMany(byte[] reply, int offset, int length) {
         if (length > 0) {
@@ -232,9 +247,33 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     }
 
     @Override
-    public void failed(ApiError why, byte[] reply, int offset, int length) {
-        if (length > 0) {
+    public void failed(ApiError why, long sequence, byte[] reply, int offset, int length) {
+        if (length > 0 && inDoubt != null) {
+            inDoubt.add(new InDoubt(sequence, Arrays.copyOfRange(reply, offset, offset + length), why));
+        } else if (length > 0) {
             acks.refused(why, reply, offset, length);
+        }
+    }
+
+    /** From now on, messages whose commit this leader does not see are not rejected at once: the next leader may have them. */
+    public void deferFailures() {
+        inDoubt = new ArrayDeque<>(0);
+    }
+
+    /** Acknowledges the deferred messages up to {@code sequence}, which the next leader has committed. */
+    public void committedElsewhere(long sequence) {
+        while (inDoubt != null && !inDoubt.isEmpty() && inDoubt.element().sequence <= sequence) {
+            InDoubt first = inDoubt.remove();
+            acks.stored(first.sequence, first.reply, 0, first.reply.length);
+        }
+    }
+
+    /** Rejects the remaining deferred messages, and defers no more. */
+    public void rejectDeferred() {
+        Queue<InDoubt> deferred = inDoubt;
+        inDoubt = null;
+        if (deferred != null) {
+            deferred.forEach(each -> acks.refused(each.why, each.reply, 0, each.reply.length));
         }
     }
 
@@ -264,7 +303,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
         }
 
         @Override
-        public void failed(ApiError why, byte[] reply, int offset, int length) {
+        public void failed(ApiError why, long original, byte[] reply, int offset, int length) {
             acks.refused(why, reply, offset, length);
         }
     }

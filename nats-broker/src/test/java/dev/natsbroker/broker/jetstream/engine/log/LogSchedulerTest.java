@@ -64,6 +64,11 @@ class LogSchedulerTest {
         public boolean isOverloaded() {
             return isOverloaded;
         }
+
+        @Override
+        public boolean isInDoubt() {
+            return false;
+        }
     }
 
     private final class Writer implements LaneReceiver {

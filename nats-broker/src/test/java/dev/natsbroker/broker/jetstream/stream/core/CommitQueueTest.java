@@ -25,7 +25,7 @@ class CommitQueueTest {
         }
 
         @Override
-        public void failed(ApiError why, byte[] reply, int offset, int length) {
+        public void failed(ApiError why, long sequence, byte[] reply, int offset, int length) {
             told.add("failed:" + new String(reply, offset, length, StandardCharsets.US_ASCII));
         }
 

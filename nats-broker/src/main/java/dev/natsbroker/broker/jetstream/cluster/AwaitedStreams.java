@@ -1,0 +1,119 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.meta.CatalogChange;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.MigrationMark;
+import dev.natsbroker.broker.message.AwaitedSink;
+import dev.natsbroker.broker.message.Subscription;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Registers the subjects of all replicated streams as {@linkplain Account#awaited awaited}, so that a publish waits on its client's server while
+ * no server subscribes to them. Owned by the control lane.
+ */
+final class AwaitedStreams {
+    private static final byte[] SID = {'0'};
+    private static final Duration RETRY = Duration.ofMillis(10);
+
+    /** Below the two seconds that the Java client waits: it can retry after "no responders", but not after a timeout. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(1_800);
+
+    private final ClusterContext cluster;
+    private final Elections elections;
+    private final Map<StreamKey, AwaitedStream> streams = new HashMap<>();
+
+    AwaitedStreams(ClusterContext cluster, Elections elections) {
+        this.cluster = cluster;
+        this.elections = elections;
+    }
+
+    void follow(CatalogChange change) {
+        change.removedStreams().forEach(this::update);
+        change.streams().forEach(stream -> update(stream.key()));
+    }
+
+    /** Called when accounts may have been added, removed or replaced. */
+    void review() {
+        cluster.catalog().streams().forEach(stream -> update(stream.key()));
+    }
+
+    private void update(StreamKey key) {
+        StreamRecord stream = cluster.catalog().find(key);
+        Account account = stream == null ? null : accountOf(stream);
+        AwaitedStream known = streams.get(key);
+        if (known != null && known.account != account) {
+            streams.remove(key);
+            known.follow(null);
+        }
+        if (account != null) {
+            streams.computeIfAbsent(key, same -> new AwaitedStream(account)).follow(stream);
+        }
+    }
+
+    /** Null if the stream has no elections, or accepts no publishes. */
+    private @Nullable Account accountOf(StreamRecord stream) {
+        JetStreamAccount account = cluster.engine().account(stream.account());
+        return account != null && stream.assignment().isReplicated() && !MigrationMark.isOn(stream.config())
+                ? account.core()
+                : null;
+    }
+
+    private final class AwaitedStream implements AwaitedSink {
+        private final Account account;
+        private List<String> subjects = List.of();
+        private List<Subscription> subscriptions = List.of();
+        private volatile @Nullable StreamRecord stream;
+
+        AwaitedStream(Account account) {
+            this.account = account;
+        }
+
+        /** @param changed null if the stream is no longer awaited */
+        void follow(@Nullable StreamRecord changed) {
+            stream = changed;
+            List<String> wanted = changed == null ? List.of() : changed.config().subjects();
+            if (!wanted.equals(subjects)) {
+                List<Subscription> before = subscriptions;
+                subjects = wanted;
+                subscriptions = wanted.stream()
+                        .map(subject -> new Subscription(this, subject.getBytes(StandardCharsets.UTF_8), null, SID))
+                        .toList();
+                subscriptions.forEach(account.awaited()::add);
+                before.forEach(account.awaited()::remove);
+            }
+        }
+
+        @Override
+        public boolean isAwaited() {
+            StreamRecord present = stream;
+            return present != null
+                    && elections.expectsLeaderOf(present.assignment().group());
+        }
+
+        @Override
+        public long nanoTime() {
+            return cluster.clusterClock().nanoTime();
+        }
+
+        @Override
+        public long waitNanos(boolean isRequest) {
+            return cluster.clusterClock()
+                    .scaled(isRequest ? REQUEST_TIMEOUT : Elections.TIMEOUT)
+                    .toNanos();
+        }
+
+        @Override
+        public void retryLater(Executor thread, Runnable task) {
+            cluster.clusterClock().after(RETRY, thread, task);
+        }
+    }
+}

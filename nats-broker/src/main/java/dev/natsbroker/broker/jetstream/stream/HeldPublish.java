@@ -1,0 +1,87 @@
+package dev.natsbroker.broker.jetstream.stream;
+
+import dev.natsbroker.broker.message.Message;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * A copy of a publish that waits for the next leader of its stream. Servers exchange it in this layout. Immutable.
+ *
+ * <pre>
+ *   | lengths of subject, reply, headers, body i32 | subject | reply | body |
+ * </pre>
+ */
+final class HeldPublish {
+    private static final int LENGTHS_BYTES = 4 * Integer.BYTES;
+
+    /** The approximate memory of the objects that hold one publish. */
+    private static final int OVERHEAD_BYTES = 48;
+
+    private static final Pattern TRACE_HEADER = Pattern.compile("(?i)\r\n(nats-trace-|traceparent:)");
+
+    private final byte[] bytes;
+
+    private HeldPublish(byte[] bytes) {
+        this.bytes = bytes;
+    }
+
+    static HeldPublish of(Message message) {
+        return of(message, 0);
+    }
+
+    private static HeldPublish of(Message message, int omittedHeaders) {
+        int body = message.bodyLength() - omittedHeaders;
+        return new HeldPublish(
+                ByteBuffer.allocate(LENGTHS_BYTES + message.subjectLength() + message.replyLength() + body)
+                        .putInt(message.subjectLength())
+                        .putInt(message.replyLength())
+                        .putInt(message.headersLength() - omittedHeaders)
+                        .putInt(body)
+                        .put(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())
+                        .put(message.buffer(), message.replyOffset(), message.replyLength())
+                        .put(message.buffer(), message.bodyOffset() + omittedHeaders, body)
+                        .array());
+    }
+
+    /** What is equal in all copies of a publish, on whichever server: each hop changes the headers of a traced message. */
+    static ByteBuffer identityOf(Message message) {
+        String headers = new String(
+                message.buffer(), message.bodyOffset(), message.headersLength(), StandardCharsets.ISO_8859_1);
+        return ByteBuffer.wrap(of(message, TRACE_HEADER.matcher(headers).find() ? headers.length() : 0).bytes);
+    }
+
+    static byte[] encode(List<HeldPublish> publishes) {
+        ByteBuffer all = ByteBuffer.allocate(
+                publishes.stream().mapToInt(each -> each.bytes.length).sum());
+        publishes.forEach(each -> all.put(each.bytes));
+        return all.array();
+    }
+
+    static List<HeldPublish> decode(byte[] encoded) {
+        List<HeldPublish> publishes = new ArrayList<>();
+        for (ByteBuffer all = ByteBuffer.wrap(encoded); all.hasRemaining(); ) {
+            ByteBuffer lengths = all.slice();
+            byte[] bytes = new byte[LENGTHS_BYTES + lengths.getInt(0) + lengths.getInt(4) + lengths.getInt(12)];
+            all.get(bytes);
+            publishes.add(new HeldPublish(bytes));
+        }
+        return publishes;
+    }
+
+    int memoryBytes() {
+        return OVERHEAD_BYTES + bytes.length;
+    }
+
+    Message view() {
+        ByteBuffer lengths = ByteBuffer.wrap(bytes);
+        int subject = lengths.getInt();
+        int reply = lengths.getInt();
+        Message view = new Message();
+        view.point(bytes, LENGTHS_BYTES, subject, LENGTHS_BYTES + subject, reply);
+        view.body(LENGTHS_BYTES + subject + reply, lengths.getInt(), lengths.getInt());
+        return view;
+    }
+}

@@ -1,0 +1,141 @@
+package dev.natsbroker.broker.routing;
+
+import dev.natsbroker.broker.message.AwaitedSink;
+import dev.natsbroker.broker.message.ConnectionKind;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.OutboundMessage;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages of local clients that wait for an {@link AwaitedSink}, in one queue for each. No receiver has got them, so none gets them twice
+ * when they are routed later. Owned by the thread of its router.
+ */
+final class UnroutedMessages {
+    static final int BYTES_MAX = 16 << 20;
+
+    /** The approximate memory of the objects that hold one message. */
+    private static final int OVERHEAD_BYTES = 384;
+
+    private static final byte[] NO_RESPONDERS = "NATS/1.0 503\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] NOTHING = {};
+
+    private record Waiting(Message message, MatchCache matchCache, MessageSource source, long deadline) {}
+
+    private final Router router;
+    private final @Nullable Executor thread;
+    private final Map<AwaitedSink, Queue<Waiting>> queues = new HashMap<>();
+    private long bytes;
+
+    /** @param thread runs tasks on the router's thread; null if nothing is to wait */
+    UnroutedMessages(Router router, @Nullable Executor thread) {
+        this.router = router;
+        this.thread = thread;
+    }
+
+    boolean isEmpty() {
+        return bytes == 0;
+    }
+
+    /** Queues a message that would otherwise overtake waiting ones; returns whether it has. */
+    boolean addBehindOthers(Message message, MatchCache matchCache, MessageSource source) {
+        AwaitedSink receiver = receiverOf(message, matchCache, source);
+        Queue<Waiting> queue = receiver == null ? null : queues.get(receiver);
+        return queue != null && !routeAll(queue) && add(message, matchCache, source);
+    }
+
+    /** Queues a message that nobody has accepted, if its receiver is awaited; returns whether it has. */
+    boolean add(Message message, MatchCache matchCache, MessageSource source) {
+        AwaitedSink receiver = receiverOf(message, matchCache, source);
+        if (receiver == null || thread == null || !receiver.isAwaited() || bytes + sizeOf(message) > BYTES_MAX) {
+            return false;
+        }
+        if (queues.isEmpty()) {
+            receiver.retryLater(thread, this::retry);
+        }
+        Message copy = OutboundMessage.copyOf(message);
+        copy.origin(message.origin());
+        long deadline = receiver.nanoTime() + receiver.waitNanos(isRequestOfClient(message, source));
+        queues.computeIfAbsent(receiver, same -> new ArrayDeque<>())
+                .add(new Waiting(copy, matchCache, source, deadline));
+        bytes += sizeOf(copy);
+        return true;
+    }
+
+    /** A message from another server is meant for certain receivers only, and cannot be routed anew. */
+    private static @Nullable AwaitedSink receiverOf(Message message, MatchCache matchCache, MessageSource source) {
+        return source.kind() == ConnectionKind.CLIENT || source == MessageSource.SERVICE_IMPORT
+                ? matchCache.awaitedFor(message)
+                : null;
+    }
+
+    /** The requests with which this server stores MQTT messages have no origin. */
+    private static boolean isRequestOfClient(Message message, MessageSource source) {
+        return message.hasReply() && (message.origin() != null || source == MessageSource.SERVICE_IMPORT);
+    }
+
+    private static int sizeOf(Message message) {
+        return OVERHEAD_BYTES + message.subjectLength() + message.replyLength() + message.bodyLength();
+    }
+
+    /** Routes messages until one finds no receiver; returns whether none is left. */
+    private boolean routeAll(Queue<Waiting> queue) {
+        while (!queue.isEmpty() && route(queue.element())) {
+            bytes -= sizeOf(queue.remove().message);
+        }
+        return queue.isEmpty();
+    }
+
+    private boolean route(Waiting waiting) {
+        Message message = waiting.message;
+        return Router.hasInterest(
+                        message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), waiting.matchCache)
+                && router.route(message, waiting.matchCache, waiting.source) > 0;
+    }
+
+    private void retry() {
+        Map.copyOf(queues).forEach((receiver, queue) -> {
+            if (!routeAll(queue)) {
+                takeOverdue(receiver, queue).forEach(this::giveUp);
+            }
+        });
+        queues.values().removeIf(Queue::isEmpty);
+        if (!queues.isEmpty() && thread != null) {
+            queues.keySet().iterator().next().retryLater(thread, this::retry);
+        }
+    }
+
+    private static List<Waiting> takeOverdue(AwaitedSink receiver, Queue<Waiting> queue) {
+        boolean isAwaited = receiver.isAwaited();
+        long now = receiver.nanoTime();
+        Predicate<Waiting> isOverdue = waiting -> !isAwaited || now - waiting.deadline >= 0;
+        List<Waiting> overdue = queue.stream().filter(isOverdue).toList();
+        queue.removeIf(isOverdue);
+        return overdue;
+    }
+
+    /** A message that has only waited for its turn may have other receivers. */
+    private void giveUp(Waiting waiting) {
+        bytes -= sizeOf(waiting.message);
+        if (!route(waiting)) {
+            answerNoResponders(waiting.message, waiting.matchCache);
+        }
+    }
+
+    private void answerNoResponders(Message request, MatchCache matchCache) {
+        if (request.hasReply()) {
+            OutboundMessage status = new OutboundMessage()
+                    .to(request.buffer(), request.replyOffset(), request.replyLength())
+                    .body(NO_RESPONDERS, NOTHING);
+            router.route(status.view(), matchCache, MessageSource.SYSTEM);
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package dev.natsbroker.broker.jetstream.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.jetstream.simulation.SimulatedClient.Heard;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A client publishes numbers without message ids and never retries, while the stream changes its leader. Only even ones have a reply subject. */
+class PublishHandoverTest {
+    private static final Duration INTERVAL = Duration.ofMillis(10);
+
+    private final ClusterSimulation cluster = new ClusterSimulation(1, List.of(3));
+    private final World world = cluster.world;
+    private final SimulatedClient client = cluster.client;
+    private final Map<Integer, List<Heard>> answers = new TreeMap<>();
+    private SimulatedServer leader;
+    private AdversarialGroup log;
+    private int published;
+
+    @BeforeEach
+    void createStream() {
+        world.checkpointBytes = List.of(1 << 20);
+        world.failsTransfers = false;
+        cluster.found();
+        String group = client.insist(
+                        "STREAM.CREATE.s",
+                        config(3),
+                        info -> info.path("cluster").has("leader"))
+                .at("/cluster/raft_group")
+                .asString();
+        log = cluster.logOf(group.substring(group.lastIndexOf('-') + 1));
+        world.runFor(Duration.ofSeconds(2));
+        leader = world.servers.get(leaderName());
+        publishFor(Duration.ofMillis(100));
+    }
+
+    @AfterEach
+    void expectNoFaults() {
+        assertThat(world.faults).isEmpty();
+    }
+
+    @Test
+    void shouldStoreAllInOrderDuringAStepDown() {
+        client.order("STREAM.LEADER.STEPDOWN.s", "");
+
+        publishUntilReplaced();
+
+        assertAllStoredInOrder();
+    }
+
+    @Test
+    void shouldStoreAllInOrderWhileTheLeaderShutsDown() {
+        leader.stop();
+
+        publishUntilReplaced();
+
+        assertAllStoredInOrder();
+    }
+
+    @Test
+    void shouldStoreAllInOrderDuringMovesToOneServerAndBack() {
+        for (int replicas : List.of(1, 3)) {
+            client.order("STREAM.UPDATE.s", config(replicas));
+            publishFor(Duration.ofSeconds(2));
+            assertThat(client.insist(
+                                    "STREAM.INFO.s",
+                                    "",
+                                    info -> !info.path("cluster").has("desired"))
+                            .at("/cluster/replicas"))
+                    .hasSize(replicas - 1);
+        }
+
+        assertAllStoredInOrder();
+    }
+
+    @Test
+    void shouldStoreAllInOrderThatHasWaitedForAPausedLeader() {
+        world.runFor(Duration.ofSeconds(1));
+        leader.pause(Duration.ofMillis(1_500).toNanos());
+        log.endTerm(Duration.ofSeconds(1));
+
+        publishUntilReplaced();
+
+        assertAllStoredInOrder();
+    }
+
+    @Test
+    void shouldTellTheTrueOutcomeOfWhatADeposedLeaderHasLogged() {
+        for (int election = 0; election < 6; election++) {
+            world.commitDelay = Duration.ofMillis(100);
+            publishFor(Duration.ofMillis(300));
+            log.endTerm();
+            world.commitDelay = Duration.ZERO;
+            publishFor(Duration.ofMillis(300));
+            world.runFor(Duration.ofSeconds(3));
+        }
+
+        List<Integer> stored = stored();
+
+        assertThat(stored).isSorted().doesNotHaveDuplicates();
+        answers.forEach((number, heard) -> assertThat(heard)
+                .as("the answers to %d", number)
+                .map(answer -> answer.json().path("seq").asInt())
+                .containsExactly(stored.indexOf(number) + 1));
+    }
+
+    @Test
+    void shouldStoreNothingTwiceAfterALongPause() {
+        leader.pause(Duration.ofSeconds(5).toNanos());
+        log.endTerm();
+        publishFor(Duration.ofSeconds(6));
+
+        assertThat(stored()).isSorted().doesNotHaveDuplicates().contains(published);
+        assertThat(answers.values()).noneMatch(List::isEmpty);
+    }
+
+    @Test
+    void shouldRejectWhatItHoldsWhenNoLeaderIsElected() {
+        world.runFor(Duration.ofSeconds(1));
+        answers.clear();
+        world.servers.values().stream().filter(server -> server != leader).forEach(SimulatedServer::kill);
+        log.endTerm();
+        publishFor(Duration.ofSeconds(1));
+
+        world.runFor(Duration.ofSeconds(3));
+
+        assertThat(answers.values())
+                .map(heard -> heard.get(0).json().at("/error/err_code").asInt())
+                .containsOnly(10008);
+        assertThat(leader.listensTo("s")).isFalse();
+    }
+
+    private static String config(int replicas) {
+        return "{'name':'s','allow_direct':true,'num_replicas':" + replicas + "}";
+    }
+
+    private String leaderName() {
+        return client.insist("STREAM.INFO.s", "", info -> info.path("cluster").has("leader"))
+                .at("/cluster/leader")
+                .asString();
+    }
+
+    private void publishFor(Duration time) {
+        for (long i = time.dividedBy(INTERVAL); i > 0; i--) {
+            int number = ++published;
+            String inbox = number % 2 == 0
+                    ? client.inbox("", answers.computeIfAbsent(number, same -> new ArrayList<>())::add)
+                    : "";
+            client.publish("s", inbox, Integer.toString(number));
+            world.runFor(INTERVAL);
+        }
+    }
+
+    private void publishUntilReplaced() {
+        while (leader.isAlive() && leader.listensTo("s") && published < 1_000) {
+            publishFor(INTERVAL);
+        }
+        publishFor(Duration.ofMillis(300));
+        assertThat(leaderName()).isNotEqualTo(leader.name);
+    }
+
+    private List<Integer> stored() {
+        world.runFor(Duration.ofSeconds(4));
+        SimulatedServer server = world.servers.get(leaderName());
+        return client
+                .gather(
+                        "the contents",
+                        heard -> client.get(server, "s", "{'seq':1,'batch':10000}", heard),
+                        answer -> answer.hasStatus(204))
+                .stream()
+                .filter(answer -> answer.sequence() > 0)
+                .map(answer -> Integer.valueOf(answer.payload()))
+                .toList();
+    }
+
+    private void assertAllStoredInOrder() {
+        assertThat(stored())
+                .isEqualTo(IntStream.rangeClosed(1, published).boxed().toList());
+        answers.forEach((number, heard) ->
+                assertThat(heard).map(Heard::payload).containsExactly("{\"stream\":\"s\",\"seq\":" + number + "}"));
+    }
+}
