@@ -7,7 +7,6 @@ import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
-import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -69,13 +68,7 @@ record ClusterContext(
     /** A server that was last known to run a release before 0.4.0, or null. Callable from any thread. */
     @Nullable
     String olderServer() {
-        return catalog.servers().values().stream()
-                .filter(server -> !server.removed() || livePeers.isOnline(server.name()))
-                .filter(server ->
-                        !livePeers.profileOf(server.name(), server.profile()).keepsMessages())
-                .map(ServerRecord::name)
-                .findFirst()
-                .orElse(null);
+        return catalog.olderServer(livePeers);
     }
 
     /** Holds the directories of the groups. */
@@ -109,6 +102,19 @@ record ClusterContext(
         StreamConfig config = StreamConfig.builder().name("deleted-" + copy).build();
         return new StreamDefinition(
                 "", Instant.EPOCH, config, assignment(new Assignment(copy, Assignment.NO_GROUP, List.of())));
+    }
+
+    /** The assignment with a copy number, null if there is none any more; fails like {@link #definitionOf(long)}. Callable from any thread. */
+    @Nullable
+    Assignment findAssignment(long copy) {
+        if (catalog.revision() < copy) {
+            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+        }
+        return catalog.streams().stream()
+                .flatMap(stream -> stream.assignments().stream())
+                .filter(assignment -> assignment.copy() == copy)
+                .findAny()
+                .orElse(null);
     }
 
     /** The number under which this cluster knows a copy; 0 if it does not. */

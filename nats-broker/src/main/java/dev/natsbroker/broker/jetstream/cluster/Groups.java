@@ -5,15 +5,20 @@ import dev.natsbroker.broker.jetstream.engine.ServerNames;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.group.CommitTimes;
+import dev.natsbroker.broker.jetstream.group.FormerCopies;
 import dev.natsbroker.broker.jetstream.group.GroupHost;
 import dev.natsbroker.broker.jetstream.group.GroupLeader;
 import dev.natsbroker.broker.jetstream.group.StreamGroup;
+import dev.natsbroker.broker.jetstream.meta.Assignment;
+import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.CatalogChange;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
 import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
 import dev.natsbroker.broker.jetstream.replica.EndedReplica;
+import dev.natsbroker.broker.jetstream.replica.ImportedFolders;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -111,6 +116,23 @@ final class Groups {
         }
 
         @Override
+        public List<Long> formerCopiesOf(long number) {
+            Assignment assignment = cluster.findAssignment(number);
+            return assignment == null ? List.of() : cluster.catalog().formerCopiesOf(assignment);
+        }
+
+        @Override
+        public boolean isFormer(StreamReplica copy) {
+            StreamRecord stream = cluster.catalog().find(StreamOwner.keyOf(copy));
+            return stream != null && stream.assignment().formerCopies().contains(cluster.numberOf(copy));
+        }
+
+        @Override
+        public FormerCopies formerCopies() {
+            return formerCopies;
+        }
+
+        @Override
         public void deposed() {
             cluster.control().execute(() -> {
                 streamOwners.led().remove(membership.group().id());
@@ -126,6 +148,7 @@ final class Groups {
     private final Consumer<StreamKey> onStreamChange;
     private final Map<Long, Joined> joined = new ConcurrentHashMap<>();
     private final DirectGetPermits offers;
+    private final FormerCopies formerCopies;
     private final CommitTimes times = new CommitTimes();
     private final LongAdder elections = new LongAdder();
     private CompletableFuture<?> leaving = CompletableFuture.completedFuture(null);
@@ -144,6 +167,24 @@ final class Groups {
         this.onRoleChange = onRoleChange;
         this.onStreamChange = onStreamChange;
         this.offers = new DirectGetPermits(cluster, joined);
+        this.formerCopies = new FormerCopies(cluster.replicas(), cluster.directory(), this::isNeeded);
+    }
+
+    /** Whether a replica here may yet start from a copy that its group has dropped. A catalog that still assigns it is too old to tell. */
+    private boolean isNeeded(long dropped) {
+        Catalog catalog = cluster.catalog();
+        return catalog.revision() < dropped
+                || catalog.streams().stream()
+                        .flatMap(stream -> stream.assignments().stream())
+                        .filter(assignment -> assignment.copy() == dropped
+                                || assignment.formerCopies().contains(dropped))
+                        .anyMatch(this::isMissing);
+    }
+
+    private boolean isMissing(Assignment assignment) {
+        Joined group = joined.get(assignment.group());
+        return assignment.servers().contains(cluster.self())
+                && (group == null || group.streams.copy(assignment.copy()) == null);
     }
 
     private Path directoryOf(long group) {
@@ -232,6 +273,10 @@ final class Groups {
         if (cluster.catalog().hasGivenUp(group) && !isEmpty || stores.stream().anyMatch(cluster.catalog()::hasLost)) {
             ended.setAside();
         } else {
+            formerCopies.preserve(
+                    ImportedFolders.of(cluster.replicas().disk(), directoryOf(group))
+                            .data(),
+                    stores);
             ended.remove();
         }
     }
@@ -240,6 +285,7 @@ final class Groups {
     void review() {
         joined.values().forEach(group -> group.watch.review());
         joined.values().forEach(group -> group.lease.review());
+        formerCopies.review(cluster.control());
         if (!joined.isEmpty()) {
             ReplicaContext replicas = cluster.replicas();
             replicas.read(cluster.control(), () -> replicas.disk().usableBytes(cluster.directory()) < SPACE_BYTES_MIN)

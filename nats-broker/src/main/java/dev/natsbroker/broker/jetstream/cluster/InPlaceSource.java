@@ -66,7 +66,11 @@ final class InPlaceSource {
             return Retries.unavailable();
         }
         StoreExports.Order order = new StoreExports.Order(
-                stream.assignment().copy(), request.position, target.copy(), cluster.assignment(target));
+                stream.assignment().copy(),
+                request.position,
+                target.copy(),
+                cluster.assignment(target),
+                cluster.catalog().formerCopiesOf(target));
         return from.streams().exports().export(order, to.streams()).thenApply(done -> true);
     }
 

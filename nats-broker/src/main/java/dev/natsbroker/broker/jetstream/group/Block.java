@@ -17,7 +17,7 @@ final class Block {
 
     /** Creates the store with that number; the bytes are the definition of its stream. */
     static final byte CREATE = -1;
-    /** Drops the store with that number. */
+    /** Drops the store with that number; it has one byte if that is one of the {@link FormerCopies} of a stream. */
     static final byte DROP = -2;
     /** The leader acts on the revision of the catalog with that number: no later leader may act on an older one. */
     static final byte FENCE = -3;

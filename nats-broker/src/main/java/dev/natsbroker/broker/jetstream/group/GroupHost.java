@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.group;
 
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -34,4 +35,13 @@ public interface GroupHost {
      * @throws dev.natsbroker.broker.jetstream.model.JetStreamException 10008 if this server's catalog is too old to know it
      */
     StreamDefinition definitionOf(long number);
+
+    /** The numbers of the former copies that the store with a number may start from. Called in the background. */
+    List<Long> formerCopiesOf(long number);
+
+    /** Whether a step-down has left this copy behind, as far as the catalog knows. */
+    boolean isFormer(StreamReplica copy);
+
+    /** The former copies on this server. Thread-safe. */
+    FormerCopies formerCopies();
 }

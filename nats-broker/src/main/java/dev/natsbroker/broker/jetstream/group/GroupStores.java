@@ -43,7 +43,10 @@ final class GroupStores implements BlockLog.Listener {
         }
     }
 
+    private record Dropped(FileStreamStore store, boolean isFormerCopy) {}
+
     private static final byte[] NOTHING = {};
+    private static final byte[] FORMER_COPY = {1};
 
     /** Recovery deletes and recreates each store that its checkpoint lacks, which takes far longer than the few bytes of log suggest. */
     private static final int NEW_STORES_MAX = 100;
@@ -59,7 +62,7 @@ final class GroupStores implements BlockLog.Listener {
     private final ExportCleanup cleanup;
     private final Map<Long, Member> members = new ConcurrentHashMap<>();
     /** Their files stay until a checkpoint has been written without them. */
-    private final List<FileStreamStore> dropped = new ArrayList<>();
+    private final List<Dropped> dropped = new ArrayList<>();
 
     private final Set<CompletableFuture<?>> creating = new HashSet<>();
     private long fence;
@@ -89,7 +92,7 @@ final class GroupStores implements BlockLog.Listener {
         this.fence = note.fence();
         this.log = new BlockLog(context.clusterClock(), lane, note.position(), times, this);
         this.attached = hosting.attach(lane, log, log);
-        this.folders = new StoreFolders(hosting.fileContext(log), directory);
+        this.folders = new StoreFolders(hosting.fileContext(log), directory, host.formerCopies());
         this.host = host;
         this.repairs = new Repairs(context, lane, replica, host, this);
         this.cleanup = new ExportCleanup(context, lane, folders.imports(), host, members::containsKey, isBeingExported);
@@ -98,7 +101,7 @@ final class GroupStores implements BlockLog.Listener {
     CompletableFuture<Void> open(GroupNote note, boolean scrubs) {
         return context.write(
                         lane,
-                        () -> folders.open(note, host::definitionOf, opened -> {
+                        () -> folders.open(note, host::definitionOf, host::formerCopiesOf, opened -> {
                             if (scrubs) {
                                 opened.store().repair().scrub();
                             }
@@ -131,6 +134,9 @@ final class GroupStores implements BlockLog.Listener {
     private StreamReplica addImported(StoreFolders.Opened opened) {
         StreamReplica copy = addNew(opened);
         repairs.review(new Member(opened.store(), copy));
+        if (!opened.store().isComplete()) {
+            replica.requestCheckpoint(); // the former copy that it has started from is removed soon
+        }
         return copy;
     }
 
@@ -223,7 +229,7 @@ final class GroupStores implements BlockLog.Listener {
         while (block.next()) {
             switch (block.type()) {
                 case Block.CREATE, Block.IMPORT, Block.PROBE -> {}
-                case Block.DROP -> remove(block.asset(), false);
+                case Block.DROP -> remove(block.asset(), false, block.length() > 0);
                 case Block.FENCE -> fence = block.asset();
                 default -> {
                     member = member != null && member.store.assetId() == block.asset()
@@ -290,15 +296,18 @@ final class GroupStores implements BlockLog.Listener {
 
     /** Drops a store and logs that. */
     void drop(long number, boolean isDeleted) {
-        remove(number, isDeleted);
-        log.append(number, Block.DROP, NOTHING, 0, 0);
+        StreamReplica copy = copy(number);
+        boolean isFormerCopy = copy != null && host.isFormer(copy);
+        byte[] bytes = isFormerCopy ? FORMER_COPY : NOTHING;
+        remove(number, isDeleted, isFormerCopy);
+        log.append(number, Block.DROP, bytes, 0, bytes.length);
     }
 
-    private void remove(long number, boolean isDeleted) {
+    private void remove(long number, boolean isDeleted, boolean isFormerCopy) {
         Member member = members.remove(number);
         if (member != null) {
             member.copy.close(isDeleted);
-            dropped.add(member.store);
+            dropped.add(new Dropped(member.store, isFormerCopy));
             replica.requestCheckpoint();
         }
     }
@@ -343,7 +352,11 @@ final class GroupStores implements BlockLog.Listener {
                 .filter(store -> store.asset().isDirty())
                 .map(store -> store.asset().checkpoint(log.position()))
                 .toList();
-        List<FileStreamStore> leftOut = List.copyOf(dropped);
+        List<Dropped> leftOut = List.copyOf(dropped);
+        List<Long> former = leftOut.stream()
+                .filter(Dropped::isFormerCopy)
+                .map(each -> each.store.assetId())
+                .toList();
         GroupNote note = new GroupNote(
                 log.position(),
                 fence,
@@ -355,12 +368,17 @@ final class GroupStores implements BlockLog.Listener {
         return new ReplicaState.Capture(
                 members.keySet().stream().map(String::valueOf).toList(),
                 () -> Codec.encode(note),
-                () -> SideBySide.run(
-                        context.background(),
-                        works.stream().<SideBySide.Work>map(work -> work::write).toList()),
+                () -> {
+                    SideBySide.run(
+                            context.background(),
+                            works.stream()
+                                    .<SideBySide.Work>map(work -> work::write)
+                                    .toList());
+                    host.formerCopies().preserve(folders.directory(), former);
+                },
                 () -> {
                     works.forEach(JournaledAsset.CheckpointWork::done);
-                    leftOut.forEach(FileStreamStore::delete);
+                    leftOut.forEach(each -> each.store.delete());
                     dropped.subList(0, leftOut.size()).clear();
                 });
     }
@@ -402,7 +420,7 @@ final class GroupStores implements BlockLog.Listener {
         abandon();
         attached.detach();
         members.values().forEach(member -> lane.runSafely(member.store::close));
-        dropped.forEach(store -> lane.runSafely(store::close));
+        dropped.forEach(each -> lane.runSafely(each.store::close));
         return CompletableFuture.allOf(
                         repairs.close(),
                         cleanup.running(),

@@ -11,6 +11,7 @@ import dev.natsbroker.broker.lane.Lane;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -25,8 +26,9 @@ public final class StoreExports {
      * @param position the stream has not changed after this position of the log
      * @param target the number of the store in the other group
      * @param assignment see {@link StreamDefinition#assignment}
+     * @param formerCopies the numbers of the stores that a replica without an export may start from
      */
-    public record Order(long source, long position, long target, String assignment) {}
+    public record Order(long source, long position, long target, String assignment, List<Long> formerCopies) {}
 
     private final ReplicaContext context;
     private final Lane lane;
@@ -79,7 +81,8 @@ public final class StoreExports {
         byte[] meta =
                 new StreamDefinition(stream.account(), stream.created(), stream.config(), order.assignment).toBytes();
         try {
-            return new StoreImports.Entry(new String(meta, StandardCharsets.UTF_8), export.capture(order.target, meta));
+            return new StoreImports.Entry(
+                    new String(meta, StandardCharsets.UTF_8), export.capture(order.target, meta), order.formerCopies);
         } catch (DiskFullException e) {
             throw new UncheckedIOException(e);
         }

@@ -7,12 +7,14 @@ import dev.natsbroker.broker.jetstream.replica.ImportedFolders;
 import dev.natsbroker.broker.jetstream.store.file.FileStoreContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.StreamDirectories;
+import dev.natsbroker.broker.jetstream.store.file.format.Inventory;
 import dev.natsbroker.broker.jetstream.store.file.format.UnreadableStoreException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
@@ -23,8 +25,9 @@ import java.util.function.LongFunction;
  *
  * @param context the stores' dependencies
  * @param directory holds the directories
+ * @param formerCopies what a store that this server has missed may start from
  */
-record StoreFolders(FileStoreContext context, Path directory) {
+record StoreFolders(FileStoreContext context, Path directory, FormerCopies formerCopies) {
 
     /** Per group, and all groups load concurrently. Dozens of threads starve the JIT compiler, so that startup runs interpreted for a long time. */
     private static final int OPENING_THREADS = 2;
@@ -36,14 +39,35 @@ record StoreFolders(FileStoreContext context, Path directory) {
      * Opens stores in parallel, and passes each to {@code found}, on any thread.
      *
      * @param definitions supplies the definition of a store whose directory lacks it
+     * @param former supplies the numbers of the former copies of a store that has no directory
      */
-    void open(GroupNote note, LongFunction<StreamDefinition> definitions, Consumer<Opened> found) throws IOException {
+    void open(
+            GroupNote note,
+            LongFunction<StreamDefinition> definitions,
+            LongFunction<List<Long>> former,
+            Consumer<Opened> found)
+            throws IOException {
         List<SideBySide.Work> works = new ArrayList<>();
         for (long number : note.targets().keySet()) { // the log that was skipped may have imported it
             imports().folders().take(Long.toString(number));
+            if (!note.stores().containsKey(number)
+                    && !context.disk().exists(directory.resolve(Long.toString(number)))) {
+                startFrom(
+                        former.apply(number),
+                        number,
+                        Objects.requireNonNull(note.targets().get(number)));
+            }
         }
         note.latest().keySet().forEach(number -> works.add(() -> found.accept(open(number, note, definitions))));
         SideBySide.run(context.background(), works, OPENING_THREADS);
+    }
+
+    private void startFrom(List<Long> former, long number, Inventory target) {
+        formerCopies.startFrom(
+                former,
+                directory,
+                number,
+                Objects.requireNonNull(target.extent()).last());
     }
 
     private Opened open(long number, GroupNote note, LongFunction<StreamDefinition> definitions) throws IOException {
@@ -71,9 +95,12 @@ record StoreFolders(FileStoreContext context, Path directory) {
         return new StoreImports(new ImportedFolders(context.disk(), directory));
     }
 
-    /** Opens this server's export of a store, or else a store that lacks all that {@code logged} names. */
+    /** Opens this server's export of a store, or else a store that lacks what {@code logged} names beyond its former copies. */
     Opened openImported(long number, StoreImports.Entry logged) throws IOException {
         StoreImports.Entry own = imports().take(number);
+        if (own == null) {
+            startFrom(logged.formerCopies(), number, logged.inventory());
+        }
         GroupNote note = own == null
                 ? new GroupNote(0, 0, Map.of(), Map.of(number, logged.inventory()))
                 : new GroupNote(0, 0, Map.of(number, own.inventory()), Map.of());

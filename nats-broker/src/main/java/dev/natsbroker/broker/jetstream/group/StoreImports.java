@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -25,8 +27,15 @@ record StoreImports(ImportedFolders folders) {
      *
      * @param definition its stream
      * @param inventory what it holds
+     * @param formerCopies the numbers of the stores that such a replica may start from
      */
-    record Entry(String definition, Inventory inventory) {
+    record Entry(String definition, Inventory inventory, List<Long> formerCopies) {
+
+        /** Version 0.3.0 lists no former copies. */
+        Entry {
+            formerCopies = Objects.requireNonNullElse(formerCopies, List.of());
+        }
+
         static Entry of(byte[] bytes) {
             return Codec.decode(ByteBuffer.wrap(bytes), Entry.class);
         }

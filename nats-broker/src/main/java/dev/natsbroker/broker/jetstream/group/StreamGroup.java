@@ -171,8 +171,8 @@ public final class StreamGroup implements ReplicaState {
 
     @Override
     public void verify(Path directory, Manifest manifest) throws IOException {
-        new StoreFolders(hosting.fileContext(new Inspection()), directory)
-                .open(GroupNote.of(manifest), host::definitionOf, opened -> {
+        new StoreFolders(hosting.fileContext(new Inspection()), directory, host.formerCopies())
+                .open(GroupNote.of(manifest), host::definitionOf, any -> List.of(), opened -> {
                     try (FileStreamStore store = opened.store()) {
                         store.repair().scrub();
                         if (!store.isComplete()) {
@@ -185,7 +185,13 @@ public final class StreamGroup implements ReplicaState {
 
     @Override
     public Manifest rebase(@Nullable Manifest own, Manifest other) {
-        GroupNote note = GroupNote.of(other).rebase(own == null ? null : GroupNote.of(own));
+        GroupNote old = own == null ? null : GroupNote.of(own);
+        GroupNote note = GroupNote.of(other).rebase(old);
+        if (old != null) {
+            Set<Long> dropped = old.latest().keySet();
+            dropped.removeAll(note.latest().keySet());
+            host.formerCopies().preserve(imports.folders().data(), dropped);
+        }
         return new Manifest(other.mark(), other.folders(), Codec.encode(note));
     }
 

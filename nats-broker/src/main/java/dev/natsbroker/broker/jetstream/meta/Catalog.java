@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.meta;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.subject.SubjectSet;
 import java.util.Collections;
 import java.util.List;
@@ -47,6 +48,17 @@ public final class Catalog {
                 .collect(Collectors.toSet());
     }
 
+    /** A server that was last known to run a release before 0.4.0, or null. */
+    public @Nullable String olderServer(LivePeers livePeers) {
+        return servers.values().stream()
+                .filter(server -> !server.removed() || livePeers.isOnline(server.name()))
+                .filter(server ->
+                        !livePeers.profileOf(server.name(), server.profile()).keepsMessages())
+                .map(ServerRecord::name)
+                .findFirst()
+                .orElse(null);
+    }
+
     /** The groups by their ids. */
     public Map<Long, GroupRecord> groups() {
         return Collections.unmodifiableMap(groups);
@@ -70,6 +82,14 @@ public final class Catalog {
     /** Whether a group has ended by a rescue, so that its replicas may hold what no other has. */
     public boolean hasGivenUp(long group) {
         return hasLost(group) || rescues.stream().anyMatch(rescue -> rescue.group() == group);
+    }
+
+    /** The former copies that an assignment may start from. After a rescue, a stream may have used the sequences of older ones again. */
+    public List<Long> formerCopiesOf(Assignment assignment) {
+        long rescuedAt = rescuedAt();
+        return assignment.formerCopies().stream()
+                .filter(copy -> copy > rescuedAt)
+                .toList();
     }
 
     /** The name of the cluster that an assignment is in. */

@@ -38,8 +38,11 @@ public record StepDownDecisions(MetaContext meta) {
                 throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
             }
             StreamRecord stream = siblings.stream();
-            Assignment target = new Assignment(
-                    change.revision(), group.id(), stream.assignment().servers());
+            // The export of an older server does not tell whether a former copy may hold erased messages.
+            Assignment target = meta.catalog().olderServer(meta.livePeers()) == null
+                    ? stream.assignment().continuedAs(change.revision(), group.id())
+                    : new Assignment(
+                            change.revision(), group.id(), stream.assignment().servers());
             change.streams()
                     .add(stream.moving(
                             new Move(target, change.revision(), meta.clock().now(), stream.config(), true)));

@@ -109,7 +109,9 @@ final class ClusterSimulation {
                 .as("deleted streams count for nothing")
                 .isTrue();
         world.runFor(Duration.ofSeconds(15));
-        assertThat(filesOfStreams()).as("exports").noneMatch(file -> file.contains("waiting"));
+        assertThat(filesOfStreams())
+                .as("exports")
+                .noneMatch(file -> file.contains("waiting") || file.contains("former"));
     }
 
     void start(String name, SimulatedDisk disk) {
@@ -226,7 +228,7 @@ final class ClusterSimulation {
                 .flatMap(server -> server
                         .disk
                         .files(file -> Damage.isOfReplica(file)
-                                && file.toString().matches(".*/data/(waiting/)?\\d+(\\.tmp)?/.*"))
+                                && file.toString().matches(".*/(data|data/waiting|former)/\\d+(\\.tmp)?/.*"))
                         .stream()
                         .map(file -> server.name + ':' + file))
                 .toList();

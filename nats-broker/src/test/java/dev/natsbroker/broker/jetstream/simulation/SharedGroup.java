@@ -13,11 +13,21 @@ final class SharedGroup {
     final SimulatedClient client;
     final String neighbour;
 
+    private final int replicas;
+
     SharedGroup(long seed, int servers, int checkpointBytes) {
+        this(seed, servers, servers, checkpointBytes, false);
+    }
+
+    SharedGroup(long seed, int servers, int replicas, int checkpointBytes, boolean isEncrypted) {
+        this.replicas = replicas;
         this.cluster = new ClusterSimulation(seed, List.of(servers));
         this.world = cluster.world;
         this.client = cluster.client;
         world.checkpointBytes = List.of(checkpointBytes);
+        if (isEncrypted) {
+            world.encrypting.addAll(List.of("S1", "S2", "S3", "S4", "S5"));
+        }
         cluster.found();
         String group = create("s");
         int tried = 0;
@@ -33,10 +43,7 @@ final class SharedGroup {
         client.insist(
                 "STREAM.CREATE." + stream,
                 "{'name':'%s','num_replicas':%d,'allow_atomic':true,'allow_direct':true,'duplicate_window':%d}"
-                        .formatted(
-                                stream,
-                                world.servers.size(),
-                                Duration.ofDays(10).toNanos()),
+                        .formatted(stream, replicas, Duration.ofDays(10).toNanos()),
                 any -> true);
         return groupOf(stream);
     }

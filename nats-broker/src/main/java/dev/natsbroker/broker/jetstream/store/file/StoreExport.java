@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * {@link #write}.
  */
 public final class StoreExport {
-    private static final int COPY_BYTES = 1 << 20;
 
     private record SmallFile(Function<StreamFiles, Path> path, IdPart.Source bytes) {}
 
@@ -162,7 +161,7 @@ public final class StoreExport {
                 own.last(),
                 own.lastTime(),
                 own.nextConsumer(),
-                0,
+                Math.min(own.erasedAt(), StoreProgress.IN_EARLIER_LOG),
                 own.segment(),
                 own.generation(),
                 own.length(),
@@ -176,7 +175,8 @@ public final class StoreExport {
         disk.createDirectories(files.messages());
         disk.createDirectories(files.consumers());
         List<SideBySide.Work> works = new ArrayList<>();
-        entries.forEach(segment -> works.add(() -> write(segment, files)));
+        SegmentLinks links = new SegmentLinks(disk, context.files(), files);
+        entries.forEach(segment -> works.add(() -> links.write(segment)));
         smallFiles.forEach(small -> works.add(() -> {
             try (DiskFile file = disk.open(small.path.apply(files))) {
                 file.write(ByteBuffer.wrap(small.bytes.bytes()), 0);
@@ -186,35 +186,5 @@ public final class StoreExport {
         indexes.forEach(index -> works.add(index.apply(directory)));
         SideBySide.run(background, works);
         files.sync(disk);
-    }
-
-    /** A segment without an index is copied: opening this store would truncate it to its last checkpoint. */
-    private void write(SegmentEntry segment, StreamFiles files) throws IOException {
-        Disk disk = context.disk();
-        Path from = context.files().segment(segment.first(), segment.generation());
-        Path to = files.segment(segment.first(), segment.generation());
-        if (!segment.indexed() || !disk.link(from, to)) {
-            copy(from, to, segment.length());
-        }
-        Path index = context.files().index(segment.first(), segment.generation());
-        Path newIndex = files.index(segment.first(), segment.generation());
-        if (segment.indexed() && disk.exists(index) && !disk.link(index, newIndex)) {
-            FileFrame.writeCopy(disk, newIndex, disk.read(index));
-        }
-    }
-
-    private void copy(Path from, Path to, int length) throws IOException {
-        ByteBuffer piece = ByteBuffer.allocate(Math.min(length, COPY_BYTES));
-        try (DiskFile source = context.disk().openExisting(from);
-                DiskFile target = context.disk().open(to)) {
-            for (int at = 0; at < length; at += piece.limit()) {
-                piece.clear().limit(Math.min(length - at, COPY_BYTES));
-                if (source.read(piece, at) < piece.limit()) {
-                    throw new IOException(from + " has less than the " + length + " bytes that were written to it");
-                }
-                target.write(piece.flip(), at);
-            }
-            target.force();
-        }
     }
 }

@@ -2,6 +2,9 @@ package dev.natsbroker.broker.jetstream.store.file.state;
 
 /** How far a store has applied its log, and how much of that its checkpoints cover. Owned by the stream's lane. */
 public final class StoreProgress {
+    /** The position of erasures that preceded the export of the store. No entry ends there. */
+    public static final long IN_EARLIER_LOG = 1;
+
     private static final long NOT_CHECKPOINTED = Long.MAX_VALUE;
 
     private long position;
@@ -97,6 +100,7 @@ public final class StoreProgress {
 
     /** Whether erased messages may still be in the files. */
     public boolean awaitsErasure(boolean isCheckpointing) {
-        return erasedAt == NOT_CHECKPOINTED || isCheckpointing && erasedAt > 0 && erasedAt >= checkpointPosition;
+        return erasedAt == NOT_CHECKPOINTED
+                || isCheckpointing && erasedAt > IN_EARLIER_LOG && erasedAt >= checkpointPosition;
     }
 }
