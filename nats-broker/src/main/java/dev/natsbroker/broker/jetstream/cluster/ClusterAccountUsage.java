@@ -141,13 +141,13 @@ final class ClusterAccountUsage {
         cluster.engine().usage().assignReserved(bytes.getOrDefault(true, 0L), bytes.getOrDefault(false, 0L));
     }
 
-    /** The two stores of a stream that moves in place share their files; the old one is about to be dropped. */
+    /** An imported store shares the files of the stream that is moving; one that a stream has left is about to be dropped. */
     private boolean takesSpace(StreamReplica copy) {
         StreamRecord stream = cluster.catalog().find(StreamOwner.keyOf(copy));
         long number = cluster.numberOf(copy);
         return stream == null
                 || number == stream.assignment().copy()
-                || number > stream.assignment().copy() && !stream.movesInPlace();
+                || number > stream.assignment().copy() && !stream.sharesFilesOn(cluster.self());
     }
 
     /** Running streams add to the server's usage themselves. */

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
+import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -115,6 +116,15 @@ record ClusterContext(
                 .filter(assignment -> assignment.copy() == copy)
                 .findAny()
                 .orElse(null);
+    }
+
+    /** The stream whose move is at a stage; fails with 10008 if this server's catalog shows another. */
+    StreamRecord requireAt(MoveDecisions.Stage stage) {
+        StreamRecord stream = catalog.find(stage.key());
+        if (stream == null || !stage.equals(MoveDecisions.Stage.of(stream))) {
+            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+        }
+        return stream;
     }
 
     /** The number under which this cluster knows a copy; 0 if it does not. */

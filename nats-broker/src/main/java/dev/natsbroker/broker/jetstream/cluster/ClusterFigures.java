@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param loweredQuorum how many servers may continue the meta group during a rescue; else 0
  * @param streamProblems what is wrong with the streams that it should hold
  * @param catchingUp the streams whose local replica is incomplete, by account and name
+ * @param operations the step-downs and moves that it drives
  * @param elections how often it has become the leader of a group of streams
  * @param commits how many of its blocks were committed
  * @param commitNanos their total commit time
@@ -30,6 +31,7 @@ public record ClusterFigures(
         int loweredQuorum,
         Map<StreamKey, String> streamProblems,
         List<CatchUp> catchingUp,
+        List<StreamOperation> operations,
         long elections,
         long commits,
         long commitNanos) {
@@ -38,7 +40,7 @@ public record ClusterFigures(
 
     /** For a server that has not joined a cluster yet, or whose state is unknown. */
     public static final ClusterFigures UNFOUNDED =
-            new ClusterFigures("", null, List.of(), NO_META_LEADER, 0, Map.of(), List.of(), 0, 0, 0);
+            new ClusterFigures("", null, List.of(), NO_META_LEADER, 0, Map.of(), List.of(), List.of(), 0, 0, 0);
 
     /**
      * A replica of a stream that catches up or is repaired.
@@ -52,6 +54,28 @@ public record ClusterFigures(
      */
     public record CatchUp(
             String account, String stream, String raftGroup, long missingMessages, long lag, String reason) {}
+
+    /**
+     * An operation on a stream that is in progress.
+     *
+     * @param kind {@code step-down} on the old leader, {@code move in place} on its successor, or {@code move} on the leader of the target
+     * @param account the name of the stream's account
+     * @param stream its name
+     * @param state the name of its state
+     * @param age the nanoseconds since it was requested
+     * @param stateAge the nanoseconds since it has entered the state
+     * @param waitsFor what it waits for there
+     * @param lastError the latest failure that it has met; empty if there was none, or if it has copied more since
+     */
+    public record StreamOperation(
+            String kind,
+            String account,
+            String stream,
+            String state,
+            long age,
+            long stateAge,
+            String waitsFor,
+            String lastError) {}
 
     /**
      * One group.

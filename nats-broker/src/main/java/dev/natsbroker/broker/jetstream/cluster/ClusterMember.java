@@ -45,6 +45,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final StoreIdentity identity;
     private final MetaMaintenance maintenance;
     private final StreamOwners streamOwners;
+    private final Operations operations;
     private final Reconciler reconciler;
     private final Groups groups;
     private final LeadershipTransfer leadership;
@@ -82,7 +83,8 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.pairs = new PairRecovery(cluster, meta);
         this.maintenance = new MetaMaintenance(meta, bootstrapRecord, cluster.clusterClock());
         this.streamOwners = new StreamOwners(cluster);
-        this.reconciler = new Reconciler(cluster, streamOwners, heartbeat);
+        this.operations = new Operations(cluster.log());
+        this.reconciler = new Reconciler(cluster, operations, streamOwners, heartbeat);
         this.groups = new Groups(cluster, identity, streamOwners, this::reviewStreams, this::reviewStream);
         this.leadership = new LeadershipTransfer(cluster, streamOwners, group, metaMembership, this::reviewStreams);
         this.shares = new ClusterAccountUsage(cluster, groups);
@@ -91,20 +93,21 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.awaited = new AwaitedStreams(cluster, elections);
         this.handovers = new Handovers(cluster, streamOwners, elections);
         this.streamRescue = new StreamRescue(cluster, meta, groups);
-        this.stepDowns = new StreamStepDowns(cluster, streamOwners, leadership, queries, this::reviewStream);
+        this.stepDowns =
+                new StreamStepDowns(cluster, operations, streamOwners, leadership, queries, this::reviewStream);
         this.clients = new RequestClients(cluster);
         this.rights = new RequestRights(cluster);
         this.redrives = new RedriveCalls(cluster);
-        this.monitor = new ClusterMonitor(cluster, metaRescue, groups, streamOwners, reconciler);
+        this.monitor = new ClusterMonitor(cluster, metaRescue, groups, streamOwners, reconciler, operations);
     }
 
     void start() {
         cluster.hosting().findOlderServerBy(cluster::olderServer);
         cluster.answer(STARTED, new MoveDecisions(meta)::serverStarted);
         cluster.answer(StreamAdoption.ADOPT, new StreamDecisions(meta)::adopt);
-        cluster.answer(MoveTarget.ADVANCE, new MoveDecisions(meta)::advance);
-        new MoveSource(cluster, streamOwners).start();
-        new InPlaceSource(cluster, streamOwners, groups, this::reviewStream).start();
+        MoveTarget.answerWith(cluster, new MoveDecisions(meta));
+        new MoveSource(cluster, streamOwners, groups, this::reviewStream).start();
+        new MoveReplica(cluster, groups).start();
         stepDowns.start(meta);
         new RequestDrain(cluster).start();
         queries.start();
@@ -173,6 +176,11 @@ public final class ClusterMember implements MetaGroup.Listener {
     /** Handles step-downs of single streams. */
     public StreamStepDowns stepDowns() {
         return stepDowns;
+    }
+
+    /** The step-downs and moves that this server drives. */
+    public List<ClusterFigures.StreamOperation> operations() {
+        return operations.list();
     }
 
     /** Queries streams on whichever server runs them. */
@@ -282,6 +290,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         metaWatch.review();
         catalogFetch.review();
         groups.review();
+        operations.review();
         if (isRemoved) {
             leadership.resignAll(Departure.REMOVAL);
         } else if (isLeaving) {

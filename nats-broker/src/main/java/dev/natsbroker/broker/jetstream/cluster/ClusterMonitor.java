@@ -20,7 +20,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the cluster's state for monitoring. Used on the control lane. */
 record ClusterMonitor(
-        ClusterContext cluster, MetaRescue meta, Groups groups, StreamOwners streamOwners, Reconciler reconciler) {
+        ClusterContext cluster,
+        MetaRescue meta,
+        Groups groups,
+        StreamOwners streamOwners,
+        Reconciler reconciler,
+        Operations operations) {
 
     /** @param conflict see {@link ClusterNode#conflict} */
     ClusterFigures figures(@Nullable String conflict) {
@@ -42,6 +47,7 @@ record ClusterMonitor(
                 meta.loweredQuorum(),
                 problems,
                 catchingUp(shown, problems),
+                operations.list(),
                 groups.elections(),
                 groups.times().count(),
                 groups.times().totalNanos());

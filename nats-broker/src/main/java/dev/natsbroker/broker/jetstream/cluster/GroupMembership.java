@@ -135,6 +135,11 @@ final class GroupMembership {
         return progressOn(server).incomplete().isEmpty();
     }
 
+    /** Whether clients wait for a repair on this server. */
+    boolean repairsServedStreams() {
+        return progressOn(cluster.self()).incomplete().keySet().stream().anyMatch(cluster.catalog()::isServed);
+    }
+
     /** The other members that can take over now, the best one first. */
     List<String> successors() {
         Map<String, Heartbeat> online = cluster.livePeers().online();

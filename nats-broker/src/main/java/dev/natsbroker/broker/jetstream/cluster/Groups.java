@@ -15,6 +15,7 @@ import dev.natsbroker.broker.jetstream.meta.CatalogChange;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
 import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
 import dev.natsbroker.broker.jetstream.replica.EndedReplica;
@@ -106,6 +107,11 @@ final class Groups {
         }
 
         @Override
+        public boolean isServed(long number) {
+            return cluster.catalog().isServed(number);
+        }
+
+        @Override
         public boolean isRemoved(String server) {
             return cluster.catalog().serverNames(true).contains(server);
         }
@@ -194,6 +200,15 @@ final class Groups {
     /** By their ids; callable from any thread. */
     Map<Long, Joined> joined() {
         return joined;
+    }
+
+    /** The group of an assignment; fails with 10008 if this server has not joined it. */
+    Joined require(Assignment assignment) {
+        Joined group = joined.get(assignment.group());
+        if (group == null) {
+            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+        }
+        return group;
     }
 
     /** By the names of the groups. */

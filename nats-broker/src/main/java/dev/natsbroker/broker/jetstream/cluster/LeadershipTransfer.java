@@ -116,7 +116,7 @@ public final class LeadershipTransfer {
     void leaveToCompleteReplicas() {
         Set<ReplicatedStreamOwner> before = incomplete;
         incomplete = streamOwners.led().values().stream()
-                .filter(streamOwner -> !streamOwner.membership().isCompleteOn(cluster.self()))
+                .filter(streamOwner -> streamOwner.membership().repairsServedStreams())
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         for (ReplicatedStreamOwner streamOwner : incomplete) {
             if (before.contains(streamOwner)) {

@@ -96,8 +96,8 @@ final class ReplicatedStreamOwner extends StreamOwner {
     }
 
     /** See {@link GroupLeader#importStore}. */
-    CompletableFuture<StreamReplica> importStore(long revision, long number) {
-        return cluster.onControl(lead.importStore(revision, number));
+    CompletableFuture<StreamReplica> importStore(long revision, long number, byte @Nullable [] description) {
+        return cluster.onControl(lead.importStore(revision, number, description));
     }
 
     /** See {@link GroupLeader#freeze}. */

@@ -25,24 +25,25 @@ final class StreamSteps {
     private final StreamAdoption adoption;
     private final MoveTarget arrivals;
 
-    StreamSteps(ClusterContext cluster, StreamOwners streamOwners, StreamAdoption adoption) {
+    StreamSteps(ClusterContext cluster, StreamOwners streamOwners, StreamAdoption adoption, MoveTarget arrivals) {
         this.cluster = cluster;
         this.catalog = cluster.catalog();
         this.streamOwners = streamOwners;
         this.adoption = adoption;
-        this.arrivals = new MoveTarget(cluster, streamOwners);
+        this.arrivals = arrivals;
     }
 
     /** Starts the next step; null if there is nothing to do. */
     @Nullable
     CompletableFuture<?> next(StreamKey key) {
+        arrivals.consider(key);
         StreamRecord stream = catalog.find(key);
         CompletableFuture<?> step = clearAway(key, stream);
         if (step != null || stream == null) {
             return step;
         }
-        if (stream.movesInPlace()) {
-            return new InPlaceTarget(cluster, streamOwners).next(stream);
+        if (stream.isExporting()) {
+            return null; // its target is imported, not created
         }
         for (Assignment assignment : stream.assignments()) {
             StreamOwner streamOwner = streamOwners.of(assignment);
@@ -50,7 +51,7 @@ final class StreamSteps {
                 return create(streamOwner, stream, assignment);
             }
         }
-        arrivals.consider(key);
+
         StreamOwners.Held held = streamOwners.find(key, stream.assignment());
         return held == null ? null : run(held, stream);
     }

@@ -44,4 +44,7 @@ public interface GroupHost {
 
     /** The former copies on this server. Thread-safe. */
     FormerCopies formerCopies();
+
+    /** Whether clients depend on the store with a number; they do not on the target of a move. */
+    boolean isServed(long number);
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The operations of a group's leader during one term. Thread-safe; after the term everything fails with 10008. */
 public final class GroupLeader {
@@ -64,9 +65,13 @@ public final class GroupLeader {
         return act(revision, () -> stores.create(number, definition));
     }
 
-    /** Creates a store from what a majority of the servers has {@linkplain StoreExports exported}, this one included. */
-    public CompletableFuture<StreamReplica> importStore(long revision, long number) {
-        return act(revision, () -> stores.importStore(number));
+    /**
+     * Creates a store from what servers of the group have {@linkplain StoreExports exported}.
+     *
+     * @param description from {@link StreamGroup#describeExport} on one of them; null if this server is one
+     */
+    public CompletableFuture<StreamReplica> importStore(long revision, long number, byte @Nullable [] description) {
+        return act(revision, () -> stores.importStore(number, description));
     }
 
     /** Stops a stream that this revision has frozen; returns a committed position after which its store does not change. */

@@ -264,10 +264,14 @@ final class GroupStores implements BlockLog.Listener {
         return whileCreating(made);
     }
 
-    /** Opens and logs a store that a majority of the servers has exported, this one included. */
-    CompletableFuture<StreamReplica> importStore(long number) {
+    /** See {@link GroupLeader#importStore}. */
+    CompletableFuture<StreamReplica> importStore(long number, byte @Nullable [] description) {
         return whileCreating(context.read(
-                        lane, () -> Optional.ofNullable(folders.imports().take(number)))
+                        lane,
+                        () -> Optional.ofNullable(
+                                description == null
+                                        ? folders.imports().take(number)
+                                        : StoreImports.Entry.of(description)))
                 .thenCompose(entry -> entry.isEmpty()
                         ? Retries.unavailable()
                         : context.read(lane, () -> folders.openImported(number, entry.get()))
@@ -352,6 +356,7 @@ final class GroupStores implements BlockLog.Listener {
                 .filter(store -> store.asset().isDirty())
                 .map(store -> store.asset().checkpoint(log.position()))
                 .toList();
+        Runnable repairsSaved = repairs.capture();
         List<Dropped> leftOut = List.copyOf(dropped);
         List<Long> former = leftOut.stream()
                 .filter(Dropped::isFormerCopy)
@@ -378,6 +383,7 @@ final class GroupStores implements BlockLog.Listener {
                 },
                 () -> {
                     works.forEach(JournaledAsset.CheckpointWork::done);
+                    repairsSaved.run();
                     leftOut.forEach(each -> each.store.delete());
                     dropped.subList(0, leftOut.size()).clear();
                 });

@@ -89,7 +89,13 @@ final class RepairReport {
         }
     }
 
-    void lost(GroupStores.Member member, String what) {
+    void lost(GroupStores.Member member, String what, boolean isServed) {
+        if (!isServed) {
+            context.log()
+                    .warn(nameOf(member) + "no server that it moves to has " + what
+                            + ", so its move has to start again");
+            return;
+        }
         context.log()
                 .error(nameOf(member) + "no replica has " + what + ". It continues with what can be read:"
                         + " look at 'lost' in its info and at its consumers, and restore it from a backup");

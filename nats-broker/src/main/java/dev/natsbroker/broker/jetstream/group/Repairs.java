@@ -50,6 +50,10 @@ final class Repairs {
     private final Map<Long, GroupStores.Member> incomplete = new ConcurrentHashMap<>();
     private final Queue<Turn> waiting = new ArrayDeque<>();
     private final Set<CompletableFuture<?>> writing = new HashSet<>();
+
+    /** The stores that were incomplete when the last checkpoint was captured, or have been since. */
+    private final Set<Long> unsaved = new HashSet<>();
+
     private int running;
     private boolean isCheckpointDue;
     private boolean isClosed;
@@ -92,9 +96,25 @@ final class Repairs {
                 member.copy().stop();
                 host.review(member.copy());
             }
+            unsaved.add(member.number());
             report.progress(member, 0);
             lane.execute(() -> beginRound(member));
         }
+    }
+
+    /** Whether a store lacks nothing, and would not after a restart either. */
+    boolean isSaved(long number) {
+        return !unsaved.contains(number);
+    }
+
+    /** Called when a checkpoint is captured; the result has to run once that is durable. */
+    Runnable capture() {
+        List<Long> repaired = unsaved.stream()
+                .filter(number -> !incomplete.containsKey(number))
+                .toList();
+        return () -> repaired.stream()
+                .filter(number -> !incomplete.containsKey(number))
+                .forEach(unsaved::remove);
     }
 
     /** Whether a checkpoint may begin. If not, nothing new is written before it has. */
@@ -255,7 +275,7 @@ final class Repairs {
     private void giveUp(GroupStores.Member member) {
         String what = member.store().repair().describe();
         if (member.store().repair().giveUp()) {
-            report.lost(member, what);
+            report.lost(member, what, host.isServed(member.number()));
         }
         end(member);
     }

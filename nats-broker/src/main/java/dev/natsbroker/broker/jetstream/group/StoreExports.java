@@ -7,12 +7,14 @@ import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.store.file.StoreExport;
+import dev.natsbroker.broker.jetstream.store.file.format.Inventory;
 import dev.natsbroker.broker.lane.Lane;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,11 +26,21 @@ public final class StoreExports {
      *
      * @param source the number of the store
      * @param position the stream has not changed after this position of the log
+     * @param revision a leader that has acted on a later revision of the catalog may have started the stream again
      * @param target the number of the store in the other group
      * @param assignment see {@link StreamDefinition#assignment}
      * @param formerCopies the numbers of the stores that a replica without an export may start from
      */
-    public record Order(long source, long position, long target, String assignment, List<Long> formerCopies) {}
+    public record Order(
+            long source, long position, long revision, long target, String assignment, List<Long> formerCopies) {}
+
+    /**
+     * What a move needs to know about a store to use exports of it.
+     *
+     * @param hasSealedSegments whether an export would link any messages, instead of copying all
+     * @param erasedAt no message was erased after this position of the log
+     */
+    public record Survey(boolean hasSealedSegments, long erasedAt) {}
 
     private final ReplicaContext context;
     private final Lane lane;
@@ -41,6 +53,15 @@ public final class StoreExports {
         this.lane = lane;
         this.replica = replica;
         this.stores = stores;
+    }
+
+    /** Surveys the store with a number, which has to be loaded. */
+    public Survey survey(long number) {
+        FileStreamStore store =
+                Objects.requireNonNull(Objects.requireNonNull(stores.get()).store(number));
+        Inventory.Extent extent =
+                Objects.requireNonNull(store.inventoryCheck().take().extent());
+        return new Survey(store.messages() > 0 && extent.first() < extent.segment(), extent.erasedAt());
     }
 
     /** Completes when the export is durable; fails with 10008 while this replica is behind, or lacks a part of the stream. */
@@ -61,9 +82,14 @@ public final class StoreExports {
         boolean isCheckpointing = replica.checkpointIfDue();
         GroupStores loaded = stores.get();
         FileStreamStore store = loaded == null ? null : loaded.store(order.source);
-        if (loaded == null || store == null || !loaded.canAnswer(order.source, order.position) || !store.isComplete()) {
+        if (loaded == null
+                || store == null
+                || !loaded.canAnswer(order.source, order.position)
+                || !store.isComplete()
+                || loaded.fence() > order.revision) {
             return Retries.unavailable();
         }
+
         StoreExport export = store.export();
         if (export.awaitsErasure(isCheckpointing)) {
             replica.requestCheckpoint();

@@ -83,6 +83,12 @@ record StoreImports(ImportedFolders folders) {
         return markerIn(folders.data().resolve(Long.toString(number))).read();
     }
 
+    /** The description of an export that waits, or null. */
+    @Nullable
+    Entry describe(long number) throws IOException {
+        return markerIn(folder(number, "")).read();
+    }
+
     /** The numbers of the exports that wait, or are being written. */
     Set<Long> numbers() throws IOException {
         return folders.disk().list(folders.waiting()).stream()

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.group;
 import dev.natsbroker.broker.jetstream.engine.StreamHosting;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
@@ -14,6 +15,7 @@ import dev.natsbroker.broker.jetstream.replica.Manifest;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.jetstream.replica.ReplicaState;
+import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.lane.Lane;
 import java.io.IOException;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -94,6 +97,32 @@ public final class StreamGroup implements ReplicaState {
         return Retries.guarded(() ->
                         copy(number) == null ? export.apply(imports) : CompletableFuture.<Void>completedFuture(null))
                 .whenComplete((done, failure) -> arriving.remove(number));
+    }
+
+    /** The description of an export that waits for this group, for a leader that has none itself. Thread-safe. */
+    public CompletableFuture<byte[]> describeExport(long number) {
+        return context.read(lane, () -> Optional.ofNullable(imports.describe(number)))
+                .thenApply(entry -> Codec.encode(entry.orElseThrow(JetStreamError.CLUSTER_NOT_AVAILABLE::toException)));
+    }
+
+    /** How complete the store with a number is; fails with 10008 if there is none. Has a finished repair saved soon. Thread-safe. */
+    public CompletableFuture<Completeness> completenessOf(long number) {
+        return lane.ask(() -> {
+            GroupStores loaded = stores;
+            FileStreamStore store = loaded == null || !loaded.hasApplied(0) ? null : loaded.store(number);
+            if (loaded == null || store == null) {
+                throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+            }
+            boolean isSaved = loaded.repairs().isSaved(number);
+            if (store.isComplete() && !isSaved) {
+                replica.requestCheckpoint();
+            }
+            StoreDamage damage = store.damage();
+            return new Completeness(
+                    store.isComplete() && isSaved,
+                    damage != null && damage.messages() > 0,
+                    store.repair().missingMessages());
+        });
     }
 
     private long committedPosition() {

@@ -84,6 +84,15 @@ public final class Catalog {
         return hasLost(group) || rescues.stream().anyMatch(rescue -> rescue.group() == group);
     }
 
+    /** Whether clients depend on the copy with a number. They do not on the target of a move, until the stream is there or moves in place. */
+    public boolean isServed(long copy) {
+        return revision < copy
+                || streams().stream()
+                        .flatMap(stream ->
+                                stream.movesInPlace() ? stream.assignments().stream() : Stream.of(stream.assignment()))
+                        .anyMatch(assignment -> assignment.copy() == copy);
+    }
+
     /** The former copies that an assignment may start from. After a rescue, a stream may have used the sequences of older ones again. */
     public List<Long> formerCopiesOf(Assignment assignment) {
         long rescuedAt = rescuedAt();

@@ -78,6 +78,6 @@ public record MetaContext(
     StreamRecord moving(StreamRecord stream, StreamPlacer placer, CatalogChange change) {
         Move before = stream.move();
         return stream.moving(
-                new Move(placer.place(change), 0, clock.now(), before == null ? stream.config() : before.origin()));
+                Move.to(placer.place(change), clock.now(), before == null ? stream.config() : before.origin()));
     }
 }

@@ -21,7 +21,9 @@ import java.util.stream.Collectors;
  */
 public final class MetaMaintenance {
 
-    private static final Duration FROZEN_MAX = Duration.ofSeconds(10);
+    /** After this time, a frozen stream runs again where it is. */
+    public static final Duration FROZEN_MAX = Duration.ofSeconds(10);
+
     private static final Duration UNUSED_MAX = Duration.ofMinutes(5);
     private static final int MOVES_AT_ONCE = 32;
 

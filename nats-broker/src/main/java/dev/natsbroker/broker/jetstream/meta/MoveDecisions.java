@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,14 @@ public final class MoveDecisions {
                     : new Stage(stream.key(), move.target().copy(), move.frozenAt());
         }
     }
+
+    /**
+     * The exports of a frozen stream.
+     *
+     * @param stage the stage that they belong to
+     * @param position the stream has not changed after this position of its group's log
+     */
+    public record Export(Stage stage, long position) {}
 
     private final MetaContext meta;
     private final Catalog catalog;
@@ -132,10 +141,29 @@ public final class MoveDecisions {
     }
 
     private static void restart(StreamRecord stream, CatalogChange change) {
-        Move move = moveOf(stream);
-        Assignment empty = new Assignment(
-                change.revision(), move.target().group(), move.target().servers());
-        change.streams().add(stream.moving(new Move(empty, 0, move.since(), move.origin())));
+        change.streams().add(stream.moving(moveOf(stream).restarted(change.revision())));
+    }
+
+    /** Starts a move again, as one that copies everything. */
+    public CompletableFuture<Long> restart(Stage stage) {
+        return meta.group().decide(change -> restart(requireAt(stage), change));
+    }
+
+    /** Freezes a moving stream, so that the servers that keep it can export it to the target. */
+    public CompletableFuture<Long> beginExport(Stage stage) {
+        return changeMove(stage, Move::exporting);
+    }
+
+    /** Lets a stream run again whose target has imported it. */
+    public CompletableFuture<Long> endExport(Export export) {
+        return changeMove(export.stage, (move, revision) -> move.exported(export.position));
+    }
+
+    private CompletableFuture<Long> changeMove(Stage stage, BiFunction<Move, Long, Move> changed) {
+        return meta.group().decide(change -> {
+            StreamRecord stream = requireAt(stage);
+            change.streams().add(stream.moving(changed.apply(moveOf(stream), change.revision())));
+        });
     }
 
     /** Advances a move whose target has fetched everything for this stage: a running stream is frozen, a frozen one continues at the target. */
@@ -151,13 +179,18 @@ public final class MoveDecisions {
         });
     }
 
-    /** Lets a frozen stream run again where it is; the move continues, unless it is one in place. */
+    /** Lets a frozen stream run again where it is; a move in place ends, one that was exporting starts again, and any other continues. */
     public CompletableFuture<Long> unfreeze(Stage stage) {
         return meta.group().decide(change -> {
             StreamRecord stream = requireAt(stage);
-            change.streams()
-                    .add(stream.moving(
-                            stream.movesInPlace() ? null : moveOf(stream).freeze(0)));
+            Move move = moveOf(stream);
+            if (move.inPlace()) {
+                change.streams().add(stream.moving(null));
+            } else if (move.isExporting()) {
+                restart(stream, change);
+            } else {
+                change.streams().add(stream.moving(move.freeze(0)));
+            }
         });
     }
 

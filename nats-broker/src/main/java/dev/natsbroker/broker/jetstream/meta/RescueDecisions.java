@@ -74,9 +74,7 @@ public record RescueDecisions(MetaContext meta) {
                 stream.created(),
                 stream.config(),
                 renamed.apply(stream.assignment()),
-                move == null
-                        ? null
-                        : new Move(renamed.apply(move.target()), move.frozenAt(), move.since(), move.origin()),
+                move == null ? null : move.withTarget(renamed.apply(move.target())),
                 stream.evacuated());
     }
 }

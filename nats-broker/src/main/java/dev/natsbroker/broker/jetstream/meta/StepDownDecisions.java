@@ -44,8 +44,7 @@ public record StepDownDecisions(MetaContext meta) {
                     : new Assignment(
                             change.revision(), group.id(), stream.assignment().servers());
             change.streams()
-                    .add(stream.moving(
-                            new Move(target, change.revision(), meta.clock().now(), stream.config(), true)));
+                    .add(stream.moving(Move.inPlaceTo(target, meta.clock().now(), stream.config())));
         });
     }
 

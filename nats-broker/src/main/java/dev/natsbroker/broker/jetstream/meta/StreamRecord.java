@@ -55,6 +55,18 @@ public record StreamRecord(
         return move != null && move.inPlace();
     }
 
+    /** Whether it is frozen for exports; see {@link Move#isExporting}. */
+    public boolean isExporting() {
+        return move != null && move.isExporting();
+    }
+
+    /** Whether the target of its move shares the files of its replica on a server. */
+    public boolean sharesFilesOn(String server) {
+        return move != null
+                && (move.isExporting() || move.exportedAt() != 0)
+                && assignment.servers().contains(server);
+    }
+
     /** Its current assignment, and the target of its move. */
     public List<Assignment> assignments() {
         return move == null ? List.of(assignment) : List.of(assignment, move.target());

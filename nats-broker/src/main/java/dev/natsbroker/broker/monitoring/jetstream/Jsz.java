@@ -86,6 +86,7 @@ record Jsz(
      * @param journal the journal statistics
      * @param problems the current problems
      * @param catchingUp the replicas of this server that catch up or are repaired
+     * @param operations the step-downs and moves that this server drives
      * @param unservedAccounts accounts that have stored streams, but no JetStream by the configuration
      */
     record Own(
@@ -93,9 +94,10 @@ record Jsz(
             @OmitEmpty @Nullable Journal journal,
             @OmitEmpty List<JetStreamProblem> problems,
             @OmitEmpty List<ClusterFigures.CatchUp> catchingUp,
+            @OmitEmpty List<ClusterFigures.StreamOperation> operations,
             @OmitEmpty List<String> unservedAccounts,
             @OmitEmpty @Nullable DiskSpace disk) {
-        static final Own NONE = new Own("", null, List.of(), List.of(), List.of(), null);
+        static final Own NONE = new Own("", null, List.of(), List.of(), List.of(), List.of(), null);
     }
 
     /** The file system of the store. */

@@ -108,6 +108,7 @@ public final class JszSource {
                 journal(engine.laneCount(), lanes),
                 problems,
                 cluster == null ? List.of() : cluster.catchingUp(),
+                cluster == null ? List.of() : cluster.operations(),
                 engine.waitingAccounts().stream().sorted().toList(),
                 withDisk ? diskSpace(engine) : null);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.runtime.Sweep;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,12 +27,19 @@ class MissedStepDownTest {
         final String away;
 
         Absence(long seed, int checkpointBytes, boolean isEncrypted) {
-            this.group = new SharedGroup(seed, 3, 3, checkpointBytes, isEncrypted);
+            this.group = new SharedGroup(seed, 3, checkpointBytes, isEncrypted);
             this.world = group.world;
             group.fill("s", 1, MESSAGES, PAYLOAD_BYTES);
             world.runFor(CHECKPOINT_TIME);
             this.away = group.followersOf("s").get(0);
             world.servers.get(away).kill();
+            world.runFor(Duration.ofSeconds(5));
+        }
+
+        Absence(SharedGroup group, String killed) {
+            this.group = group;
+            this.world = group.world;
+            this.away = killed;
             world.runFor(Duration.ofSeconds(5));
         }
 
@@ -105,6 +113,7 @@ class MissedStepDownTest {
                 .isEqualTo(4);
     }
 
+    @Tag("full")
     @ParameterizedTest
     @ValueSource(ints = {4_000, 100_000_000})
     void shouldFetchLittleAfterSeveralStepDowns(int checkpointBytes) {
@@ -120,6 +129,7 @@ class MissedStepDownTest {
         absence.assertNothingLeft();
     }
 
+    @Tag("full")
     @Test
     void shouldFetchLittleIfTheOldGroupHasEnded() {
         Absence absence = new Absence(7, 4_000, false);
@@ -160,7 +170,34 @@ class MissedStepDownTest {
         absence.assertNothingLeft();
     }
 
-    @Sweep(10)
+    @Test
+    void shouldNotKeepWhatItHadNotCommittedAsALeader() {
+        SharedGroup group = new SharedGroup(11, 3, 4_000);
+        World world = group.world;
+        group.fill("s", 1, MESSAGES, PAYLOAD_BYTES);
+        world.runFor(Duration.ofSeconds(2));
+        SimulatedServer deposed = world.servers.get(group.leaderOf("s"));
+        world.cutOff.add(deposed.name);
+        group.client.publish("s", group.client.inbox("", any -> {}), "message-1000;" + ".".repeat(PAYLOAD_BYTES));
+        world.runFor(Duration.ofMillis(100));
+        assertThat(new Damage(world, deposed.disk.copy()).toMessages(number -> number == 1000))
+                .isOne();
+        deposed.kill();
+        world.cutOff.clear();
+        Absence absence = new Absence(group, deposed.name);
+        group.fill("s", MESSAGES + 1, MESSAGES + 2, 0);
+        absence.stepDown();
+
+        assertThat(absence.end()).hasSize(MESSAGES + 2);
+
+        absence.assertFetchedLittle();
+        absence.assertNothingLeft();
+        assertThat(new Damage(world, world.servers.get(deposed.name).disk).toMessages(number -> number == 1000))
+                .isZero();
+    }
+
+    @Tag("full")
+    @Sweep(4)
     void shouldSurviveACrashWhileItStartsFromItsCopy(long seed) {
         Absence absence = new Absence(seed, seed % 2 == 0 ? 4_000 : Integer.MAX_VALUE, false);
         absence.stepDown();

@@ -13,14 +13,11 @@ final class SharedGroup {
     final SimulatedClient client;
     final String neighbour;
 
-    private final int replicas;
-
     SharedGroup(long seed, int servers, int checkpointBytes) {
-        this(seed, servers, servers, checkpointBytes, false);
+        this(seed, servers, checkpointBytes, false);
     }
 
-    SharedGroup(long seed, int servers, int replicas, int checkpointBytes, boolean isEncrypted) {
-        this.replicas = replicas;
+    SharedGroup(long seed, int servers, int checkpointBytes, boolean isEncrypted) {
         this.cluster = new ClusterSimulation(seed, List.of(servers));
         this.world = cluster.world;
         this.client = cluster.client;
@@ -43,7 +40,10 @@ final class SharedGroup {
         client.insist(
                 "STREAM.CREATE." + stream,
                 "{'name':'%s','num_replicas':%d,'allow_atomic':true,'allow_direct':true,'duplicate_window':%d}"
-                        .formatted(stream, replicas, Duration.ofDays(10).toNanos()),
+                        .formatted(
+                                stream,
+                                world.servers.size(),
+                                Duration.ofDays(10).toNanos()),
                 any -> true);
         return groupOf(stream);
     }

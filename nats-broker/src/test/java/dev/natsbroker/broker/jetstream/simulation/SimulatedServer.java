@@ -10,6 +10,7 @@ import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.api.ApiContext;
 import dev.natsbroker.broker.jetstream.api.JetStreamApi;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
+import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.ClusterParts;
 import dev.natsbroker.broker.jetstream.cluster.PublishRights;
@@ -314,6 +315,14 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         CompletableFuture<ClusterFigures> figures = node.figures();
         world.runUntil(Duration.ofSeconds(10), figures::isDone);
         return figures.getNow(ClusterFigures.UNFOUNDED);
+    }
+
+    /** Whether it drives an operation in this state now. */
+    boolean isIn(String state) {
+        ClusterMember member = node.member();
+        return member != null
+                && member.operations().stream()
+                        .anyMatch(operation -> operation.state().equals(state));
     }
 
     /** Does something on the control lane, and waits for its result. */

@@ -1,0 +1,256 @@
+package dev.natsbroker.broker.jetstream.cluster;
+
+import dev.natsbroker.broker.events.AssetAction;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
+import dev.natsbroker.broker.jetstream.group.StoreExports;
+import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.move.MessagePage;
+import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.Retries;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stage in which the target of a move copies what it lacks from the stream's leader. The first one ends with the stream frozen, the second
+ * with the stream here. Where an {@link ExportStage} saves copying, the first one requests that instead, and the next one waits until the new
+ * servers have fetched the exported messages. It has no deadline: a move waits for its servers until it is canceled, and the meta leader ends a
+ * freeze that takes too long. Owned by the control lane.
+ */
+final class CopyStage extends MoveStage<CopyStage.Step> {
+
+    /** The states, and in {@link #successors} all transitions. */
+    enum Step implements Operation.State<Step> {
+        /** Other streams move first. */
+        QUEUED,
+        /** The stream's leader says whether exports would save copying. */
+        SURVEYING,
+        /** The meta leader freezes the stream for exports. */
+        REQUESTING_EXPORT,
+        /** The servers without an export fetch the stream from the others. */
+        REPAIRING,
+        /** The stream's leader confirms that it has erased nothing in the files that it shares with the target. */
+        VERIFYING,
+        COPYING_MESSAGES,
+        COPYING_DELETIONS,
+        COPYING_CONSUMERS,
+        /** The meta leader freezes the stream, or lets a frozen one run here. */
+        ADVANCING,
+        /** The meta leader starts the move again, without the exports. */
+        RESTARTING,
+        /** A step has failed, and other streams get the turn. */
+        RETRYING,
+        ENDED;
+
+        @Override
+        public Set<Step> successors() {
+            return switch (this) {
+                case QUEUED -> Set.of(SURVEYING, REPAIRING, VERIFYING, COPYING_MESSAGES, ENDED);
+                case SURVEYING -> Set.of(REQUESTING_EXPORT, COPYING_MESSAGES, RETRYING, ENDED);
+                case REPAIRING -> Set.of(REPAIRING, COPYING_MESSAGES, RESTARTING, RETRYING, ENDED);
+                case VERIFYING -> Set.of(COPYING_MESSAGES, RESTARTING, RETRYING, ENDED);
+                case COPYING_MESSAGES -> Set.of(COPYING_MESSAGES, COPYING_DELETIONS, RETRYING, ENDED);
+                case COPYING_DELETIONS -> Set.of(COPYING_DELETIONS, COPYING_CONSUMERS, ADVANCING, RETRYING, ENDED);
+                case COPYING_CONSUMERS -> Set.of(ADVANCING, RETRYING, ENDED);
+                case REQUESTING_EXPORT, ADVANCING, RESTARTING -> Set.of(RETRYING, ENDED);
+                case RETRYING -> Set.of(QUEUED, ENDED);
+                case ENDED -> Set.of();
+            };
+        }
+    }
+
+    static final Call<MoveDecisions.Stage, Long> BEGIN_EXPORT =
+            new Call<>("move-export-begin", MoveDecisions.Stage.class, Long.class);
+    static final Call<MoveDecisions.Stage, Long> RESTART =
+            new Call<>("move-restart", MoveDecisions.Stage.class, Long.class);
+
+    private static final Duration RETRY = Duration.ofMillis(500);
+    private static final Duration REPAIR_POLL = Duration.ofMillis(100);
+
+    private final MoveTurns turns;
+    private final TargetReplicas replicas;
+
+    /** The page of messages that is fetched while the one before it is committed. */
+    private @Nullable CompletableFuture<byte[]> nextPage;
+
+    private long nextGap;
+    private Step failed = Step.QUEUED;
+
+    CopyStage(ClusterContext cluster, Operations operations, Place place, MoveTurns turns, Runnable onEnd) {
+        super(cluster, operations, place, Step.QUEUED, Step.ENDED, onEnd);
+        this.turns = turns;
+        this.replicas = new TargetReplicas(cluster, stream.assignment(), move.target());
+    }
+
+    @Override
+    CompletableFuture<Step> proceed(Step step) {
+        return switch (step) {
+            case QUEUED -> turns.take(key, isFrozen() || hasExports()).thenApply(turn -> firstStep());
+            case SURVEYING ->
+                survey().thenApply(
+                                source -> source.hasSealedSegments() ? Step.REQUESTING_EXPORT : Step.COPYING_MESSAGES);
+            case REQUESTING_EXPORT -> await(cluster.askMetaLeader(BEGIN_EXPORT, stage));
+            case REPAIRING -> replicas.ask().thenCompose(this::judgeRepair);
+            case VERIFYING ->
+                survey().thenApply(source -> source.erasedAt() > move.exportedAt()
+                        ? restart("messages were erased meanwhile")
+                        : Step.COPYING_MESSAGES);
+            case COPYING_MESSAGES -> copyMessages();
+            case COPYING_DELETIONS -> copyDeletions();
+            case COPYING_CONSUMERS -> copyConsumers();
+            case ADVANCING -> await(cluster.askMetaLeader(ADVANCE, stage)).thenApply(this::announceArrival);
+            case RESTARTING -> await(cluster.askMetaLeader(RESTART, stage));
+            case RETRYING -> after(RETRY, Step.QUEUED);
+            case ENDED -> throw new IllegalStateException(step + " is final");
+        };
+    }
+
+    @Override
+    CompletableFuture<Step> retryOrGiveUp(Step step, Throwable cause) {
+        failed = step;
+        nextPage = null;
+        nextGap = 0;
+        turns.release(key);
+        return next(Step.RETRYING);
+    }
+
+    @Override
+    String awaited(Step step) {
+        return switch (step) {
+            case QUEUED -> "the moves of other streams";
+            case REPAIRING -> "complete replicas on " + replicas.incomplete();
+            case SURVEYING, VERIFYING -> "the leader of the stream";
+            case COPYING_MESSAGES, COPYING_DELETIONS, COPYING_CONSUMERS ->
+                "the leader of the stream, and a quorum of " + move.target().servers();
+            case REQUESTING_EXPORT, ADVANCING, RESTARTING, ENDED -> "the meta leader";
+            case RETRYING -> awaited(failed);
+        };
+    }
+
+    @Override
+    boolean isQueued() {
+        return state() == Step.QUEUED;
+    }
+
+    private boolean isFrozen() {
+        return stage.frozenAt() != 0;
+    }
+
+    private boolean hasExports() {
+        return move.exportedAt() != 0;
+    }
+
+    private Step firstStep() {
+        if (hasExports()) {
+            return isFrozen() ? Step.VERIFYING : Step.REPAIRING;
+        }
+        return !isFrozen() && mayExport() ? Step.SURVEYING : Step.COPYING_MESSAGES;
+    }
+
+    /** A move with exports would wait for a new server that is offline; one without them needs only a quorum. */
+    private boolean mayExport() {
+        return !move.copiesAll()
+                && stream.assignment().isReplicated()
+                && move.target().isReplicated()
+                && !stayingServers().isEmpty()
+                && replicas.areNewOnesOnline()
+                && cluster.olderServer() == null;
+    }
+
+    private CompletableFuture<StoreExports.Survey> survey() {
+        return insist(RETRY, () -> askSource(MoveSource.SURVEY, stage));
+    }
+
+    private CompletableFuture<Step> judgeRepair(TargetReplicas.Verdict verdict) {
+        if (verdict == TargetReplicas.Verdict.PROGRESSING) {
+            progressed();
+        }
+        return switch (verdict) {
+            case COMPLETE -> next(Step.COPYING_MESSAGES);
+            case PROGRESSING, WAITING -> after(REPAIR_POLL, Step.REPAIRING);
+            case OFFLINE ->
+                CompletableFuture.failedFuture(
+                        new IOException("a new server is offline: start it, remove it, or cancel the move"));
+            case LOSSY -> next(restart("the exports lack messages"));
+        };
+    }
+
+    private Step restart(String reason) {
+        cluster.log()
+                .info("JetStream: the move of stream " + key + " starts again and copies all of it, because " + reason);
+        return Step.RESTARTING;
+    }
+
+    private CompletableFuture<Step> copyMessages() {
+        CompletableFuture<byte[]> asked = nextPage != null
+                ? nextPage
+                : write(copy -> copy.store().lastSequence() + 1).thenCompose(from -> fetch(MoveSource.MESSAGES, from));
+        return asked.thenCompose(page -> {
+            long next = MessagePage.nextSequence(page);
+            nextPage = next == 0 ? null : fetch(MoveSource.MESSAGES, next);
+            return write(copy -> MessagePage.apply(page, copy.store()))
+                    .thenApply(isLast -> isLast ? Step.COPYING_DELETIONS : again(Step.COPYING_MESSAGES));
+        });
+    }
+
+    private CompletableFuture<Step> copyDeletions() {
+        return fetch(MoveSource.GAPS, nextGap)
+                .thenCompose(page -> write(copy -> page.apply(copy.store())))
+                .thenApply(next -> {
+                    nextGap = next;
+                    if (next != 0) {
+                        return again(Step.COPYING_DELETIONS);
+                    }
+                    return isFrozen() ? Step.COPYING_CONSUMERS : Step.ADVANCING;
+                });
+    }
+
+    private CompletableFuture<Step> copyConsumers() {
+        return fetch(MoveSource.LAST, 0)
+                .thenCompose(page -> write(copy -> {
+                    page.apply(copy);
+                    return Step.ADVANCING;
+                }));
+    }
+
+    private Step again(Step step) {
+        progressed();
+        return step;
+    }
+
+    private <P> CompletableFuture<P> fetch(Call<MoveSource.PageRequest, P> call, long from) {
+        return insist(RETRY, () -> askSource(call, new MoveSource.PageRequest(stage, from)));
+    }
+
+    /** An earlier leader may have ended the move meanwhile: then the stream runs here, and must not be touched. */
+    private <T> CompletableFuture<T> write(Function<StreamReplica, T> change) {
+        StreamOwners.Held target = isCurrent() ? target() : null;
+        if (target == null) {
+            return Retries.unavailable();
+        }
+        return cluster.onControl(target.streamOwner()
+                .act(
+                        cluster.catalog().revision(),
+                        () -> target.copy().ask(() -> {
+                            target.copy().requireComplete();
+                            return change.apply(target.copy());
+                        })));
+    }
+
+    /** A move caused by an update was already announced with the update. */
+    private Step announceArrival(Step next) {
+        StreamRecord now = cluster.catalog().find(key);
+        boolean onlyChangesServers = move.origin().equals(stream.config())
+                && move.target().isReplicated() == stream.assignment().isReplicated();
+        if (onlyChangesServers && now != null && now.assignment().equals(move.target())) {
+            cluster.parts()
+                    .advisories()
+                    .publish(key.account(), AssetAction.ofStream(key.name(), AssetAction.Action.MODIFY));
+        }
+        return next;
+    }
+}
