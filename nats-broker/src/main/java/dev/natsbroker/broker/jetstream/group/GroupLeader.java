@@ -5,8 +5,10 @@ import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.lane.Lane;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,10 @@ public final class GroupLeader {
     private final long term;
     private final long fence;
     private final List<StreamReplica> copies;
+
+    /** A failed leadership transfer makes the server start its work again, while an import may still be running. Owned by the lane. */
+    private final Set<Long> imported = new HashSet<>();
+
     private volatile boolean hasEnded;
 
     GroupLeader(Lane lane, GroupStores stores, long term) {
@@ -71,7 +77,8 @@ public final class GroupLeader {
      * @param description from {@link StreamGroup#describeExport} on one of them; null if this server is one
      */
     public CompletableFuture<StreamReplica> importStore(long revision, long number, byte @Nullable [] description) {
-        return act(revision, () -> stores.importStore(number, description));
+        return act(
+                revision, () -> imported.add(number) ? stores.importStore(number, description) : Retries.unavailable());
     }
 
     /** Stops a stream that this revision has frozen; returns a committed position after which its store does not change. */
