@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 abstract class Operation<S extends Enum<S> & Operation.State<S>> {
 
     /** A state of an operation. */
-    interface State<S> {
+    interface State<T> {
 
         /** The states that may follow; none for a final one. */
-        Set<S> successors();
+        Set<T> successors();
     }
 
     private static final Duration CATALOG_TIMEOUT = Duration.ofMillis(500);
