@@ -296,7 +296,11 @@ final class Handovers {
                 Start made = startOf(key, definition, lastSequence);
                 start = made;
                 running.put(key, made);
-                subscribed.thenRunAsync(() -> askPredecessors(made, handover), cluster.control());
+                if (streamOwners.acting().stream().anyMatch(owner -> owner.takeIfNew(key))) {
+                    handover.open();
+                } else {
+                    subscribed.thenRunAsync(() -> askPredecessors(made, handover), cluster.control());
+                }
             });
         }
 

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class StreamOwner permits LocalStreamOwner, ReplicatedStreamOwner {
 
     private final Map<StreamKey, List<StreamReplica>> copies = new LinkedHashMap<>();
+    private final Set<StreamKey> unstarted = new HashSet<>();
     /** The streams not reconciled yet; null before the first survey. */
     private @Nullable Set<StreamKey> unseen;
 
@@ -46,6 +47,16 @@ abstract sealed class StreamOwner permits LocalStreamOwner, ReplicatedStreamOwne
 
     final List<StreamReplica> copiesOf(StreamKey key) {
         return copies.getOrDefault(key, List.of());
+    }
+
+    /** Records that a stream has been created here, and so has never run anywhere. */
+    final void noteCreationOf(StreamKey key) {
+        unstarted.add(key);
+    }
+
+    /** Whether a stream that starts now has been created here, and has not started since. */
+    final boolean takeIfNew(StreamKey key) {
+        return unstarted.remove(key);
     }
 
     final boolean isSurveyed() {

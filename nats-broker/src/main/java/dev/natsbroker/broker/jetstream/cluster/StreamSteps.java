@@ -85,6 +85,7 @@ final class StreamSteps {
                 .thenAccept(copy -> {
                     streamOwner.add(copy);
                     if (assignment.equals(stream.assignment())) {
+                        streamOwner.noteCreationOf(stream.key());
                         cluster.parts()
                                 .advisories()
                                 .publish(

@@ -63,6 +63,22 @@ class WaitingRequestTest {
         client.insist("STREAM.INFO.s", "", info -> info.path("cluster").has("leader"));
     }
 
+    @Test
+    void shouldNotLookForAnEarlierLeaderOfANewStream() {
+        cluster.found();
+        world.runFor(Duration.ofSeconds(2));
+        world.servers.values().forEach(server -> server.losesCalls = true);
+        client.order("STREAM.CREATE.s", CONFIG);
+        world.runUntil(
+                Duration.ofSeconds(10),
+                () -> world.servers.values().stream().anyMatch(server -> server.listensTo("s")));
+
+        client.publish("s", client.inbox("", answers::add), "first");
+
+        assertThat(world.runUntil(Duration.ofSeconds(1), () -> !answers.isEmpty()))
+                .isTrue();
+    }
+
     private static void whileBusy(List<BusyThread> threads, Runnable meanwhile) {
         if (threads.isEmpty()) {
             meanwhile.run();
