@@ -11,9 +11,8 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The non-public members of Ratis that are accessed by reflection. They plug in our log or turn off JMX, for which Ratis has no API, or
- * work around a bug that {@code RatisFaultsTest} demonstrates. All are looked up before a replica starts, so a version that lacks one fails
- * every test.
+ * The non-public members of Ratis that are accessed by reflection. They either plug in our log, for which Ratis has no API, or work around a
+ * bug that {@code RatisFaultsTest} demonstrates. All are looked up before a replica starts, so a version that lacks one fails every test.
  */
 enum PrivateMember {
 
@@ -27,10 +26,6 @@ enum PrivateMember {
     ADD_CONFIGURATION("server.impl.ServerState", "setRaftConf", List.of(LogEntryProto.class)),
     DROP_CONFIGURATIONS("server.impl.ServerState", "truncate", List.of(long.class)),
     LOG_FLUSHED("server.impl.RaftServerImpl", "submitUpdateCommitEvent", List.of()),
-
-    // The MBean, which Ratis registers unless it has a name.
-    MBEAN("server.impl.RaftServerImpl", "jmxAdapter"),
-    MBEAN_NAME("util.JmxRegister", "registeredName"),
 
     // Needed only to work around its bugs.
     START_AS_PEER("server.impl.RaftServerImpl", "startAsPeer", List.of(RaftPeerRole.class)),
@@ -77,7 +72,7 @@ enum PrivateMember {
         }
     }
 
-    void set(Object owner, @Nullable Object value) {
+    void set(Object owner, Object value) {
         try {
             ((Field) member).set(owner, value);
         } catch (IllegalAccessException e) {

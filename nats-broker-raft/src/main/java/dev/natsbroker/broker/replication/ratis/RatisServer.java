@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import javax.management.ObjectName;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -26,6 +25,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +33,16 @@ import org.jspecify.annotations.Nullable;
 /** Wraps a Ratis server with one group, and all calls to its public API. Thread-safe. */
 final class RatisServer {
 
+    /** The members of an immutable configuration, for which each commit and each tick asks. */
+    private record Members(RaftConfiguration configuration, List<RaftPeerId> current, List<RaftPeerId> previous) {}
+
     private final RaftPeerId self;
     private final RaftGroupId groupId;
     private final RaftServer server;
     private final RaftServer.Division division;
     private final RaftClientAsynchronousProtocol writes;
     private final ClientId client = ClientId.randomId();
+    private volatile @Nullable Members members;
 
     /** It knows no members before its log names them. */
     RatisServer(RaftPeerId self, RaftGroupId groupId, RaftProperties properties, StateMachine stateMachine, PeerRpc rpc)
@@ -58,19 +62,12 @@ final class RatisServer {
         this.writes = division instanceof RaftClientAsynchronousProtocol direct ? direct : server;
     }
 
-    /** Without Ratis's MBean: starting the JVM's MBean server for it would delay the first election. */
     void start() throws IOException {
-        nameMBean(ObjectName.WILDCARD);
         server.start();
     }
 
     void close() throws IOException {
-        nameMBean(null);
         server.close();
-    }
-
-    private void nameMBean(@Nullable ObjectName name) {
-        PrivateMember.MBEAN_NAME.set(PrivateMember.MBEAN.get(division), name);
     }
 
     RaftPeerId self() {
@@ -87,12 +84,22 @@ final class RatisServer {
 
     /** The members of the latest configuration; of a joint one, the new ones. */
     List<RaftPeerId> members() {
-        return Peers.idsOf(division.getRaftConf().getCurrentPeers());
+        return latestMembers().current();
     }
 
     /** The old members of a joint configuration; otherwise none. */
     List<RaftPeerId> previousMembers() {
-        return Peers.idsOf(division.getRaftConf().getPreviousPeers());
+        return latestMembers().previous();
+    }
+
+    private Members latestMembers() {
+        RaftConfiguration latest = division.getRaftConf();
+        Members known = members;
+        if (known == null || known.configuration() != latest) {
+            known = new Members(latest, Peers.idsOf(latest.getCurrentPeers()), Peers.idsOf(latest.getPreviousPeers()));
+            members = known;
+        }
+        return known;
     }
 
     boolean isMember() {
@@ -148,8 +155,8 @@ final class RatisServer {
     }
 
     /** Completes when the new configuration is committed. */
-    CompletableFuture<Void> changeMembers(List<RaftPeerId> members) throws IOException {
-        List<RaftPeer> peers = members.stream().map(Peers::peerOf).toList();
+    CompletableFuture<Void> changeMembers(List<RaftPeerId> wanted) throws IOException {
+        List<RaftPeer> peers = wanted.stream().map(Peers::peerOf).toList();
         var request = new SetConfigurationRequest(client, self, groupId, CallId.getAndIncrement(), peers);
         return server.setConfigurationAsync(request).thenAccept(RatisServer::requireSuccess);
     }

@@ -7,7 +7,6 @@ import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.replication.ReplicatedLogContract;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,8 +15,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.management.MalformedObjectNameException;
-import javax.management.ObjectName;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.junit.jupiter.api.Tag;
@@ -251,14 +248,6 @@ class RatisConsensusTest extends ReplicatedLogContract<TestMember, TestGroup> {
 
         assertThat(group.leader()).isSameAs(first);
         assertThat(first.term()).isEqualTo(2);
-    }
-
-    @Test
-    void shouldRegisterNoMBean() throws MalformedObjectNameException {
-        found(1);
-
-        assertThat(ManagementFactory.getPlatformMBeanServer().queryNames(new ObjectName("Ratis:*"), null))
-                .noneMatch(name -> name.toString().contains("s0/store0"));
     }
 
     private static boolean isPreVote(byte[] message) {

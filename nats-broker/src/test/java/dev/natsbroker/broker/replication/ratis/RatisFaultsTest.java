@@ -118,8 +118,6 @@ class RatisFaultsTest implements PeerRpc.Sender {
                         "ServerState.setRaftConf",
                         "ServerState.truncate",
                         "RaftServerImpl.submitUpdateCommitEvent",
-                        "RaftServerImpl.jmxAdapter",
-                        "JmxRegister.registeredName",
                         "RaftServerImpl.startAsPeer",
                         "RaftServerImpl.role",
                         "RoleInfo.followerState",
