@@ -17,8 +17,8 @@ FROM ${BUILD_IMAGE} AS build
 # Node.js builds the console, and is not part of the image.
 COPY --from=node /usr/local /opt/node
 ARG NPM_CONFIG_REGISTRY=https://registry.npmjs.org/
-# The startup caches to include: core, full or cluster. Every server can use any of them, and core is the smallest.
-ARG START_CACHES=core
+# The startup caches to include: core for a single server, cluster for a member of a cluster, full for a quick first request to /actuator.
+ARG START_CACHES="core cluster"
 WORKDIR /source
 COPY . .
 RUN PATH=/opt/node/bin:$PATH mvn -B -ntp -DskipTests -Dmaven.test.skip=true -Dexecutable.phase=none -P 'archive,!analysis' -pl nats-broker-app -am package \

@@ -8,6 +8,7 @@ import dev.natsbroker.app.process.PortsFile;
 import dev.natsbroker.app.process.ProcessFiles;
 import dev.natsbroker.app.process.ProcessSignal;
 import dev.natsbroker.app.process.Signals;
+import dev.natsbroker.app.process.StartCache;
 import dev.natsbroker.broker.BrokerStartException;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
@@ -93,6 +94,7 @@ final class ServerProcess {
                 .reloadOnRequest(this::reloadOnRequest)
                 .start();
         broker = started;
+        StartCache.ofThisProcess().report(log, options.cluster().port() != 0);
         Path portsFolder = options.process().portsFileDir();
         if (portsFolder != null) {
             writePortsFile(portsFolder, started.view());

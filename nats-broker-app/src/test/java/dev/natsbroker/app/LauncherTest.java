@@ -6,10 +6,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -25,7 +27,13 @@ class LauncherTest {
     private static final String LIB = "nats-broker-app/target/server/lib";
     private static final String MAKE_JAR = "mkdir -p " + LIB + " && : >" + LIB + "/nats-broker-app-thin.jar\n";
 
-    /** Notes each call, refuses the option in {@code refused}, writes the cache that is asked for, and prints how it was started. */
+    private static final String CACHES = "nats-broker-app/target/server/cache";
+    private static final String[] CLUSTER = {"--routes", "nats://127.0.0.1:1"};
+
+    /**
+     * Notes each call, refuses the option in {@code refused}, writes the cache that is asked for, and prints how it was started. A server
+     * lives as long as the script {@code life}.
+     */
     private static final String JAVA = """
             echo "$*" >>calls
             for argument in "$@"; do
@@ -33,6 +41,7 @@ class LauncherTest {
               case $argument in -XX:AOTCacheOutput=* | -XX:ArchiveClassesAtExit=*) echo cache >"${argument#*=}" ;; esac
             done
             echo "started with signal $_JAVA_SR_SIGNUM: $*"
+            case $* in *natsbroker.training*) ;; *) [ ! -f life ] || sh life ;; esac
             """;
 
     @TempDir
@@ -52,6 +61,7 @@ class LauncherTest {
         script("jdk/bin/java", JAVA);
         script("jdk/bin/javac", "");
         script("jdk/bin/mvn", MAKE_JAR);
+        script("jdk/bin/sleep", "kill $PPID"); // ends the background work of a server that has no life
         javaIs("25.0.1", "Linux", "gnu");
     }
 
@@ -132,6 +142,87 @@ class LauncherTest {
         Files.writeString(root.resolve("refused"), "-Dnatsbroker.training=core");
 
         assertThat(launch().output()).contains("continuing without a cache", "started");
+    }
+
+    @Test
+    void shouldMakeTheCacheOfAClusterBesideTheRunningServer() throws Exception {
+        launch();
+        serverOutlivesTraining(CACHES);
+
+        assertThat(launch(CLUSTER).output()).contains("/cache/core-", "advice=It is being made in the background");
+        assertThat(launch(CLUSTER).output()).contains("/cache/cluster-").doesNotContain("advice");
+    }
+
+    @Test
+    void shouldReplaceACacheThatIsOlderThanTheBuild() throws Exception {
+        launch(CLUSTER);
+        try (Stream<Path> caches = Files.list(root.resolve(CACHES))) {
+            Files.setLastModifiedTime(caches.findAny().orElseThrow(), FileTime.fromMillis(0));
+        }
+        Files.delete(root.resolve("calls"));
+        serverOutlivesTraining(CACHES);
+
+        assertThat(launch(CLUSTER).output()).contains("in the background").doesNotContain("AOTCache=");
+        assertThat(launch(CLUSTER).output()).contains("/cache/cluster-");
+    }
+
+    @Test
+    void shouldTrainAgainAfterATrainingWasKilled() throws Exception {
+        launch();
+        Files.createSymbolicLink(root.resolve(CACHES).resolve("training"), Path.of("2147483647"));
+        serverOutlivesTraining(CACHES);
+
+        launch(CLUSTER);
+
+        assertThat(launch(CLUSTER).output()).contains("/cache/cluster-");
+    }
+
+    @Test
+    void shouldNotRepeatATrainingThatHasFailed() throws Exception {
+        launch();
+        Files.writeString(root.resolve("refused"), "-Dnatsbroker.training=cluster");
+        serverOutlivesTraining(CACHES);
+
+        launch(CLUSTER);
+
+        assertThat(launch(CLUSTER).output()).contains("--make-cache", ".failed says why the last attempt failed");
+    }
+
+    @Test
+    void shouldKeepTheCacheOfAReadOnlyInstallationInTheUsersDirectory() throws Exception {
+        alreadyBuilt();
+        Files.createFile(root.resolve(CACHES));
+        serverOutlivesTraining("user/nats-broker" + root.resolve(CACHES).getParent());
+
+        launch(CLUSTER);
+
+        assertThat(launch(CLUSTER).output()).contains("-XX:AOTCache=" + root.resolve("user"));
+    }
+
+    @Test
+    void shouldNotTrainInTheMemoryOfASmallServer() throws Exception {
+        machineHas(1024, 2);
+        alreadyBuilt();
+
+        assertThat(launch(CLUSTER).output()).contains("--make-cache", "less than 2 GiB");
+    }
+
+    @Test
+    void shouldFindTheRoutesInAnIncludedFile() throws Exception {
+        Files.createDirectory(root.resolve("etc"));
+        Files.writeString(root.resolve("etc/nats.conf"), "include \"./cluster.conf\";\n");
+        Files.writeString(root.resolve("etc/cluster.conf"), "cluster { routes: [] }\n");
+
+        assertThat(launch("-c", "etc/nats.conf").output()).contains("/cache/cluster-");
+    }
+
+    /** The training waits until the server runs, and the server until the training has ended. */
+    private void serverOutlivesTraining(String caches) throws IOException {
+        script("jdk/bin/sleep", "until [ -f running ]; do /bin/sleep 0.01; done");
+        script("life", """
+                : >running
+                until grep -q training=cluster calls && [ ! -L '%s/training' ]; do /bin/sleep 0.01; done
+                """.formatted(caches));
     }
 
     @ParameterizedTest
@@ -218,6 +309,7 @@ class LauncherTest {
         environment.clear();
         environment.put("JAVA_HOME", root.resolve("jdk").toString());
         environment.put("PATH", root.resolve("jdk/bin") + ":" + System.getenv("PATH"));
+        environment.put("XDG_CACHE_HOME", root.resolve("user").toString());
         environment.put("NATS_SERVER_JAVA_OPTS", operatorOptions);
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
