@@ -24,8 +24,11 @@ final class TrainingCluster implements AutoCloseable {
     private static final String CONFIGURATION = """
             server_name: %s
             listen: "127.0.0.1:-1"
+            http: "127.0.0.1:-1"
             cluster { name: training, listen: "127.0.0.1:-1", routes: [%s] }
             """;
+
+    private static final List<String> PAGES = List.of("/jsz", "/routez", "/raftz");
 
     private final List<NatsBroker> servers = new ArrayList<>();
 
@@ -38,6 +41,7 @@ final class TrainingCluster implements AutoCloseable {
                 cluster.start("n" + i, folder);
             }
             cluster.awaitJoined();
+            TrainingSockets.readPages(cluster.servers.get(0), PAGES);
             new TrainingLoad(cluster.address(0), cluster.address(1)).run();
             new TrainingStreams(cluster.address(0), SERVERS).run();
         }

@@ -2,12 +2,9 @@ package dev.natsbroker.app.training;
 
 import dev.natsbroker.broker.NatsBroker;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
-import java.net.URL;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -63,8 +60,10 @@ public final class TrainingRun {
             PING\r
             """;
     private static final String SYSTEM_REQUEST = "SUB user.info 3\r\nPUB $SYS.REQ.USER.INFO user.info 0\r\n\r\n";
-    private static final List<String> PAGES = List.of(
-            "/", "/varz", "/connz?subs=1", "/subsz", "/jsz", "/healthz", "/actuator/health", "/actuator/prometheus");
+    private static final List<String> PAGES = List.of("/", "/varz", "/connz?subs=1", "/subsz", "/jsz", "/healthz");
+
+    /** These start Spring, whose classes make a cache half as large again. */
+    private static final List<String> ACTUATOR_PAGES = List.of("/actuator/health", "/actuator/prometheus");
 
     private TrainingRun() {}
 
@@ -110,11 +109,9 @@ public final class TrainingRun {
         for (int i = 0; i < CLIENTS; i++) {
             talk(clients);
         }
-        InetSocketAddress pages = server.view().monitorAddress();
-        if (pages != null) {
-            for (String page : PAGES) {
-                read(URI.create("http://127.0.0.1:" + pages.getPort() + page).toURL());
-            }
+        TrainingSockets.readPages(server, PAGES);
+        if (isFor("full")) {
+            TrainingSockets.readPages(server, ACTUATOR_PAGES);
         }
         TrainingTls.run(folder);
         if (isFor("cluster")) {
@@ -155,12 +152,6 @@ public final class TrainingRun {
             if (!(failure instanceof NoSuchFileException)) {
                 throw failure;
             }
-        }
-    }
-
-    private static void read(URL page) throws IOException {
-        try (InputStream in = page.openStream()) {
-            in.readAllBytes();
         }
     }
 

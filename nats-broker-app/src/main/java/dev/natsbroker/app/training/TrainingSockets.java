@@ -1,9 +1,14 @@
 package dev.natsbroker.app.training;
 
+import dev.natsbroker.broker.NatsBroker;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /** Connections for the training run, which time out instead of blocking forever. */
 final class TrainingSockets {
@@ -32,6 +37,20 @@ final class TrainingSockets {
                 throw new IOException("the server closed the connection after: " + received);
             }
             received.append((char) next);
+        }
+    }
+
+    /** Requests pages from the monitoring port, if the server has one. */
+    static void readPages(NatsBroker server, List<String> pages) throws IOException {
+        InetSocketAddress address = server.view().monitorAddress();
+        if (address == null) {
+            return;
+        }
+        for (String page : pages) {
+            URL url = URI.create("http://127.0.0.1:" + address.getPort() + page).toURL();
+            try (InputStream in = url.openStream()) {
+                in.readAllBytes();
+            }
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * The JetStream part of the training run: acknowledged publishes, pulls and gets. Most publishes are pipelined, as real ones are, so that
+ * The JetStream part of the training run: acknowledged publishes, pulls, and a key-value bucket. Most publishes are pipelined, as real ones are, so that
  * messages span read boundaries and queue up while the disk is busy. Otherwise the compiler would treat these cases as impossible.
  * Single-threaded.
  */
@@ -45,6 +45,7 @@ final class TrainingStreams {
         try (Client client = new Client(address)) {
             client.create("FILES", "file", replicas);
             client.create("MEMORY", "memory", replicas);
+            client.createBucket("BUCKET", replicas);
             for (String stream : List.of("files", "memory", "files")) {
                 client.publish(stream, ROUNDS, 128, 1, 0);
                 client.publish(stream, ROUNDS, 128, 1, PIPELINED);
@@ -55,12 +56,29 @@ final class TrainingStreams {
             client.publish("files", ROUNDS, 128, KEYS, PIPELINED / 2);
             client.pull("FILES", ROUNDS);
             client.pull("MEMORY", ROUNDS / 4);
-            client.get("FILES", ROUNDS / 2, KEYS);
+            client.publish("bucket", ROUNDS, 128, KEYS, PIPELINED / 2);
+            client.get("BUCKET", ROUNDS / 2, KEYS);
+            client.get("FILES", ROUNDS / 4, KEYS);
+            for (int i = 0; i < ROUNDS; i++) {
+                client.ask("bucket." + i, "one at a time");
+            }
             client.ask("$JS.API.STREAM.INFO.FILES", "");
             client.ask("$JS.API.STREAM.PURGE.FILES", "{\"keep\":100}");
             client.ask("$JS.API.STREAM.DELETE.MEMORY", "");
+            shareALog(client);
             client.createFiltered("FILES", CONSUMERS);
             client.publish("files", ROUNDS / 4, 128, CONSUMERS, PIPELINED / 2);
+        }
+    }
+
+    /** A cluster has three logs, so at least two of these streams share one. */
+    private void shareALog(Client client) throws IOException {
+        List<String> streams = List.of("a", "b", "c", "d");
+        for (String stream : streams) {
+            client.create(stream.toUpperCase(Locale.ROOT), "file", replicas);
+        }
+        for (int turn = 0; turn < 2 * streams.size(); turn++) {
+            client.publish(streams.get(turn % streams.size()), ROUNDS / 8, 128, 1, PIPELINED);
         }
     }
 
@@ -77,12 +95,19 @@ final class TrainingStreams {
         }
 
         void create(String name, String storage, int replicas) throws IOException {
-            String subject = name.toLowerCase(Locale.ROOT);
+            create(name, replicas, "\"storage\":\"" + storage + "\",\"max_consumers\":" + 2 * CONSUMERS);
+        }
+
+        void createBucket(String name, int replicas) throws IOException {
+            create(name, replicas, "\"max_msgs_per_subject\":1,\"discard\":\"new\",\"allow_rollup_hdrs\":true");
+        }
+
+        private void create(String name, int replicas, String settings) throws IOException {
+            String body = """
+                    {"name":"%s","subjects":["%s.>"],"allow_direct":true,"num_replicas":%d,%s}""";
             ask(
                     "$JS.API.STREAM.CREATE." + name,
-                    "{\"name\":\"" + name + "\",\"subjects\":[\"" + subject + ".>\"],\"storage\":\"" + storage
-                            + "\",\"max_consumers\":" + 2 * CONSUMERS + ",\"allow_direct\":true,\"num_replicas\":"
-                            + replicas + "}");
+                    body.formatted(name, name.toLowerCase(Locale.ROOT), replicas, settings));
         }
 
         /** Creates consumers with one subject each. */
@@ -175,7 +200,7 @@ final class TrainingStreams {
             for (int round = 0; round < rounds; round++) {
                 StringBuilder block = new StringBuilder();
                 for (int i = 0; i < BLOCK; i++) {
-                    block.append("PUB $JS.API.DIRECT.GET." + stream + ".files.")
+                    block.append("PUB $JS.API.DIRECT.GET." + stream + '.' + stream.toLowerCase(Locale.ROOT) + '.')
                             .append(++ids % subjects)
                             .append(' ')
                             .append(INBOX)
