@@ -47,6 +47,11 @@ final class AppendBatching {
         return usualNanos;
     }
 
+    /** Whether the follower is known to respond before the next batch is due. */
+    boolean isQuick() {
+        return usualNanos > 0 && usualNanos < GATHER_NANOS;
+    }
+
     /** Counts a block that the follower does not need at once. */
     void gather(int bytes) {
         gatheredBytes += bytes;

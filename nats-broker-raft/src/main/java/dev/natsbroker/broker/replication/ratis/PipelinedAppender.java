@@ -36,6 +36,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     private static final int HEARTBEAT_TICKS = 2;
     private static final int REPEAT_TENTHS = 10;
     private static final int REQUEST_BYTES = 256 << 10;
+    private static final int QUICK_REQUEST_BYTES = 768 << 10;
     private static final int WINDOW_BYTES = 2 << 20;
 
     private record Sent(long first, long last, int bytes, long nanos) {}
@@ -187,13 +188,18 @@ final class PipelinedAppender extends ThreadlessAppender {
     void sendEntries() {
         batching.endGathering();
         for (LogIndex log = store.logIndex(); maySend(log); ) {
-            List<Entry> entries = store.recent(next, lastToSend(log), REQUEST_BYTES);
+            List<Entry> entries = store.recent(next, lastToSend(log), requestBytes());
             if (entries.isEmpty()) {
                 tasks.execute(this::sendOldEntries);
                 return;
             }
             sendNext(log, entries);
         }
+    }
+
+    /** A follower syncs and replies for each request. On a slow link, small ones renew the lease sooner. */
+    private int requestBytes() {
+        return batching.isQuick() ? QUICK_REQUEST_BYTES : REQUEST_BYTES;
     }
 
     private void sendOldEntries() throws IOException {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * syncs no directories, writes each file twice, and holds objects for all entries. Thread-safe.
  */
 final class StoredRaftLog extends RaftLogBase {
-    private static final int APPLY_BATCH_BYTES = 256 << 10;
+    private static final int APPLY_BATCH_BYTES = 2 << 20;
 
     /** How much a leader commits ahead of its own disk. It holds these entries in memory. */
     private static final int AHEAD_BYTES_MAX = 8 << 20;

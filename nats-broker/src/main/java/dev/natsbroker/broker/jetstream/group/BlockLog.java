@@ -59,7 +59,9 @@ final class BlockLog implements SharedLog, LogWindow {
     private final Executor lane;
     private final Listener listener;
     private final CommitTimes times;
+    private final CommitDelay delay;
     private ByteBuffer gathered = emptyBlock(BUFFER_BYTES);
+    private int gatheredEntries;
     private @Nullable LeaderTerm term;
     private long position;
     private long durable;
@@ -82,6 +84,7 @@ final class BlockLog implements SharedLog, LogWindow {
         this.position = position;
         this.durable = position;
         this.times = times;
+        this.delay = new CommitDelay(clusterClock, lane);
         this.listener = listener;
     }
 
@@ -123,11 +126,14 @@ final class BlockLog implements SharedLog, LogWindow {
                     .put(gathered.flip());
         }
         gathered.putInt(length).put(type).putLong(asset).put(bytes, offset, length);
+        gatheredEntries++;
         position += size;
         if (asset != lastWriter && type > 0) {
             hasWriterChanged = lastWriter != 0;
             isShared = hasWriterChanged;
             lastWriter = asset;
+        } else if (asset == lastWriter && type == Block.DROP) {
+            lastWriter = 0; // a stream that is made again shares nothing with its predecessor
         }
         return position;
     }
@@ -140,7 +146,7 @@ final class BlockLog implements SharedLog, LogWindow {
         }
         if (bytes >= FULL_BYTES
                 ? term.unconfirmed() < UNCONFIRMED_BLOCKS_MAX
-                : (awaited || isOverdue) && term.unconfirmed() == 0) {
+                : (awaited || isOverdue) && term.unconfirmed() == 0 && !delay.holds(gatheredEntries)) {
             propose();
         } else if (!awaited && !isDelaying) {
             isDelaying = true;
@@ -163,11 +169,14 @@ final class BlockLog implements SharedLog, LogWindow {
         gathered = gathered.capacity() > KEPT_BUFFER_BYTES_MAX
                 ? emptyBlock(BUFFER_BYTES)
                 : gathered.position(Block.HEADER_BYTES);
+        int entries = gatheredEntries;
+        gatheredEntries = 0;
         isOverdue = false;
         reviewWriters(begun);
         LeaderTerm proposer = term;
         proposer.propose(block).thenRun(() -> {
             renewLease(begun, proposer);
+            delay.committed(entries, lastCommitNanos);
             confirmed(end);
         });
     }
