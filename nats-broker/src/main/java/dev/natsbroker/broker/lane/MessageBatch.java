@@ -17,7 +17,7 @@ final class MessageBatch implements Runnable {
     /** A batch that has grown beyond this size is not reused. */
     private static final int KEPT_BYTES_MAX = 1 << 20;
 
-    private static final int FIELDS = 5;
+    private static final int FIELDS = 6;
     private static final int REJECTED = -1;
 
     private final LaneIntake intake;
@@ -25,10 +25,12 @@ final class MessageBatch implements Runnable {
     private final Message view = new Message();
     private byte[] bytes = new byte[FIRST_BYTES];
     private int length;
-    // Lists, see CONTRIBUTING.md: stores into arrays of an interface cause JIT deoptimization.
-    private final List<LaneReceiver> receivers = new ArrayList<>(FIRST_MESSAGES);
-    private final List<@Nullable MessageSender> origins = new ArrayList<>(FIRST_MESSAGES);
-    /** Per message: offset, subject, reply, headers (or {@link #REJECTED}) and body length. */
+    /** The consecutive messages of one publisher for one receiver. Lists, see CONTRIBUTING.md. */
+    private final List<LaneReceiver> runReceivers = new ArrayList<>(FIRST_MESSAGES);
+
+    private final List<@Nullable MessageSender> runOrigins = new ArrayList<>(FIRST_MESSAGES);
+
+    /** Per message: offset, subject, reply, headers (or {@link #REJECTED}) and body length, and the number of its run. */
     private int[] fields = new int[FIRST_MESSAGES * FIELDS];
 
     private int count;
@@ -57,12 +59,21 @@ final class MessageBatch implements Runnable {
         fields[field + 2] = message.replyLength();
         fields[field + 3] = reject ? REJECTED : message.headersLength();
         fields[field + 4] = bodyLength;
-        receivers.add(receiver);
-        origins.add(message.origin());
+        fields[field + 5] = runOf(receiver, message.origin());
         count++;
         copy(message.shownBuffer(), message.shownOffset(), subjectLength);
         copy(message.buffer(), message.replyOffset(), message.replyLength());
         copy(message.buffer(), message.bodyOffset(), bodyLength);
+    }
+
+    private int runOf(LaneReceiver receiver, @Nullable MessageSender origin) {
+        int last = runReceivers.size() - 1;
+        if (last >= 0 && runReceivers.get(last) == receiver && runOrigins.get(last) == origin) {
+            return last;
+        }
+        runReceivers.add(receiver);
+        runOrigins.add(origin);
+        return last + 1;
     }
 
     private void copy(byte[] source, int offset, int size) {
@@ -89,11 +100,12 @@ final class MessageBatch implements Runnable {
             boolean refused = fields[field + 3] == REJECTED;
             view.point(bytes, offset, subjectLength, offset + subjectLength, replyLength);
             view.body(offset + subjectLength + replyLength, refused ? 0 : fields[field + 3], fields[field + 4]);
-            view.origin(origins.get(i));
-            intake.hand(receivers.get(i), view, refused);
+            int run = fields[field + 5];
+            view.origin(runOrigins.get(run));
+            intake.hand(runReceivers.get(run), view, refused);
         }
-        receivers.clear();
-        origins.clear();
+        runReceivers.clear();
+        runOrigins.clear();
         int done = length;
         int messages = count;
         count = 0;

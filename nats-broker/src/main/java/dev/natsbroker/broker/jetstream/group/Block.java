@@ -1,7 +1,11 @@
 package dev.natsbroker.broker.jetstream.group;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * Reads the entries of a block one by one. Big-endian; a position counts the bytes of all entries of the group.
@@ -30,47 +34,60 @@ final class Block {
     static final int HEADER_BYTES = 8;
     static final int ENTRY_HEADER_BYTES = 13;
 
-    private final ByteBuffer bytes;
-    private int at = -1;
-    private int end = HEADER_BYTES;
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    private final byte[] array;
+    private final int limit;
+
+    /** The position that offset 0 of the array would have. */
+    private final long origin;
+
+    private int at;
+    private int end;
 
     Block(ByteBuffer block) {
-        this.bytes = block.slice();
+        int start = block.arrayOffset() + block.position();
+        this.array = block.array();
+        this.limit = start + block.remaining();
+        this.end = start + HEADER_BYTES;
+        this.origin = block.getLong(block.position()) - end;
     }
 
     /** Moves to the next entry; returns whether there is one. */
     boolean next() {
-        if (end >= bytes.limit()) {
+        if (end >= limit) {
             return false;
         }
         at = end;
-        end = at + ENTRY_HEADER_BYTES + length();
+        int length = (int) INTS.get(array, at);
+        end = Objects.checkFromIndexSize(offset(), length, limit) + length;
         return true;
     }
 
     /** The position after the current entry; initially the position before the block. */
     long position() {
-        return bytes.getLong(0) + end - HEADER_BYTES;
+        return origin + end;
     }
 
     int length() {
-        return bytes.getInt(at);
+        return end - offset();
     }
 
     byte type() {
-        return bytes.get(at + Integer.BYTES);
+        return array[at + Integer.BYTES];
     }
 
     long asset() {
-        return bytes.getLong(at + Integer.BYTES + 1);
+        return (long) LONGS.get(array, at + Integer.BYTES + 1);
     }
 
     byte[] array() {
-        return bytes.array();
+        return array;
     }
 
     int offset() {
-        return bytes.arrayOffset() + at + ENTRY_HEADER_BYTES;
+        return at + ENTRY_HEADER_BYTES;
     }
 
     byte[] copy() {

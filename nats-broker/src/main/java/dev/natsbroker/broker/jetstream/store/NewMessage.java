@@ -33,21 +33,27 @@ public final class NewMessage {
 
     /** Points at the subject. */
     public void subject(byte[] bytes, int offset, int length) {
-        this.subject = bytes;
+        if (this.subject != bytes) { // it rarely changes, and storing a reference incurs a GC write barrier
+            this.subject = bytes;
+        }
         this.subjectOffset = offset;
         this.subjectLength = length;
     }
 
     /** Points at the header block. */
     public void headers(byte[] bytes, int offset, int length) {
-        this.headers = bytes;
+        if (this.headers != bytes) {
+            this.headers = bytes;
+        }
         this.headersOffset = offset;
         this.headersLength = length;
     }
 
     /** Points at the payload. */
     public void payload(byte[] bytes, int offset, int length) {
-        this.payload = bytes;
+        if (this.payload != bytes) {
+            this.payload = bytes;
+        }
         this.payloadOffset = offset;
         this.payloadLength = length;
     }

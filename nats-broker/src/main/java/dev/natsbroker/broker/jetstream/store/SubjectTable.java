@@ -47,6 +47,9 @@ public final class SubjectTable {
     private int firstFree = NONE;
     private long generation;
 
+    /** The result of the last {@link #add}: messages often come in runs of one subject. */
+    private int lastAdded;
+
     private boolean isWatched;
     private int[] reuseLog = {};
     private long reuses;
@@ -95,16 +98,20 @@ public final class SubjectTable {
 
     /** Counts one more message with a sequence after all others of its subject; returns the subject's id. Copies the bytes. */
     public int add(byte[] subject, int offset, int length, long sequence) {
+        if (!isLive(lastAdded) || !isAt(place(lastAdded), subject, offset, length)) {
+            lastAdded = findOrInsert(subject, offset, length, sequence);
+        }
+        addTo(lastAdded, sequence);
+        return lastAdded;
+    }
+
+    private int findOrInsert(byte[] subject, int offset, int length, long first) {
         int hash = hash(subject, offset, length);
         int id = size == 0 ? NONE : slots.find(hash, subject, offset, length);
         if (id == NONE) {
             id = insert(hash, subject, offset, length);
-            set(id, FIRST, sequence);
+            set(id, FIRST, first);
         }
-        long[] page = pages[id >>> PAGE_BITS];
-        int at = index(id);
-        page[at + LAST] = sequence;
-        page[at + COUNT]++;
         return id;
     }
 
@@ -287,9 +294,11 @@ public final class SubjectTable {
 
     boolean isSubject(int id, int hash, byte[] subject, int offset, int length) {
         long hashAndPlace = get(id, PLACE);
-        int place = (int) hashAndPlace;
-        return (int) (hashAndPlace >>> 32) == hash
-                && arena.length(place) == length
+        return (int) (hashAndPlace >>> 32) == hash && isAt((int) hashAndPlace, subject, offset, length);
+    }
+
+    private boolean isAt(int place, byte[] subject, int offset, int length) {
+        return arena.length(place) == length
                 && Subjects.equal(arena.array(place), arena.offset(place), subject, offset, length);
     }
 

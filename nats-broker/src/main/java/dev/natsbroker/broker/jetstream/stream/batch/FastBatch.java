@@ -76,7 +76,9 @@ final class FastBatch {
     }
 
     void answerTo(byte[] subject, int offset, int length) {
-        reply = reply.length < length ? new byte[2 * length] : reply;
+        if (reply.length < length) {
+            reply = new byte[2 * length];
+        }
         System.arraycopy(subject, offset, reply, 0, length);
         replyLength = length;
     }

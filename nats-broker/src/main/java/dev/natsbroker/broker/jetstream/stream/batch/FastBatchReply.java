@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.stream.batch;
 
 import dev.natsbroker.broker.message.Digits;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Parses the reply subject of a fast batch: {@code <prefix>.<id>.<flow>.<ok|fail>.<sequence>.<operation>.$FI}. Reused; owned by the
@@ -16,6 +17,8 @@ final class FastBatchReply {
     private static final int PING = 4;
     private static final int FLOW_DEFAULT = 10;
     private static final int FLOW_MAX = 65_535;
+    private static final byte[] GAP_OK = "ok".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] GAP_FAIL = "fail".getBytes(StandardCharsets.US_ASCII);
 
     /** No number, or the highest unsigned one, which has no successor. */
     private static final long INVALID = -1;
@@ -24,8 +27,8 @@ final class FastBatchReply {
     private int start;
     private int tokenStart;
     private int tokenEnd;
-    private int idStart;
-    private int idLength;
+    private byte[] idBytes = {};
+    private String id = "";
     private int flow;
     private boolean gapOk;
     private long sequence;
@@ -86,9 +89,12 @@ final class FastBatchReply {
     }
 
     private boolean mode() {
-        String mode = new String(bytes, tokenStart, tokenEnd - tokenStart, StandardCharsets.US_ASCII);
-        gapOk = mode.equals("ok");
-        return gapOk || mode.equals("fail");
+        gapOk = isToken(GAP_OK);
+        return gapOk || isToken(GAP_FAIL);
+    }
+
+    private boolean isToken(byte[] text) {
+        return Arrays.equals(bytes, tokenStart, tokenEnd, text, 0, text.length);
     }
 
     private boolean flow() {
@@ -98,17 +104,19 @@ final class FastBatchReply {
     }
 
     private boolean identity() {
-        idStart = tokenStart;
-        idLength = tokenEnd - tokenStart;
+        if (!isToken(idBytes)) { // the messages of a batch come in runs, and share one string
+            idBytes = Arrays.copyOfRange(bytes, tokenStart, tokenEnd);
+            id = new String(idBytes, StandardCharsets.UTF_8);
+        }
         return true;
     }
 
     int idLength() {
-        return idLength;
+        return idBytes.length;
     }
 
     String id() {
-        return new String(bytes, idStart, idLength, StandardCharsets.UTF_8);
+        return id;
     }
 
     /** How many messages the client would send between two acknowledgements. */

@@ -121,7 +121,7 @@ public final class IncomingMessage {
         importedBatchReply = null;
         sourced = fromSource;
         deadLetter = false;
-        rollup = Rollup.NONE;
+        rollup(Rollup.NONE);
         ttlSeconds = 0;
         counterTotal = null;
         duplicateOf = 0;
@@ -213,7 +213,9 @@ public final class IncomingMessage {
 
     /** Sets the publisher's reply subject; length 0 for none. */
     public void reply(byte[] bytes, int offset, int length) {
-        this.reply = bytes;
+        if (this.reply != bytes) { // saves a GC write barrier
+            this.reply = bytes;
+        }
         this.replyOffset = offset;
         this.replyLength = length;
     }
@@ -254,7 +256,9 @@ public final class IncomingMessage {
     }
 
     public void rollup(Rollup value) {
-        this.rollup = value;
+        if (this.rollup != value) { // saves a GC write barrier
+            this.rollup = value;
+        }
     }
 
     /** Its TTL in seconds; 0 for none of its own, -1 if it never expires. */

@@ -24,6 +24,9 @@ final class SubjectNames {
 
     private int size;
 
+    /** The result of the last {@link #intern}: messages often come in runs of one subject. */
+    private int lastInterned;
+
     /** A number + 1, or 0; linear probing, at most half full. Built by the first lookup, which a reader by sequence never makes. */
     private int @Nullable [] slots;
 
@@ -68,6 +71,13 @@ final class SubjectNames {
 
     /** The number of a subject, which is added if necessary. */
     int intern(byte[] subject, int offset, int length) {
+        if (size == 0 || !is(lastInterned, subject, offset, length)) {
+            lastInterned = findOrAdd(subject, offset, length);
+        }
+        return lastInterned;
+    }
+
+    private int findOrAdd(byte[] subject, int offset, int length) {
         int[] table = table();
         int slot = slotOf(table, subject, offset, length);
         if (table[slot] == 0) {
