@@ -170,7 +170,9 @@ final class Handovers {
         after(TIMEOUT, () -> {
             Leader present = holding.get(key);
             if (present != null && present.start.number == number) {
-                end(key);
+                holding.remove(key);
+                present.handover.unsubscribe();
+                after(REJECTION_DELAY, () -> present.handover.end(false));
             }
         });
         review(List.of(key));

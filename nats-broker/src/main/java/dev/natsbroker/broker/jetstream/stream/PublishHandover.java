@@ -231,6 +231,11 @@ public final class PublishHandover {
         });
     }
 
+    /** Unsubscribes, because no successor has asked in time; {@link #end} has to follow. */
+    public void unsubscribe() {
+        execute(() -> unsubscribe.run());
+    }
+
     /** Unsubscribes, and rejects the publishes in doubt; also the held ones, unless a successor has inherited them. */
     public CompletableFuture<Boolean> end(boolean areInherited) {
         return ask(() -> {

@@ -127,7 +127,7 @@ class PublishHandoverTest {
         world.runFor(Duration.ofSeconds(1));
         answers.clear();
         world.servers.values().stream().filter(server -> server != leader).forEach(SimulatedServer::kill);
-        log.endTerm();
+        log.endTerm(Duration.ZERO);
         publishFor(Duration.ofSeconds(1));
 
         world.runFor(Duration.ofSeconds(3));
