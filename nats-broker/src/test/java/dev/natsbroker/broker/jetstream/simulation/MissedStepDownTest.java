@@ -177,13 +177,15 @@ class MissedStepDownTest {
         group.fill("s", 1, MESSAGES, PAYLOAD_BYTES);
         world.runFor(Duration.ofSeconds(2));
         SimulatedServer deposed = world.servers.get(group.leaderOf("s"));
-        world.cutOff.add(deposed.name);
-        group.client.publish("s", group.client.inbox("", any -> {}), "message-1000;" + ".".repeat(PAYLOAD_BYTES));
+        String name = group.groupOf("s");
+        group.publish(group.neighbour, ""); // an idle leader would confirm its term before it stores anything
+        group.cluster.logOf(name.substring(name.lastIndexOf('-') + 1)).endTerm(Duration.ofSeconds(2));
+        group.client.publishAt(deposed, "s", "message-1000;" + ".".repeat(PAYLOAD_BYTES));
         world.runFor(Duration.ofMillis(100));
         assertThat(new Damage(world, deposed.disk.copy()).toMessages(number -> number == 1000))
                 .isOne();
         deposed.kill();
-        world.cutOff.clear();
+
         Absence absence = new Absence(group, deposed.name);
         group.fill("s", MESSAGES + 1, MESSAGES + 2, 0);
         absence.stepDown();

@@ -82,6 +82,11 @@ final class SimulatedClient {
         }
     }
 
+    /** Publishes to one server, and ignores the answer. */
+    void publishAt(SimulatedServer server, String subject, String body) {
+        server.publish(request(subject, List.of(), body, answer -> {}));
+    }
+
     /** Sends a direct get to one server. */
     void get(SimulatedServer server, String what, String body, Consumer<Heard> answers) {
         server.publish(request(DIRECT_GET + what, List.of(), body, answers));
