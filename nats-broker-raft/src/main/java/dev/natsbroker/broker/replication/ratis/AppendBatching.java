@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
  * receive the blocks of a busy log in batches, which saves requests and syncs. Owned by the worker.
  */
 final class AppendBatching {
-    static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+    static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     static final int GATHER_BYTES = 1536 << 10;
 
     /** Well below the lag at which a replica is no longer shown as current. */

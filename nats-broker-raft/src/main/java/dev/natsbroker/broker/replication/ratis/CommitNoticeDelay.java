@@ -12,6 +12,8 @@ final class CommitNoticeDelay {
     /** A busy log waits for this many typical response times, so that a slightly late reply does not end batching. */
     private static final int BUSY_ANSWERS = 5;
 
+    static final long BUSY_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(25);
+
     private volatile long nanos = QUIET_NANOS;
 
     long nanos() {
@@ -25,6 +27,6 @@ final class CommitNoticeDelay {
 
     /** More was committed during the last wait, and the fastest follower responds in {@code answerNanos}. */
     void busy(long answerNanos) {
-        nanos = Math.max(QUIET_NANOS, BUSY_ANSWERS * Math.min(answerNanos, AppendBatching.GATHER_NANOS / BUSY_ANSWERS));
+        nanos = Math.max(QUIET_NANOS, BUSY_ANSWERS * Math.min(answerNanos, BUSY_NANOS_MAX / BUSY_ANSWERS));
     }
 }

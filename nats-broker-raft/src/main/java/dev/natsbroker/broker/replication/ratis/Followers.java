@@ -132,10 +132,10 @@ final class Followers {
         long everywhere = committed;
         boolean hasAdvanced = group.events.committed() > committed;
         for (PipelinedAppender appender : appenders) {
-            if (!hasAdvanced) {
-                appender.sendEntries(); // the log is idle, or a fast follower has stopped
-            }
-            if (appender.sendIfDue()) {
+            if (hasAdvanced) {
+                appender.sendIfDue();
+            } else { // the log is idle, or a fast follower has stopped
+                appender.sendEntries();
                 appender.notifyCommitted(committed);
             }
             everywhere = Math.min(everywhere, appender.matched());

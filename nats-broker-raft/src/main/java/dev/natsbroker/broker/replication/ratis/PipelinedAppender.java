@@ -36,7 +36,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     private static final int HEARTBEAT_TICKS = 2;
     private static final int REPEAT_TENTHS = 10;
     private static final int REQUEST_BYTES = 256 << 10;
-    private static final int QUICK_REQUEST_BYTES = 768 << 10;
+    private static final int QUICK_REQUEST_BYTES = 1 << 20;
     private static final int WINDOW_BYTES = 2 << 20;
 
     private record Sent(long first, long last, int bytes, long nanos) {}
@@ -53,6 +53,7 @@ final class PipelinedAppender extends ThreadlessAppender {
     private final FollowerLease lease;
     private final Queue<Sent> unanswered = new ArrayDeque<>();
     private final AppendBatching batching = new AppendBatching(System.nanoTime());
+    private final CommitSteps commitSteps = new CommitSteps(System.nanoTime());
     private volatile boolean isRunning = true;
     private int unansweredBytes;
     private long next;
@@ -272,7 +273,8 @@ final class PipelinedAppender extends ThreadlessAppender {
     }
 
     private int send(LogPosition previous, List<Entry> entries) {
-        long committed = group.events.committed();
+        long latest = group.events.committed();
+        long committed = commitSteps.next(latest, entries.isEmpty() ? latest : awaitedCommit, System.nanoTime());
         AppendEntries request = new AppendEntries(
                 term,
                 lease.nextCall(),

@@ -29,7 +29,7 @@ class CommitNoticeDelayTest {
     void shouldNotWaitLongerThanBlocksAreGatheredIfNoFollowerAnswers() {
         batching.busy(Long.MAX_VALUE);
 
-        assertThat(batching.nanos()).isEqualTo(AppendBatching.GATHER_NANOS);
+        assertThat(batching.nanos()).isEqualTo(CommitNoticeDelay.BUSY_NANOS_MAX);
     }
 
     @Test
