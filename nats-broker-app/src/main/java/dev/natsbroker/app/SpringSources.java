@@ -1,5 +1,6 @@
 package dev.natsbroker.app;
 
+import dev.natsbroker.app.training.TrainingRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -36,7 +37,11 @@ final class SpringSources {
         return new SpringSources(Path.of(""), System.getProperties().stringPropertyNames(), System.getenv());
     }
 
+    /** Never for a training run: it inherits the sources of a running server, and must not take that one's name, routes or files. */
     boolean present() {
+        if (systemProperties.contains(TrainingRun.PROPERTY)) {
+            return false;
+        }
         return variables.entrySet().stream().anyMatch(SpringSources::isForSpring)
                 || systemProperties.stream().anyMatch(name -> startsWithAny(name, PREFIXES))
                 || holdsApplicationFile(folder)

@@ -65,6 +65,17 @@ class SpringSourcesTest {
                 .isTrue();
     }
 
+    @Test
+    void shouldKeepThePropertiesOfAServerFromTheTrainingBesideIt() throws IOException {
+        // given
+        Files.createFile(folder.resolve("application.yaml"));
+        Map<String, String> variables = Map.of("NATS_BROKER_PID_FILE", "nats.pid");
+
+        // then
+        assertThat(new SpringSources(folder, List.of("natsbroker.training"), variables).present())
+                .isFalse();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "NATS_BROKER_PORT, tcp://10.0.0.5:4222",

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TrainingRun {
     /** Set by the launcher: {@code core} for a server without monitoring, {@code full} for one with it, {@code cluster} for a cluster member. */
-    private static final String PROPERTY = "natsbroker.training";
+    public static final String PROPERTY = "natsbroker.training";
 
     private static final String CONFIGURATION = """
             listen: "127.0.0.1:-1"
