@@ -3,7 +3,6 @@ package dev.natsbroker.broker.connection;
 import dev.natsbroker.broker.account.ResponseWatcher;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.link.LoopContext;
-import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
@@ -29,7 +28,6 @@ final class ClientPublisher {
     private final ProtocolTrace protocolTrace;
     private final LoopContext loop;
     private boolean pedantic = true;
-    private boolean noResponders;
     private MessageSource source;
 
     ClientPublisher(ClientConnection connection, ClientSession session, ClientSink sink, ProtocolTrace protocolTrace) {
@@ -39,13 +37,12 @@ final class ClientPublisher {
         this.login = session.login();
         this.protocolTrace = protocolTrace;
         this.loop = connection.loop();
-        this.source = new MessageSource(ConnectionKind.CLIENT, null);
+        this.source = MessageSource.ofClient(null, false);
     }
 
     void configure(ConnectOptions options, boolean headers) {
         pedantic = options.pedantic();
-        noResponders = options.noResponders() && headers;
-        source = new MessageSource(ConnectionKind.CLIENT, options.echo() ? null : sink);
+        source = MessageSource.ofClient(options.echo() ? null : sink, options.noResponders() && headers);
     }
 
     void publish(Message message) {
@@ -134,7 +131,7 @@ final class ClientPublisher {
             watcher.published(message);
         }
         int taken = goesOn ? loop.router().publish(message, matchCache, source, trace) : 0;
-        if (taken == 0 && noResponders && message.hasReply()) {
+        if (taken == 0 && source.wantsNoResponders() && message.hasReply()) {
             answerNoResponders(message, matchCache);
         }
     }

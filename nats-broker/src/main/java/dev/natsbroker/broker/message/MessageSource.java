@@ -26,6 +26,7 @@ public final class MessageSource {
     private boolean hidesReply;
     private boolean isForGroupsOnly;
     private boolean isImportedElsewhere;
+    private boolean wantsNoResponders = true;
 
     private MessageSource(
             ConnectionKind kind, @Nullable MessageSink skipped, @Nullable QueueNames queues, boolean isHub) {
@@ -46,6 +47,17 @@ public final class MessageSource {
     }
 
     /**
+     * A client's connection.
+     *
+     * @param skipped the client itself if it has no echo; otherwise null
+     */
+    public static MessageSource ofClient(@Nullable MessageSink skipped, boolean wantsNoResponders) {
+        MessageSource source = new MessageSource(ConnectionKind.CLIENT, skipped);
+        source.wantsNoResponders = wantsNoResponders;
+        return source;
+    }
+
+    /**
      * Another server.
      *
      * @param link the link back to that server, which receives none of its messages; null if there is none
@@ -63,6 +75,11 @@ public final class MessageSource {
     /** The kind of the publishing connection. */
     public ConnectionKind kind() {
         return kind;
+    }
+
+    /** False for a client that has not asked for the "no responders" status, and would take it for an empty response. */
+    public boolean wantsNoResponders() {
+        return wantsNoResponders;
     }
 
     /** Whether the source is the hub of this server. */

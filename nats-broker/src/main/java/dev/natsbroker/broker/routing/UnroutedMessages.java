@@ -125,7 +125,7 @@ final class UnroutedMessages {
     /** A message that has only waited for its turn may have other receivers. */
     private void giveUp(Waiting waiting) {
         bytes -= sizeOf(waiting.message);
-        if (!route(waiting)) {
+        if (!route(waiting) && waiting.source.wantsNoResponders()) {
             answerNoResponders(waiting.message, waiting.matchCache);
         }
     }

@@ -111,6 +111,17 @@ class UnroutedMessagesTest {
     }
 
     @Test
+    void shouldSendNoStatusToAClientThatHasNotAskedForIt() {
+        assertThat(publish("s.a", "inbox", "1", MessageSource.ofClient(null, false)))
+                .isOne();
+
+        advance(OTHER_WAIT);
+
+        assertThat(answers).isEmpty();
+        assertThat(retries).isEmpty();
+    }
+
+    @Test
     void shouldKeepNeitherOtherSubjectsNorMessagesOfOtherServers() {
         assertThat(publish("other", "inbox", "", CLIENT)).isZero();
         assertThat(publish("s.a", "inbox", "", MessageSource.ofServer(ConnectionKind.ROUTE, null, null)))
