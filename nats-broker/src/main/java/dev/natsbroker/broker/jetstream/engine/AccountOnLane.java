@@ -146,6 +146,13 @@ final class AccountOnLane implements StreamHost {
     }
 
     @Override
+    public void flushShare() {
+        if (share != null) {
+            share.flush();
+        }
+    }
+
+    @Override
     public void withdraw() {
         isWithdrawn = true;
         served.withdraw();

@@ -221,6 +221,7 @@ public final class PublishHandover {
             if (phase != Phase.HOLDING) {
                 return Optional.empty();
             }
+            context.host().flushShare();
             phase = Phase.HANDED_OVER;
             unsubscribe.run();
             if (!isNextTerm && lastSequence != commit.committed()) {

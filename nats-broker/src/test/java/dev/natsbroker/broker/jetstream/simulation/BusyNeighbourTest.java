@@ -99,6 +99,23 @@ class BusyNeighbourTest {
     }
 
     @Test
+    void shouldHandOverTheBacklogOfAStreamThatStepsDown() {
+        String successor = group.followersOf("s").get(0);
+        world.commitDelay = Duration.ofMillis(200);
+        flood();
+        for (int i = 0; i < FLOOD; i++) {
+            group.client.ask(group.neighbour, List.of(), LARGE, ack -> {});
+        }
+
+        group.orderStepDown("s", successor);
+
+        awaitAnswers();
+        assertThat(group.leaderOf("s")).isEqualTo(successor);
+        assertThat(acknowledged())
+                .isEqualTo(LongStream.rangeClosed(2, FLOOD + 1).boxed().toList());
+    }
+
+    @Test
     void shouldRepairAndServeASmallStreamBeforeALargeOne() {
         String away = group.followersOf("s").get(0);
         world.servers.get(away).kill();

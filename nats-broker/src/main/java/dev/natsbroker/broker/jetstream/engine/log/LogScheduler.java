@@ -104,6 +104,14 @@ public final class LogScheduler {
         return size;
     }
 
+    /** Delivers the whole backlog of one stream, out of turn. */
+    void serveAll(StreamQuantum share) {
+        waiting.remove(share);
+        while (share.hasBacklog()) {
+            share.deliverFirst(lane);
+        }
+    }
+
     /** Called when the log closes, after its streams have stopped: they hold or reject the messages that still wait, and all later ones. */
     public void close() {
         isClosed = true;

@@ -77,6 +77,11 @@ public final class StreamQuantum {
         return backlog.bytes() > 0;
     }
 
+    /** Delivers the backlog at once. For a stream that has stopped, and so logs none of it. */
+    public void flush() {
+        shares.serveAll(this);
+    }
+
     /** Returns whether its turn has ended. */
     boolean endTurnIfUsed() {
         boolean isUsed = credit <= 0;

@@ -49,6 +49,9 @@ public interface StreamHost {
         return receiver;
     }
 
+    /** Delivers the messages that wait for their turn {@linkplain #withinShare within the share} of a stream that has stopped. */
+    default void flushShare() {}
+
     /** Announces that the stream is about to stop: it still receives in-flight requests, but no longer has a {@linkplain #claimLease lease}. */
     default void withdraw() {}
 
