@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -167,9 +168,11 @@ class LauncherTest {
     }
 
     @Test
-    void shouldTrainAgainAfterATrainingWasKilled() throws Exception {
+    @EnabledOnOs(OS.LINUX)
+    void shouldTrainAgainIfAnotherProgramHasTheProcessIdOfAKilledTraining() throws Exception {
         launch();
-        Files.createSymbolicLink(root.resolve(CACHES).resolve("training"), Path.of("2147483647"));
+        String otherProgram = Long.toString(ProcessHandle.current().pid());
+        Files.createSymbolicLink(root.resolve(CACHES).resolve("training"), Path.of(otherProgram));
         serverOutlivesTraining(CACHES);
 
         launch(CLUSTER);
@@ -201,10 +204,10 @@ class LauncherTest {
 
     @Test
     void shouldNotTrainInTheMemoryOfASmallServer() throws Exception {
-        machineHas(1024, 2);
+        machineHas(2048, 2);
         alreadyBuilt();
 
-        assertThat(launch(CLUSTER).output()).contains("--make-cache", "less than 2 GiB");
+        assertThat(launch(CLUSTER).output()).contains("--make-cache", "less than 4 GiB");
     }
 
     @Test

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record StartCache(@Nullable String file, @Nullable String advice, boolean isMapped) {
 
+    private static final String FOR_CLUSTERS = "cluster-";
+
     /** Reads the system properties that the launcher and the JVM have set. */
     public static StartCache ofThisProcess() {
         return new StartCache(
@@ -22,7 +24,7 @@ public record StartCache(@Nullable String file, @Nullable String advice, boolean
 
     /** Logs why the server runs without its cache, if it does; as a warning in a cluster, where that costs most. */
     public void report(ServerLog log, boolean isClustered) {
-        String problem = problem(isClustered ? "the start cache for clusters" : "a start cache");
+        String problem = problem(isClustered);
         if (problem != null && isClustered) {
             log.warn(problem);
         } else if (problem != null) {
@@ -30,7 +32,8 @@ public record StartCache(@Nullable String file, @Nullable String advice, boolean
         }
     }
 
-    private @Nullable String problem(String wanted) {
+    private @Nullable String problem(boolean isClustered) {
+        String wanted = isClustered ? "the start cache for clusters" : "a start cache";
         String effect = "Running without " + wanted + ", and so slower in the first minutes. ";
         if (advice != null) {
             return effect + advice;
@@ -38,6 +41,9 @@ public record StartCache(@Nullable String file, @Nullable String advice, boolean
         if (file != null && !isMapped) {
             return effect + "The JVM has rejected " + file
                     + ": add -Xlog:aot,cds to NATS_SERVER_JAVA_OPTS to see why, or run 'nats-server --make-cache'";
+        }
+        if (file != null && isClustered && !file.startsWith(FOR_CLUSTERS, file.lastIndexOf('/') + 1)) {
+            return effect + "The launcher chooses it if the flags or the configuration file have routes";
         }
         return null;
     }

@@ -33,6 +33,13 @@ class StartCacheTest {
     }
 
     @Test
+    void shouldWarnAClusterThatTheLauncherHasNotRecognized() {
+        new StartCache("/cluster-a/core-1", null, true).report(log, true);
+
+        assertThat(lines).singleElement().asString().startsWith("WRN").endsWith("have routes");
+    }
+
+    @Test
     void shouldNameACacheThatTheJvmHasRejected() {
         new StartCache("/cache/core-1", null, false).report(log, false);
 
