@@ -68,14 +68,17 @@ final class ClusterDispatch {
 
     private final ApiContext context;
     private final ClusterNode node;
+    private final ExtensionGuard guard;
     private final BiConsumer<ApiEndpoint, ApiRequest> queue;
     private int waiting;
     private long waitingBytes;
 
     /** @param queue receives the requests that this server handles */
-    ClusterDispatch(ApiContext context, ClusterNode node, BiConsumer<ApiEndpoint, ApiRequest> queue) {
+    ClusterDispatch(
+            ApiContext context, ClusterNode node, ExtensionGuard guard, BiConsumer<ApiEndpoint, ApiRequest> queue) {
         this.context = context;
         this.node = node;
+        this.guard = guard;
         this.queue = queue;
     }
 
@@ -164,6 +167,11 @@ final class ClusterDispatch {
         boolean wasOwn = stream != null && joined().queries().isSuspendedHere(stream);
         waiting++;
         waitingBytes += request.size();
+        if (node.member() == null) { // only a member can tell the leader what its client may do
+            node.attempts()
+                    .await(ELECTION_TIMEOUT.plus(TIMEOUT), () -> node.member() != null)
+                    .thenRun(() -> guard.arrived(request));
+        }
         Set<String> reached = node.routedServers();
         BooleanSupplier hasLeader = () -> leaderFor(endpoint, request) != Leader.NONE;
         node.attempts()

@@ -66,7 +66,7 @@ public final class JetStreamApi {
         this.guard = new ExtensionGuard(admin, node, rights);
         this.table = ApiEndpoints.ofAccounts(context, guard, admin);
         this.systemTable = ApiEndpoints.ofSystem(context, admin, node != null);
-        this.cluster = node == null ? null : new ClusterDispatch(context, node, this::enqueue);
+        this.cluster = node == null ? null : new ClusterDispatch(context, node, guard, this::enqueue);
         this.reports = new RequestReports(context.serverName(), node);
         this.queue = new ApiQueue(context.lane(), context.options(), this::begin);
         context.lane().requireCurrent();

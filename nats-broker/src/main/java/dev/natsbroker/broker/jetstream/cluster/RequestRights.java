@@ -36,7 +36,8 @@ public final class RequestRights {
     public void keep(String request, PublishRights rights) {
         if (recent.size() < KEPT_MAX) {
             recent.put(request, rights);
-            cluster.clusterClock().after(KEPT_FOR, cluster.control(), () -> recent.remove(request));
+            cluster.clusterClock()
+                    .after(cluster.clusterClock().scaled(KEPT_FOR), cluster.control(), () -> recent.remove(request));
         }
     }
 
