@@ -38,7 +38,9 @@ class InterruptedMoveTest {
 
     private List<String> contentsAfterTheMove() {
         client.insist("STREAM.INFO.s", "", info -> info.at("/cluster/replicas").size() == 2);
-        return client.gather("$JS.API.DIRECT.GET.s", "{'seq':1,'batch':100}", answer -> answer.sequence() == 0).stream()
+        return client
+                .gather("$JS.API.DIRECT.GET.s", "{'seq':1,'batch':10000}", answer -> answer.sequence() == 0)
+                .stream()
                 .map(SimulatedClient.Heard::payload)
                 .toList();
     }
