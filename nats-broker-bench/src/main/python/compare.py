@@ -96,9 +96,9 @@ def run(generator, servers, scenario, scale):
 
 
 def measure(generator, sides, scenario, options):
-    """The results of each side, without those of the first round."""
-    rounds = [[run(generator, side, scenario, options.scale) for side in sides] for _ in range(1 + options.rounds)]
-    return list(zip(*rounds[1:]))
+    """The results of each side, without those of the warm-up."""
+    rounds = [[run(generator, side, scenario, options.scale) for side in sides] for _ in range(options.warm_up + options.rounds)]
+    return list(zip(*rounds[options.warm_up:]))
 
 
 def print_row(name, results):
@@ -123,6 +123,7 @@ def main():
     parser = argparse.ArgumentParser(prog=f"run.sh {kind}", description=__doc__)
     parser.add_argument("peer", help="the executable to compare with")
     parser.add_argument("rounds", type=int, nargs="?", default=3)
+    parser.add_argument("--warm-up", type=int, default=1, metavar="ROUNDS", help="rounds that are not measured; 0 shows a server's first messages")
     parser.add_argument("--sync-always", action="store_true", help="sync_interval: always on both sides")
     add_selection(parser)
     options = parser.parse_args(arguments)
