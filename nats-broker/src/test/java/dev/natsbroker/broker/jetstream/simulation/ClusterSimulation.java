@@ -75,7 +75,8 @@ final class ClusterSimulation {
             }
         }
         world.servers.values().forEach(server -> server.disk.failWrites(any -> false));
-        world.runFor(Duration.ofSeconds(4));
+        // Outlasts the publishes that a deposed leader holds, which a step-down of the audit would store.
+        world.runFor(Duration.ofSeconds(7));
         world.cutOff.clear();
         awaitHealth();
         ledgers.forEach(this::audit);
