@@ -93,16 +93,7 @@ final class MessageBatch implements Runnable {
     @Override
     public void run() {
         for (int i = 0; i < count; i++) {
-            int field = i * FIELDS;
-            int offset = fields[field];
-            int subjectLength = fields[field + 1];
-            int replyLength = fields[field + 2];
-            boolean refused = fields[field + 3] == REJECTED;
-            view.point(bytes, offset, subjectLength, offset + subjectLength, replyLength);
-            view.body(offset + subjectLength + replyLength, refused ? 0 : fields[field + 3], fields[field + 4]);
-            int run = fields[field + 5];
-            view.origin(runOrigins.get(run));
-            intake.hand(runReceivers.get(run), view, refused);
+            hand(i * FIELDS);
         }
         runReceivers.clear();
         runOrigins.clear();
@@ -114,5 +105,17 @@ final class MessageBatch implements Runnable {
         if (bytes.length <= KEPT_BYTES_MAX) {
             batchPool.giveBack(this);
         }
+    }
+
+    private void hand(int field) {
+        int offset = fields[field];
+        int subjectLength = fields[field + 1];
+        int replyLength = fields[field + 2];
+        boolean refused = fields[field + 3] == REJECTED;
+        view.point(bytes, offset, subjectLength, offset + subjectLength, replyLength);
+        view.body(offset + subjectLength + replyLength, refused ? 0 : fields[field + 3], fields[field + 4]);
+        int run = fields[field + 5];
+        view.origin(runOrigins.get(run));
+        intake.hand(runReceivers.get(run), view, refused);
     }
 }

@@ -19,6 +19,9 @@ public final class Staging {
     private long messages;
     private long messageBytes;
 
+    /** Whether the last batch has filled more than a medium chunk. The next probably does too, and needs no small one first. */
+    private boolean wasLarge;
+
     /** Creates an empty staging buffer. */
     public Staging(ByteBufAllocator allocator) {
         this(capacity -> Chunk.allocate(allocator, capacity), null);
@@ -113,7 +116,7 @@ public final class Staging {
 
     private Chunk addChunk(int needed) {
         Chunk chunk = last;
-        Chunk added = chunkOfCapacity.apply(Chunk.capacityFor(needed, chunk == null));
+        Chunk added = chunkOfCapacity.apply(Chunk.capacityFor(needed, chunk == null && !wasLarge));
         if (chunk == null) {
             first = added;
         } else {
@@ -127,6 +130,7 @@ public final class Staging {
     @Nullable
     Chunk takeChunks() {
         Chunk chunks = first;
+        wasLarge = bytes > Chunk.MEDIUM_CAPACITY;
         first = null;
         last = null;
         hasGaps = false;

@@ -39,9 +39,11 @@ final class AppendHandler {
 
     /** Whether Ratis can handle {@code request} without persisting a vote, truncating the log or ending an election, all of which block. */
     boolean isQuick(AppendEntries request) {
+        LogPosition last = store.logIndex().last();
         return request.term() == ratis.info().getCurrentTerm()
                 && ratis.info().isFollower()
-                && request.previous().equals(store.logIndex().last());
+                && request.previous().index() == last.index()
+                && request.previous().term() == last.term();
     }
 
     /** @return fails if Ratis rejects the request without a reply */

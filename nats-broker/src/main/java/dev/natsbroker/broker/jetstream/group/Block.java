@@ -65,6 +65,16 @@ final class Block {
         return true;
     }
 
+    /** Moves to the next {@link #CREATE} or {@link #IMPORT}; returns whether there is one. */
+    boolean nextNewStore() {
+        while (next()) {
+            if (type() == CREATE || type() == IMPORT) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The position after the current entry; initially the position before the block. */
     long position() {
         return origin + end;

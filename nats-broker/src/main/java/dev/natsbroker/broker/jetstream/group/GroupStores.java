@@ -200,12 +200,8 @@ final class GroupStores implements BlockLog.Listener {
         Map<Long, byte[]> created = new TreeMap<>();
         Map<Long, byte[]> imported = new TreeMap<>();
         for (ByteBuffer bytes : blocks) {
-            for (Block block = new Block(bytes); block.next(); ) {
-                if (block.type() == Block.CREATE) {
-                    created.put(block.asset(), block.copy());
-                } else if (block.type() == Block.IMPORT) {
-                    imported.put(block.asset(), block.copy());
-                }
+            for (Block block = new Block(bytes); block.nextNewStore(); ) {
+                (block.type() == Block.CREATE ? created : imported).put(block.asset(), block.copy());
             }
         }
         CompletableFuture<Void> ready = created.isEmpty()
@@ -224,27 +220,37 @@ final class GroupStores implements BlockLog.Listener {
             throw new DamagedReplicaException(
                     "its files end at position " + log.position() + ", the log continues at " + block.position());
         }
-        Member member = null;
         isInMidBlock = true;
-        while (block.next()) {
-            switch (block.type()) {
-                case Block.CREATE, Block.IMPORT, Block.PROBE -> {}
-                case Block.DROP -> remove(block.asset(), false, block.length() > 0);
-                case Block.FENCE -> fence = block.asset();
-                default -> {
-                    member = member != null && member.store.assetId() == block.asset()
-                            ? member
-                            : members.get(block.asset());
-                    if (member != null) {
-                        member.store
-                                .asset()
-                                .replay(block.type(), block.array(), block.offset(), block.length(), block.position());
-                    }
-                }
-            }
-        }
+        applyEntries(block);
         isInMidBlock = false;
         log.followed(block.position());
+    }
+
+    private void applyEntries(Block block) {
+        Member previous = null;
+        while (block.next()) {
+            previous = applyEntry(block, previous);
+        }
+    }
+
+    /** Returns the member that it has changed, which the next entry probably changes too. */
+    private @Nullable Member applyEntry(Block entry, @Nullable Member previous) {
+        switch (entry.type()) {
+            case Block.CREATE, Block.IMPORT, Block.PROBE -> {}
+            case Block.DROP -> remove(entry.asset(), false, entry.length() > 0);
+            case Block.FENCE -> fence = entry.asset();
+            default -> {
+                Member member =
+                        previous != null && previous.number() == entry.asset() ? previous : members.get(entry.asset());
+                if (member != null) {
+                    member.store
+                            .asset()
+                            .replay(entry.type(), entry.array(), entry.offset(), entry.length(), entry.position());
+                }
+                return member;
+            }
+        }
+        return null;
     }
 
     /** Logs that the leader acts on this revision of the catalog. */

@@ -233,14 +233,13 @@ public final class StreamGroup implements ReplicaState {
     /** {@inheritDoc} A replica that is catching up acknowledges entries of streams that it cannot serve yet, so it does not count here. */
     @Override
     public boolean mayForget(long index) {
-        long complete = host.servers().stream()
-                .mapToLong(server -> server.equals(context.self())
-                        ? replica.completeAt()
-                        : context.livePeers()
-                                .progressOf(server, replica.group())
-                                .completeAt())
-                .filter(at -> at >= index)
-                .count();
+        int complete = 0;
+        for (String server : host.servers()) {
+            long completeAt = server.equals(context.self())
+                    ? replica.completeAt()
+                    : context.livePeers().progressOf(server, replica.group()).completeAt();
+            complete += completeAt >= index ? 1 : 0;
+        }
         return complete > host.servers().size() / 2;
     }
 

@@ -11,7 +11,18 @@ import org.jspecify.annotations.Nullable;
 final class Reassembly {
     private static final int CHANNELS_MAX = 256;
 
-    private record Channel(String from, long id) {}
+    /** The methods that a record generates are slow until they are optimized, which takes minutes for code that runs once per commit. */
+    private record Channel(String from, long id) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Channel that && id == that.id && from.equals(that.from);
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(id);
+        }
+    }
 
     private record Begun(int number, ByteBuffer bytes) {
         boolean goesOnWith(Fragment head) {

@@ -76,7 +76,7 @@ public final class LoggedChanges {
         boolean written = writer.writeAhead(length);
         entries.append(buffer, at, length);
         try {
-            changes.append(at, length);
+            changes.append(buffer, at, length, at);
             if (written) {
                 writer.wroteAhead();
             }

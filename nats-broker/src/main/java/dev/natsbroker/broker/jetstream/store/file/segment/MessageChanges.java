@@ -26,26 +26,27 @@ public record MessageChanges(
         SubjectSearch search,
         MessageRemoval removal) {
 
-    /** Applies the record at {@code at} in the tail. */
-    void append(int at, int length) {
-        byte[] buffer = writer.buffer();
+    /**
+     * Applies a record that was put into the tail at {@code inTail}. It is read at {@code at} of {@code record}, which for a replayed one is
+     * the original: reading a fresh copy waits until the processor has fetched the memory that it overwrites.
+     */
+    void append(byte[] record, int at, int length, int inTail) {
         Segment segment = newest();
         SegmentIndex index = segments.indexForChange(segment);
-        long sequence = RecordCodec.sequence(buffer, at);
+        long sequence = RecordCodec.sequence(record, at);
         fillGap(segment, index, sequence - 1);
-
-        int size = RecordCodec.sizeOf(buffer, at);
-        index.add(writer.fileOffset(at), buffer, at);
+        int size = RecordCodec.sizeOf(record, at);
+        index.add(writer.fileOffset(inTail), record, at);
         segment.last = sequence;
         segment.messages++;
         segment.bytes += size;
         segment.stored++;
         segment.storedBytes += size;
-        segment.lastTime = RecordCodec.time(buffer, at);
+        segment.lastTime = RecordCodec.time(record, at);
         writer.appended(length);
         totals.appended(sequence, segment.lastTime, size);
         progress.markDirty();
-        subjects.append(buffer, at + RecordCodec.HEADER, RecordCodec.subjectLength(buffer, at), sequence);
+        subjects.append(record, at + RecordCodec.HEADER, RecordCodec.subjectLength(record, at), sequence);
     }
 
     private Segment newest() {
@@ -152,6 +153,6 @@ public record MessageChanges(
         }
         int at = writer.prepare(sequence, length);
         System.arraycopy(bytes, offset, writer.buffer(), at, length);
-        append(at, length);
+        append(bytes, offset, length, at);
     }
 }

@@ -24,6 +24,10 @@ public final class Segments {
 
     private final long indexBytesMax;
     private final List<Segment> list = new ArrayList<>();
+
+    /** The last of the list, which each append needs several times. */
+    private @Nullable Segment newest;
+
     private long loadedBytes;
     private long clock;
     private int latest;
@@ -52,21 +56,28 @@ public final class Segments {
     /** The segment being written, or null if there is none. */
     @Nullable
     Segment newest() {
-        return list.isEmpty() ? null : list.get(list.size() - 1);
+        return newest;
+    }
+
+    private void listChanged() {
+        newest = list.isEmpty() ? null : list.get(list.size() - 1);
+        latest = 0;
     }
 
     void add(Segment segment) {
         list.add(segment);
+        listChanged();
     }
 
     void addOldest(Segment segment) {
         list.add(0, segment);
+        listChanged();
     }
 
     /** Adds a segment between others. */
     void insert(Segment segment) {
         list.add(numberOf(segment.first), segment);
-        latest = 0;
+        listChanged();
     }
 
     /** Switches a segment to another generation of its file, which omits what was deleted at checkpoint {@code compactedAt}. */
@@ -85,8 +96,8 @@ public final class Segments {
     /** Removes segments from the list and releases their resources. */
     void removeAll(List<Segment> dead) {
         list.removeAll(dead);
+        listChanged();
         dead.forEach(this::release);
-        latest = 0;
     }
 
     /** The number of the first segment whose last sequence is not below {@code sequence}; {@link #size} if there is none. */
@@ -280,7 +291,7 @@ public final class Segments {
     public void forgetAll() {
         close();
         list.clear();
-        latest = 0;
+        listChanged();
     }
 
     public void close() {
@@ -364,7 +375,6 @@ public final class Segments {
 
     /** The newest segment as far as it is written; all zeros if there is none. */
     public SegmentEntry newestEntry() {
-        Segment newest = newest();
         return newest == null ? new SegmentEntry(0, 0, 0, 0, 0, false, false) : newest.entry(newest.indexed);
     }
 
