@@ -4,6 +4,7 @@ import dev.natsbroker.spring.listener.jetstream.JetStreamBatchMethodHandler.Elem
 import dev.natsbroker.spring.listener.method.InboundMessage;
 import dev.natsbroker.spring.listener.method.InvalidMessageException;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
+import dev.natsbroker.spring.support.converter.Tombstones;
 import io.nats.client.Message;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedParameterizedType;
@@ -25,7 +26,7 @@ import org.springframework.validation.annotation.ValidationAnnotationUtils;
 /**
  * Creates the elements of a batch method's list argument. Client library and Spring messages are passed as is; other types are converted, and
  * validated if the list is annotated with {@code @Valid}. An empty payload becomes null if the method allows it with {@code @Payload(required
- * = false)} or {@code List<@Nullable T>}; byte arrays and strings may always be empty.
+ * = false)} or {@code List<@Nullable T>}; otherwise it is what the converter reads from no bytes.
  */
 final class BatchElements {
     private static final Set<Type> MAYBE_EMPTY = Set.of(byte[].class, String.class, Object.class);
@@ -95,11 +96,9 @@ final class BatchElements {
             if (nullable) {
                 return null;
             }
-            throw new InvalidMessageException(
-                    "Message on '" + message.getSubject()
-                            + "' has no payload; to have null in the batch for it, annotate the"
-                            + " list with @Payload(required = false)",
-                    null);
+            if (Tombstones.isOne(message)) {
+                throw noPayload(message, null);
+            }
         }
         try {
             Object payload = converters.read(message, payloadType);
@@ -110,9 +109,20 @@ final class BatchElements {
         } catch (InvalidMessageException e) {
             throw e;
         } catch (RuntimeException e) {
+            if (isEmpty(message) && !asMessage) {
+                throw noPayload(message, e);
+            }
             throw new InvalidMessageException(
                     "Message on '" + message.getSubject() + "' cannot be an element of a batch: " + e.getMessage(), e);
         }
+    }
+
+    private static InvalidMessageException noPayload(Message message, @Nullable Throwable cause) {
+        return new InvalidMessageException(
+                "Message on '" + message.getSubject()
+                        + "' has no payload; to have null in the batch for it, annotate the"
+                        + " list with @Payload(required = false)",
+                cause);
     }
 
     private static boolean isEmpty(Message message) {

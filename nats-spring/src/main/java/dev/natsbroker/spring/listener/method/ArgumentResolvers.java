@@ -2,7 +2,10 @@ package dev.natsbroker.spring.listener.method;
 
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.core.Sender;
+import dev.natsbroker.spring.support.converter.PayloadConversionException;
+import dev.natsbroker.spring.support.converter.Tombstones;
 import io.nats.client.Connection;
+import io.nats.client.api.KeyValueOperation;
 import io.nats.client.impl.Headers;
 import java.util.Collection;
 import java.util.List;
@@ -13,6 +16,8 @@ import org.springframework.core.MethodParameter;
 import org.springframework.core.convert.ConversionService;
 import org.springframework.messaging.Message;
 import org.springframework.messaging.converter.MessageConverter;
+import org.springframework.messaging.converter.SmartMessageConverter;
+import org.springframework.messaging.handler.annotation.Payload;
 import org.springframework.messaging.handler.annotation.support.HeaderMethodArgumentResolver;
 import org.springframework.messaging.handler.annotation.support.MessageMethodArgumentResolver;
 import org.springframework.messaging.handler.annotation.support.PayloadMethodArgumentResolver;
@@ -48,10 +53,16 @@ final class ArgumentResolvers {
         }
     }
 
-    /** {@code @Payload}: passes bytes through; byte arrays and strings may be empty. */
+    /**
+     * {@code @Payload}: passes bytes through. An empty payload is null for an optional argument. For a required one it is what the converter
+     * reads from no bytes, unless the message is a tombstone.
+     */
     static final class OfPayload extends PayloadMethodArgumentResolver {
-        OfPayload(MessageConverter converter, @Nullable Validator validator) {
+        private final SmartMessageConverter converter;
+
+        OfPayload(SmartMessageConverter converter, @Nullable Validator validator) {
             super(converter, validator, true);
+            this.converter = converter;
         }
 
         @Override
@@ -65,8 +76,37 @@ final class ArgumentResolvers {
                 if (bytes.length == 0 && type.isAssignableFrom(String.class) && type != Object.class) {
                     return "";
                 }
+                if (bytes.length == 0 && isRequired(parameter) && !isTombstone(message)) {
+                    return readEmpty(parameter, message);
+                }
             }
             return super.resolveArgument(parameter, message);
+        }
+
+        private @Nullable Object readEmpty(MethodParameter parameter, Message<?> message) throws Exception {
+            Object value;
+            try {
+                value = converter.fromMessage(message, resolveTargetClass(parameter, message), parameter);
+            } catch (PayloadConversionException noValue) {
+                value = null;
+            }
+            if (value == null) {
+                return super.resolveArgument(parameter, message); // reports that the payload must not be empty
+            }
+            validate(message, parameter, value);
+            return value;
+        }
+
+        private static boolean isRequired(MethodParameter parameter) {
+            Payload annotation = parameter.getParameterAnnotation(Payload.class);
+            return parameter.getParameterType() != Optional.class && (annotation == null || annotation.required());
+        }
+
+        private static boolean isTombstone(Message<?> message) {
+            if (message.getHeaders().get(NatsHeaders.OPERATION) instanceof KeyValueOperation operation) {
+                return operation != KeyValueOperation.PUT;
+            }
+            return message instanceof ListenerMessage view && Tombstones.isOne(view.getNativeMessage());
         }
     }
 

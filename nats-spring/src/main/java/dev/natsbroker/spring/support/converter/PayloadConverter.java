@@ -30,7 +30,7 @@ public interface PayloadConverter {
     byte[] write(Object value);
 
     /**
-     * Converts {@code payload} to the given type.
+     * Converts {@code payload} to the given type. It may be empty; throw if the format has no value for that.
      *
      * @throws PayloadConversionException if the payload is not valid for the type
      */

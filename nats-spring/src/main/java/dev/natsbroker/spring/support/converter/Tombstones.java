@@ -1,0 +1,23 @@
+package dev.natsbroker.spring.support.converter;
+
+import io.nats.client.Message;
+import io.nats.client.impl.Headers;
+import io.nats.client.support.NatsJetStreamConstants;
+import org.jspecify.annotations.Nullable;
+
+/** Tells a message without a value from one whose value is written as no bytes, as a Protobuf message of defaults is. For internal use. */
+public final class Tombstones {
+    private Tombstones() {}
+
+    /** Whether the payload is empty because a key or subject was removed, or because its consumer delivers only headers. */
+    public static boolean isOne(@Nullable Message message) {
+        Headers headers = message == null ? null : message.getHeaders();
+        if (headers == null) {
+            return false;
+        }
+        String omittedBytes = headers.getFirst(NatsJetStreamConstants.MSG_SIZE_HDR);
+        return headers.containsKey(NatsJetStreamConstants.NATS_MARKER_REASON_HDR)
+                || headers.containsKey(NatsJetStreamConstants.KV_OPERATION_HEADER_KEY)
+                || (omittedBytes != null && !omittedBytes.equals("0"));
+    }
+}
