@@ -18,7 +18,8 @@ import org.springframework.test.context.BootstrapWith;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
 /**
- * Test slice for the NATS part of a Spring Boot application. Loads only components with listeners, services and exchanges, and the
+ * Test slice for the NATS part of a Spring Boot application. Loads only components with listeners, services and exchanges, those
+ * that extend the starter (payload converters, error handlers, customizers, observation conventions, Jackson's modules), and the
  * auto-configuration of NATS, JSON and validation, on an embedded broker. Provide the listeners' dependencies as test doubles
  * ({@code @MockitoBean}) or with {@code @Import}.
  *
@@ -50,7 +51,7 @@ public @interface NatsTest {
     /** Properties in {@code key=value} form to add to the Spring environment. */
     String[] properties() default {};
 
-    /** Whether component scanning includes only components with NATS annotations. */
+    /** Whether component scanning includes only components with NATS annotations or of the starter's extension types. */
     boolean useDefaultFilters() default true;
 
     /** Filters for additional components to include. */

@@ -61,6 +61,13 @@ class NatsTestTest {
     }
 
     @Test
+    void shouldHaveTheComponentsThatExtendTheStarter(ApplicationContext context) {
+        assertThat(nats.request("prices.get", 250L, String.class)).isEqualTo("5 for 250 ct");
+        assertThat(context.getBeansOfType(Extensions.NeverAgain.class)).hasSize(1);
+        assertThat(context.getBeansOfType(Extensions.Named.class)).hasSize(1);
+    }
+
+    @Test
     void shouldLeadNamedConnectionsToTheBrokerToo(@Qualifier("billingNatsTemplate") NatsTemplate billing) {
         assertThat(billing.request("prices.get", "tea", String.class)).isEqualTo("5 for tea");
     }

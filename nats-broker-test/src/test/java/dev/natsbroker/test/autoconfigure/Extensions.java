@@ -1,0 +1,61 @@
+package dev.natsbroker.test.autoconfigure;
+
+import dev.natsbroker.autoconfigure.client.NatsOptionsCustomizer;
+import dev.natsbroker.spring.listener.jetstream.ErrorAction;
+import dev.natsbroker.spring.listener.jetstream.JetStreamErrorHandler;
+import dev.natsbroker.spring.support.converter.PayloadConverter;
+import io.nats.client.Message;
+import io.nats.client.Options;
+import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/** Components that extend the starter. */
+final class Extensions {
+    private Extensions() {}
+
+    @Component
+    static class Cents implements PayloadConverter {
+        @Override
+        public String contentType() {
+            return "text/plain";
+        }
+
+        @Override
+        public boolean canWrite(Class<?> type) {
+            return type == Long.class;
+        }
+
+        @Override
+        public boolean canRead(Type type, @Nullable String contentType) {
+            return false;
+        }
+
+        @Override
+        public byte[] write(Object value) {
+            return (value + " ct").getBytes(StandardCharsets.UTF_8);
+        }
+
+        @Override
+        public Object read(byte[] payload, Type type) {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    @Component
+    static class NeverAgain implements JetStreamErrorHandler {
+        @Override
+        public ErrorAction onFailure(Message message, Throwable failure, long attempts) {
+            return new ErrorAction.DeadLetter();
+        }
+    }
+
+    @Component
+    static class Named implements NatsOptionsCustomizer {
+        @Override
+        public void customize(String connection, Options.Builder options) {
+            options.connectionName("shop");
+        }
+    }
+}
