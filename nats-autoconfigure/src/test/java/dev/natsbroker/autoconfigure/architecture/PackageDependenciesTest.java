@@ -21,6 +21,7 @@ class PackageDependenciesTest {
     /** The client's side knows only the checks of properties; everything else may know it. */
     private static final Map<String, Set<String>> ALLOWED = Map.of(
             "binding", Set.of(),
+            "tracing", Set.of(),
             "client", Set.of("binding"),
             "broker", Set.of("binding", "client"),
             "health", Set.of("client"),

@@ -1,0 +1,5 @@
+/** Tracing beside OpenTelemetry's Java agent. */
+@NullMarked
+package dev.natsbroker.autoconfigure.tracing;
+
+import org.jspecify.annotations.NullMarked;
