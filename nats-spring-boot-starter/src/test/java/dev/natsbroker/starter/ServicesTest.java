@@ -9,6 +9,7 @@ import dev.natsbroker.spring.annotation.Subscribe;
 import dev.natsbroker.spring.core.RemoteErrorException;
 import dev.natsbroker.spring.exchange.EnableNatsExchanges;
 import dev.natsbroker.spring.exchange.NatsExchange;
+import dev.natsbroker.spring.listener.ErrorReplyException;
 import dev.natsbroker.spring.service.NatsEndpoint;
 import dev.natsbroker.spring.service.NatsService;
 import io.nats.client.Connection;
@@ -61,7 +62,7 @@ class ServicesTest {
         @NatsEndpoint(subject = "{id}.get", name = "get", requestSchema = "none", responseSchema = "order.json")
         Order get(@DestinationVariable String id) {
             if (id.equals("0")) {
-                throw new IllegalArgumentException("no order 0");
+                throw new ErrorReplyException(404, "no order 0");
             }
             return new Order(id, 7);
         }

@@ -51,6 +51,7 @@ import org.springframework.test.context.TestPropertySource;
 import reactor.core.publisher.Mono;
 
 @NatsApplicationTest
+@TestPropertySource(properties = "nats.listener.include-exception-message=true")
 @TestPropertySource(properties = {"shop.subject=core.configured", "nats.listener.queue=core-default"})
 class SubscribeTest {
 

@@ -18,6 +18,9 @@ public class ListenerProperties {
     /** Processing time after which a handler is interrupted. No limit by default. */
     private @Nullable Duration timeout;
 
+    /** Whether error replies and service statistics reveal the message of an unexpected exception to requesters. */
+    private boolean includeExceptionMessage;
+
     /** Time to wait for running handlers when a listener stops. */
     private Duration shutdownTimeout = Duration.ofSeconds(5);
 
@@ -57,6 +60,14 @@ public class ListenerProperties {
 
     public void setTimeout(@Nullable Duration timeout) {
         this.timeout = timeout;
+    }
+
+    public boolean isIncludeExceptionMessage() {
+        return includeExceptionMessage;
+    }
+
+    public void setIncludeExceptionMessage(boolean includeExceptionMessage) {
+        this.includeExceptionMessage = includeExceptionMessage;
     }
 
     public Duration getShutdownTimeout() {

@@ -11,6 +11,7 @@ import dev.natsbroker.spring.listener.jetstream.JetStreamErrorHandler;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
 import dev.natsbroker.spring.listener.jetstream.RetrySettings;
 import dev.natsbroker.spring.observation.ProcessObservationConvention;
+import dev.natsbroker.spring.observation.SendObservationConvention;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.topology.Topology;
 import io.micrometer.observation.ObservationRegistry;
@@ -48,7 +49,8 @@ class NatsListenersConfiguration {
             ObjectProvider<NatsListenerErrorHandler> errorHandler,
             ObjectProvider<JetStreamErrorHandler> jetStreamErrorHandler,
             ObjectProvider<ObservationRegistry> registry,
-            ObjectProvider<ProcessObservationConvention> convention) {
+            ObjectProvider<ProcessObservationConvention> convention,
+            ObjectProvider<SendObservationConvention> sendConvention) {
         NatsListenerContainerFactory factory = new NatsListenerContainerFactory(connections, converters);
         apply(properties.getListener(), factory);
         factory.setValidator(validator.getIfUnique());
@@ -56,7 +58,8 @@ class NatsListenersConfiguration {
         factory.getJetStream().setErrorHandler(jetStreamErrorHandler.getIfUnique());
         ObservationRegistry observations = registry.getIfUnique();
         if (observations != null) {
-            factory.setObservation(MicrometerListenerObservation.of(observations, convention.getIfUnique()));
+            factory.setObservation(MicrometerListenerObservation.of(
+                    observations, convention.getIfUnique(), sendConvention.getIfUnique()));
         }
         applyJetStream(properties, topology, factory.getJetStream());
         if (Threading.VIRTUAL.isActive(environment)) {
@@ -72,6 +75,7 @@ class NatsListenersConfiguration {
         factory.setQueue(properties.getQueue());
         factory.setConcurrency(properties.getConcurrency());
         factory.setTimeout(properties.getTimeout());
+        factory.setIncludeExceptionMessage(properties.isIncludeExceptionMessage());
         factory.setShutdownTimeout(properties.getShutdownTimeout());
         factory.setPendingLimits(
                 properties.getPendingMessages(), properties.getPendingBytes().toBytes());

@@ -60,6 +60,12 @@ public @interface JetStreamListener {
      */
     String orderBy() default "";
 
+    /**
+     * Whether each message takes effect once: the method runs in a database transaction that also records the message, and a repeat is
+     * acknowledged without a call. {@code @SendTo} results go through the outbox. Needs {@code nats.outbox.enabled}; false if not set.
+     */
+    String inbox() default "";
+
     /** Maximum number of messages that the listener holds; use 1 for long-running work, so that no message is queued locally. */
     String prefetch() default "";
 

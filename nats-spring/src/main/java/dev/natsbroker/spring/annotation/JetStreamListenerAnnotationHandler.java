@@ -10,6 +10,7 @@ import dev.natsbroker.spring.listener.jetstream.ConsumerSettings;
 import dev.natsbroker.spring.listener.jetstream.JetStreamErrorHandler;
 import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
 import dev.natsbroker.spring.listener.jetstream.RetrySettings;
+import dev.natsbroker.spring.transaction.Inbox;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.ZonedDateTime;
@@ -55,6 +56,7 @@ final class JetStreamListenerAnnotationHandler implements ListenerAnnotationHand
         endpoint.setSubjects(values.texts("subjects", annotation.subjects()));
         String orderBy = values.text("orderBy", annotation.orderBy());
         endpoint.setOrderBy(orderBy.isEmpty() ? null : orderBy);
+        endpoint.setInbox(values.flag("inbox", annotation.inbox(), false) ? inbox(values, endpoint.getId()) : null);
         endpoint.setSendTo(bean.sendTo(method));
         endpoint.setConnection(values.text("connection", annotation.connection()));
         endpoint.setTimeout(values.duration("timeout", annotation.timeout()));
@@ -69,6 +71,13 @@ final class JetStreamListenerAnnotationHandler implements ListenerAnnotationHand
             endpoint.setRetry(attributes::applyTo);
         }
         return endpoint;
+    }
+
+    private static Inbox inbox(AttributeResolver values, String listener) {
+        return values.getBeanFactory().getBeanProvider(Inbox.class).getIfAvailable(() -> {
+            throw new IllegalStateException("Listener '" + listener + "' has an inbox, but there is no bean of type "
+                    + Inbox.class.getName() + ": add a DataSource and set nats.outbox.enabled=true");
+        });
     }
 
     /** The attributes of an annotation; only those that are set are applied to the builders. */

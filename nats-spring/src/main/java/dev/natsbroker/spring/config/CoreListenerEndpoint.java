@@ -88,7 +88,8 @@ public final class CoreListenerEndpoint extends InvokingListenerEndpoint {
                 autoStartup(defaults),
                 defaults.getShutdownTimeout(),
                 orElse(pendingMessagesMax, defaults.getPendingMessagesMax()),
-                orElse(pendingBytesMax, defaults.getPendingBytesMax()));
+                orElse(pendingBytesMax, defaults.getPendingBytesMax()),
+                defaults.isIncludeExceptionMessage());
         return new CoreListenerContainer(
                 getId(),
                 connection(defaults),

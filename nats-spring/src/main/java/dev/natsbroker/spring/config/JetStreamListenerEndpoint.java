@@ -3,7 +3,10 @@ package dev.natsbroker.spring.config;
 import dev.natsbroker.spring.core.Sender;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.jetstream.Ack;
+import dev.natsbroker.spring.listener.jetstream.AckMode;
 import dev.natsbroker.spring.listener.jetstream.ConsumerSettings;
+import dev.natsbroker.spring.listener.jetstream.DeliveryMode;
+import dev.natsbroker.spring.listener.jetstream.InboxHandlers;
 import dev.natsbroker.spring.listener.jetstream.JetStreamBatchHandler;
 import dev.natsbroker.spring.listener.jetstream.JetStreamBatchMethodHandler;
 import dev.natsbroker.spring.listener.jetstream.JetStreamErrorHandler;
@@ -14,6 +17,7 @@ import dev.natsbroker.spring.listener.jetstream.ListenerSettings;
 import dev.natsbroker.spring.listener.jetstream.RetrySettings;
 import dev.natsbroker.spring.listener.method.ListenerMethod;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
+import dev.natsbroker.spring.transaction.Inbox;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
@@ -39,6 +43,7 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
     private @Nullable JetStreamMessageHandler handler;
     private @Nullable JetStreamBatchHandler batchHandler;
     private @Nullable String orderBy;
+    private @Nullable Inbox inbox;
     private boolean batch;
     private @Nullable Executor executor;
 
@@ -61,6 +66,11 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
     /** Names the placeholder of the subjects whose messages are handled one at a time, in order, for each value; null for none. */
     public void setOrderBy(@Nullable String placeholder) {
         this.orderBy = placeholder;
+    }
+
+    /** Sets the inbox in whose transaction the method runs, once for each message; null for none. */
+    public void setInbox(@Nullable Inbox inbox) {
+        this.inbox = inbox;
     }
 
     /** Sets the handler to invoke for each message. */
@@ -112,10 +122,13 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         JetStreamListenerDefaults jetStream = defaults.getJetStream();
         ConsumerSettings wanted = consumer(jetStream);
         ListenerSettings how = settings(defaults);
+        InboxHandlers once = inbox == null ? null : inboxHandlers(inbox, wanted, how);
         boolean starts = autoStartup(defaults);
         JetStreamListenerContainer container = isBatch()
-                ? new JetStreamListenerContainer(connection(defaults), wanted, how, starts, batchHandler(defaults))
-                : new JetStreamListenerContainer(connection(defaults), wanted, how, starts, handler(defaults, how));
+                ? new JetStreamListenerContainer(
+                        connection(defaults), wanted, how, starts, batchHandler(defaults, once))
+                : new JetStreamListenerContainer(
+                        connection(defaults), wanted, how, starts, handler(defaults, how, once));
         container.setStreamDefinitions(jetStream.getStreamDefinitions());
         container.setScheduler(jetStream.getScheduler());
         container.setObservation(defaults.getObservation());
@@ -184,15 +197,49 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
         return batch || batchHandler != null;
     }
 
-    private JetStreamMessageHandler handler(NatsListenerContainerFactory defaults, ListenerSettings how) {
+    private InboxHandlers inboxHandlers(Inbox chosen, ConsumerSettings wanted, ListenerSettings how) {
+        requireForInbox(handler == null && batchHandler == null, "a method instead of a handler");
+        requireForInbox(
+                wanted.mode() != DeliveryMode.ORDERED
+                        && how.ackMode() != AckMode.NONE
+                        && how.ackMode() != AckMode.MANUAL,
+                "an acknowledgement after the commit: use mode PULL or PUSH, and ack mode AUTO, CONFIRMED or BATCH");
+        return new InboxHandlers(chosen, wanted);
+    }
+
+    private void requireTransactional(ListenerMethod called) {
+        requireForInbox(
+                !called.isAsynchronous(),
+                "a method that does its work on the transaction's thread: return a value, not a future or a Mono");
+        requireForInbox(
+                !takes(called, Ack.class), "a method without an Ack, which could settle a message before the commit");
+    }
+
+    private void requireForInbox(boolean condition, String what) {
+        Assert.isTrue(condition, () -> "Listener '" + getId() + "' has an inbox, and so needs " + what);
+    }
+
+    private static boolean takes(ListenerMethod called, Class<?> type) {
+        return Arrays.stream(called.getMethodParameters())
+                .anyMatch(parameter -> parameter.nestedIfOptional().getNestedParameterType() == type);
+    }
+
+    private JetStreamMessageHandler handler(
+            NatsListenerContainerFactory defaults, ListenerSettings how, @Nullable InboxHandlers once) {
         if (handler != null) {
             return handler;
         }
         ListenerMethod called = listenerMethod(defaults, Ack.class);
-        return new JetStreamMethodHandler(called, timeout(defaults), subjects, sendTo, defaults.getConverters(), how);
+        JetStreamMethodHandler each = new JetStreamMethodHandler(
+                called, timeout(defaults), subjects, sendTo, defaults.getConverters(), how, defaults.getObservation());
+        if (once == null) {
+            return each;
+        }
+        requireTransactional(called);
+        return once.wrap(each);
     }
 
-    private JetStreamBatchHandler batchHandler(NatsListenerContainerFactory defaults) {
+    private JetStreamBatchHandler batchHandler(NatsListenerContainerFactory defaults, @Nullable InboxHandlers once) {
         if (batchHandler != null) {
             return batchHandler;
         }
@@ -202,14 +249,18 @@ public final class JetStreamListenerEndpoint extends AbstractNatsListenerEndpoin
                         + "' takes batches and has @SendTo: the result of a batch cannot be attributed to one message");
         ListenerMethod called = listenerMethod(defaults, Ack.class, List.class);
         Assert.isTrue(
-                Arrays.stream(called.getMethodParameters())
-                        .noneMatch(parameter -> parameter.nestedIfOptional().getNestedParameterType() == Sender.class),
+                !takes(called, Sender.class),
                 () -> "Listener '" + getId()
                         + "' takes batches and a Sender, but each message has its own: use Sender.of(message)");
-        return new JetStreamBatchMethodHandler(
+        JetStreamBatchHandler all = new JetStreamBatchMethodHandler(
                 getId(),
                 called,
                 timeout(defaults),
                 BatchElements.of(method(), defaults.getConverters(), defaults.getValidator()));
+        if (once == null) {
+            return all;
+        }
+        requireTransactional(called);
+        return once.wrap(all);
     }
 }

@@ -36,6 +36,7 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
     private Duration shutdownTimeout = Duration.ofSeconds(5);
     private JetStreamListenerDefaults jetStream = new JetStreamListenerDefaults();
     private boolean autoStartup = true;
+    private boolean includeExceptionMessage;
     private int concurrency = 1;
     private long pendingMessagesMax = 512 * 1024L;
     private long pendingBytesMax = 64 * 1024 * 1024L;
@@ -115,6 +116,16 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
     /** See {@link #setErrorHandler}. */
     public @Nullable NatsListenerErrorHandler getErrorHandler() {
         return errorHandler;
+    }
+
+    /** Sets whether error replies and service statistics reveal the message of an unexpected exception; false by default. */
+    public void setIncludeExceptionMessage(boolean includeExceptionMessage) {
+        this.includeExceptionMessage = includeExceptionMessage;
+    }
+
+    /** See {@link #setIncludeExceptionMessage}. */
+    public boolean isIncludeExceptionMessage() {
+        return includeExceptionMessage;
     }
 
     /**

@@ -11,6 +11,9 @@ public final class NatsHeaders {
     /** Code of an error reply, on the wire (ADR-32). */
     public static final String SERVICE_ERROR_CODE = "Nats-Service-Error-Code";
 
+    /** Marks the empty reply of a listener method that has returned null. */
+    public static final String NO_VALUE = "Nats-No-Value";
+
     /** Who published the message, as JSON; see {@link Sender}. */
     public static final String REQUEST_INFO = "Nats-Request-Info";
 

@@ -190,6 +190,9 @@ final class Requests {
             if (reply.isStatusMessage() && reply.getStatus().getCode() == NO_RESPONDERS) {
                 throw noResponders(subject, null);
             }
+            if (reply.hasHeaders() && reply.getHeaders().containsKey(NatsHeaders.NO_VALUE)) {
+                continue; // one responder has nothing to say, which must not end the replies of the others
+            }
             boolean isEmpty = reply.getData() == null || reply.getData().length == 0;
             if (isEmpty && limits.untilEmpty()) {
                 break;

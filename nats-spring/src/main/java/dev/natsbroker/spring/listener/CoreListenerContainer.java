@@ -39,7 +39,7 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
         // The receiving thread and the container's own threads are interrupted on shutdown; an executor's threads are
         // not.
         this.invoker = new ListenerInvoker(id, handler, options.timeout(), options.executor() != null);
-        Replies replies = new Replies(converters, options.sendTo());
+        Replies replies = new Replies(converters, options, observation);
         this.processor =
                 new CoreMessageProcessor(this, invoker, options.errorHandler(), replies, observation, counters);
     }

@@ -21,6 +21,7 @@ import org.springframework.util.Assert;
  * @param shutdownTimeout maximum time to wait for running handlers when the listener stops
  * @param pendingMessagesMax maximum number of pending messages in memory, 0 for no limit
  * @param pendingBytesMax maximum number of pending bytes in memory, 0 for no limit
+ * @param includeExceptionMessage whether error replies reveal the message of an unexpected exception
  */
 public record CoreListenerOptions(
         List<SubjectPattern> subjects,
@@ -33,7 +34,37 @@ public record CoreListenerOptions(
         boolean autoStartup,
         Duration shutdownTimeout,
         long pendingMessagesMax,
-        long pendingBytesMax) {
+        long pendingBytesMax,
+        boolean includeExceptionMessage) {
+
+    /** Creates options whose error replies reveal no exception messages. */
+    public CoreListenerOptions(
+            List<SubjectPattern> subjects,
+            @Nullable String queue,
+            List<SubjectPattern> sendTo,
+            int concurrency,
+            @Nullable Executor executor,
+            @Nullable Duration timeout,
+            @Nullable NatsListenerErrorHandler errorHandler,
+            boolean autoStartup,
+            Duration shutdownTimeout,
+            long pendingMessagesMax,
+            long pendingBytesMax) {
+        this(
+                subjects,
+                queue,
+                sendTo,
+                concurrency,
+                executor,
+                timeout,
+                errorHandler,
+                autoStartup,
+                shutdownTimeout,
+                pendingMessagesMax,
+                pendingBytesMax,
+                false);
+    }
+
     /** Validates the options. */
     public CoreListenerOptions {
         Assert.isTrue(concurrency > 0, () -> "concurrency is " + concurrency + ", allowed is 1 or more");

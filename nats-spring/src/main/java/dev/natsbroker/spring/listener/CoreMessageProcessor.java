@@ -88,9 +88,9 @@ final class CoreMessageProcessor {
 
     private @Nullable Object end(Work work, @Nullable Object value, @Nullable Throwable failure) {
         Throwable failed = failure == null ? null : AsyncResults.unwrap(failure);
-        if (failed == null && value != null) {
+        if (failed == null) {
             try {
-                replies.send(work.connection, work.message.getNativeMessage(), work.pattern, value);
+                reply(work, value);
             } catch (Exception e) {
                 failed = e;
             }
@@ -102,6 +102,17 @@ final class CoreMessageProcessor {
             fail(work, failed);
         }
         return null;
+    }
+
+    @SuppressWarnings("try") // the scope variable is only used by try-with-resources
+    private void reply(Work work, @Nullable Object value) {
+        if (value != null) {
+            try (Scope scope = replies.hasSendTo() ? work.processing.enter() : Scope.NONE) {
+                replies.send(work.connection, work.message.getNativeMessage(), work.pattern, value);
+            }
+        } else if (invoker.repliesToNull()) {
+            replies.sendNoValue(work.connection, work.message.getNativeMessage());
+        }
     }
 
     @SuppressWarnings("try") // the scope variable is only used by try-with-resources

@@ -20,8 +20,14 @@ public interface ListenerHandler {
         return true;
     }
 
+    /** Whether a requester gets an empty reply for null, instead of none. */
+    default boolean repliesToNull() {
+        return false;
+    }
+
     /** Returns a handler that invokes the given method. */
     static ListenerHandler of(ListenerMethod method) {
+        boolean hasResult = method.hasResult();
         return new ListenerHandler() {
             @Override
             public @Nullable Object handle(ListenerMessage message) throws Exception {
@@ -30,7 +36,12 @@ public interface ListenerHandler {
 
             @Override
             public boolean repliesToCallers() {
-                return method.hasResult();
+                return hasResult;
+            }
+
+            @Override
+            public boolean repliesToNull() {
+                return hasResult;
             }
         };
     }

@@ -146,4 +146,8 @@ public final class ListenerInvoker {
     public boolean repliesToCallers() {
         return handler.repliesToCallers();
     }
+
+    boolean repliesToNull() {
+        return handler.repliesToNull();
+    }
 }

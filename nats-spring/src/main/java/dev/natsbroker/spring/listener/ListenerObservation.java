@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener;
 
 import io.nats.client.Message;
+import io.nats.client.impl.Headers;
 import org.jspecify.annotations.Nullable;
 
 /** Observes message processing, e.g. for metrics and traces. Called by the threads that run the handlers. */
@@ -16,6 +17,16 @@ public interface ListenerObservation {
      * @param message the received message, or the first message of a batch
      */
     Processing start(NatsListenerContainer container, String source, Message message);
+
+    /**
+     * Sends a listener's result to a {@code @SendTo} subject, as part of the processing that is current.
+     *
+     * @param template the pattern of the subject
+     * @param headers those of the result, which {@code send} sends; the trace is added to them
+     */
+    default void send(String subject, String template, Headers headers, Runnable send) {
+        send.run();
+    }
 
     /** The processing of one message. {@link #stop} is called once, perhaps on another thread than {@link #enter}. */
     interface Processing {

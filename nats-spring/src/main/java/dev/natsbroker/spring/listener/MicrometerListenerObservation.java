@@ -4,9 +4,12 @@ import dev.natsbroker.spring.observation.DefaultProcessObservationConvention;
 import dev.natsbroker.spring.observation.NatsObservation;
 import dev.natsbroker.spring.observation.ProcessContext;
 import dev.natsbroker.spring.observation.ProcessObservationConvention;
+import dev.natsbroker.spring.observation.SendObservationConvention;
+import dev.natsbroker.spring.observation.SendObservations;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.nats.client.Message;
+import io.nats.client.impl.Headers;
 import org.jspecify.annotations.Nullable;
 
 /** Observes the processing of messages with Micrometer; continues the sender's trace. Thread-safe. */
@@ -15,17 +18,31 @@ public final class MicrometerListenerObservation implements ListenerObservation 
 
     private final ObservationRegistry registry;
     private final @Nullable ProcessObservationConvention convention;
+    private final @Nullable SendObservationConvention sendConvention;
 
     private MicrometerListenerObservation(
-            ObservationRegistry registry, @Nullable ProcessObservationConvention convention) {
+            ObservationRegistry registry,
+            @Nullable ProcessObservationConvention convention,
+            @Nullable SendObservationConvention sendConvention) {
         this.registry = registry;
         this.convention = convention;
+        this.sendConvention = sendConvention;
     }
 
     /** Creates an observation for {@code registry}, with the default convention if {@code convention} is null; a no-op if the registry is a no-op. */
     public static ListenerObservation of(
             ObservationRegistry registry, @Nullable ProcessObservationConvention convention) {
-        return registry.isNoop() ? ListenerObservation.NONE : new MicrometerListenerObservation(registry, convention);
+        return of(registry, convention, null);
+    }
+
+    /** The same, with the convention for results that are sent to {@code @SendTo} subjects. */
+    public static ListenerObservation of(
+            ObservationRegistry registry,
+            @Nullable ProcessObservationConvention convention,
+            @Nullable SendObservationConvention sendConvention) {
+        return registry.isNoop()
+                ? ListenerObservation.NONE
+                : new MicrometerListenerObservation(registry, convention, sendConvention);
     }
 
     @Override
@@ -36,6 +53,18 @@ public final class MicrometerListenerObservation implements ListenerObservation 
                 () -> new ProcessContext(container.getConnectionName(), container.getId(), source, message),
                 registry);
         return new ObservedProcessing(observation.start());
+    }
+
+    @Override
+    public void send(String subject, String template, Headers headers, Runnable send) {
+        Observation current = registry.getCurrentObservation();
+        if (current != null && current.getContext() instanceof ProcessContext processing) {
+            new SendObservations(registry, sendConvention, processing.getConnection())
+                    .of(NatsObservation.PUBLISH, subject, template, headers)
+                    .observe(send);
+        } else { // the application has switched off the observation of this listener
+            send.run();
+        }
     }
 
     private record ObservedProcessing(Observation observation) implements Processing {

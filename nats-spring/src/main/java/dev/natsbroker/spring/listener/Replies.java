@@ -1,7 +1,6 @@
 package dev.natsbroker.spring.listener;
 
 import dev.natsbroker.spring.core.NatsHeaders;
-import dev.natsbroker.spring.listener.method.InvalidMessageException;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.PublishInstructions;
@@ -10,30 +9,36 @@ import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends the return values of listeners to the requester, or to the {@code @SendTo} subjects. Thread-safe. */
 final class Replies {
     private static final Logger log = LoggerFactory.getLogger(Replies.class);
-    private static final int BAD_REQUEST = 400;
-    private static final int INTERNAL_ERROR = 500;
-    private static final int TIMED_OUT = 504;
     private static final int DESCRIPTION_LENGTH_MAX = 1000;
     private static final byte[] EMPTY = {};
 
     private final PayloadConverters converters;
     private final List<SubjectPattern> sendTo;
+    private final boolean includeExceptionMessage;
+    private final ListenerObservation observation;
 
-    Replies(PayloadConverters converters, List<SubjectPattern> sendTo) {
+    Replies(PayloadConverters converters, CoreListenerOptions options, ListenerObservation observation) {
         this.converters = converters;
-        this.sendTo = sendTo;
+        this.sendTo = options.sendTo();
+        this.includeExceptionMessage = options.includeExceptionMessage();
+        this.observation = observation;
+    }
+
+    boolean hasSendTo() {
+        return !sendTo.isEmpty();
     }
 
     /** Sends a value for {@code message}, which {@code pattern} had matched. */
     void send(Connection connection, Message message, SubjectPattern pattern, Object value) {
-        String replyTo = message.getReplyTo();
-        if (replyTo == null && sendTo.isEmpty()) {
+        String requester = requesterOf(message);
+        if (requester == null && sendTo.isEmpty()) {
             log.debug(
                     "Discarding the value returned for a message on '{}': no reply subject and no @SendTo",
                     message.getSubject());
@@ -41,49 +46,48 @@ final class Replies {
         }
         OutboundMessage reply = OutboundMessage.of(value, null, converters);
         PublishInstructions.removeCopied(reply.headers(), message.getHeaders());
-        if (replyTo != null) {
-            publish(connection, replyTo, reply);
+        if (requester != null) {
+            publish(connection, requester, reply.headers(), reply.body());
             return;
         }
         for (SubjectPattern target : sendTo) {
             String subject =
                     target.hasVariables() ? target.expand(pattern.variablesOf(message.getSubject())) : target.subject();
-            publish(connection, subject, reply);
+            Headers headers = new Headers(reply.headers());
+            observation.send(
+                    subject, target.pattern(), headers, () -> publish(connection, subject, headers, reply.body()));
         }
     }
 
-    private static void publish(Connection connection, String subject, OutboundMessage reply) {
-        OutboundMessage.requireFits(connection, subject, reply.headers(), reply.body());
-        connection.publish(subject, reply.headers(), reply.body());
+    /** The subject on which somebody waits for this listener's reply; null if there is none. */
+    private @Nullable String requesterOf(Message message) {
+        String replyTo = message.getReplyTo();
+        return replyTo == null || hasSendTo() && ListenerMessageIds.isFromListener(message) ? null : replyTo;
+    }
+
+    private static void publish(Connection connection, String subject, @Nullable Headers headers, byte[] body) {
+        OutboundMessage.requireFits(connection, subject, headers, body);
+        connection.publish(subject, headers, body);
+    }
+
+    /** Tells a requester that there is no value. */
+    void sendNoValue(Connection connection, Message message) {
+        String requester = requesterOf(message);
+        if (requester != null) {
+            connection.publish(requester, new Headers().put(NatsHeaders.NO_VALUE, "true"), EMPTY);
+        }
     }
 
     /** Sends an error reply (ADR-32) if the message is a request. */
     void sendError(Connection connection, Message message, Throwable failure) {
-        String replyTo = message.getReplyTo();
-        if (replyTo != null) {
+        String requester = requesterOf(message);
+        if (requester != null) {
+            ErrorReplyException reply = ErrorReplyException.of(failure, includeExceptionMessage);
             Headers headers = new Headers();
-            headers.put(NatsHeaders.SERVICE_ERROR, headerText(descriptionOf(failure)));
-            headers.put(NatsHeaders.SERVICE_ERROR_CODE, Integer.toString(codeOf(failure)));
-            connection.publish(replyTo, headers, EMPTY);
+            headers.put(NatsHeaders.SERVICE_ERROR, headerText(reply.getDescription()));
+            headers.put(NatsHeaders.SERVICE_ERROR_CODE, Integer.toString(reply.getCode()));
+            connection.publish(requester, headers, EMPTY);
         }
-    }
-
-    static int codeOf(Throwable failure) {
-        if (failure instanceof ErrorReplyException reply) {
-            return reply.getCode();
-        }
-        if (failure instanceof InvalidMessageException) {
-            return BAD_REQUEST;
-        }
-        return failure instanceof ListenerTimeoutException ? TIMED_OUT : INTERNAL_ERROR;
-    }
-
-    static String descriptionOf(Throwable failure) {
-        if (failure instanceof ErrorReplyException reply) {
-            return reply.getDescription();
-        }
-        String text = failure instanceof InvalidMessageException invalid ? invalid.getReason() : failure.getMessage();
-        return text == null || text.isBlank() ? failure.getClass().getSimpleName() : text;
     }
 
     /** A header's value is one line of printable ASCII. */

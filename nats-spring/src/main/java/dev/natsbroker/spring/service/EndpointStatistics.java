@@ -1,8 +1,10 @@
 package dev.natsbroker.spring.service;
 
+import dev.natsbroker.spring.listener.ErrorReplyException;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import io.nats.client.Message;
+import io.nats.client.impl.Headers;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -12,10 +14,12 @@ final class EndpointStatistics implements ListenerObservation {
     private final LongAdder errors = new LongAdder();
     private final LongAdder nanos = new LongAdder();
     private final ListenerObservation other;
+    private final boolean includeExceptionMessage;
     private volatile @Nullable String lastError;
 
-    EndpointStatistics(ListenerObservation other) {
+    EndpointStatistics(ListenerObservation other, boolean includeExceptionMessage) {
         this.other = other;
+        this.includeExceptionMessage = includeExceptionMessage;
     }
 
     @Override
@@ -36,12 +40,18 @@ final class EndpointStatistics implements ListenerObservation {
         };
     }
 
+    @Override
+    public void send(String subject, String template, Headers headers, Runnable send) {
+        other.send(subject, template, headers, send);
+    }
+
     private void count(long duration, @Nullable Throwable failure) {
         requests.increment();
         nanos.add(duration);
         if (failure != null) {
             errors.increment();
-            lastError = failure.toString();
+            ErrorReplyException reply = ErrorReplyException.of(failure, includeExceptionMessage);
+            lastError = reply.getCode() + ":" + reply.getDescription(); // any requester may read it
         }
     }
 

@@ -81,7 +81,8 @@ public final class NatsServiceEndpoint implements NatsListenerEndpoint {
     }
 
     private ServiceContainer.Member member(Part part, NatsListenerContainerFactory defaults) {
-        EndpointStatistics statistics = new EndpointStatistics(defaults.getObservation());
+        EndpointStatistics statistics =
+                new EndpointStatistics(defaults.getObservation(), defaults.isIncludeExceptionMessage());
         part.listener.setConnection(connection);
         part.listener.setObservationDecorator(ignored -> statistics);
         return new ServiceContainer.Member(part.description, statistics, defaults.createContainer(part.listener));

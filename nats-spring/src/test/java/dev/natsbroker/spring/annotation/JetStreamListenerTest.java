@@ -243,7 +243,7 @@ class JetStreamListenerTest {
             awaitStored("RESULTS", 3);
             await().untilAsserted(() -> assertThat(HANDLED).contains("a done 1", "b done 1", "mono"));
             var stored = connection.jetStreamManagement().getLastMessage("RESULTS", "results.a");
-            assertThat(stored.getHeaders().getFirst("Nats-Msg-Id")).isEqualTo("ORDERS.results.1.0");
+            assertThat(stored.getHeaders().getFirst("Nats-Msg-Id")).matches("ORDERS\\.results\\.1@\\d+\\.0");
             assertThat(connection
                             .jetStreamManagement()
                             .getLastMessage("RESULTS", "results.mono")

@@ -9,6 +9,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.natsbroker.spring.BrokerFixture;
+import dev.natsbroker.spring.config.NatsListenerContainerFactory;
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.core.NatsTemplate;
 import dev.natsbroker.spring.core.RemoteErrorException;
@@ -30,7 +31,9 @@ import jakarta.validation.Valid;
 import jakarta.validation.constraints.Positive;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -78,10 +81,15 @@ class ListenerFailureTest {
     }
 
     private <T> T start(Class<T> bean, Class<?>... others) {
-        context = ListenerContext.start(
-                nats,
-                java.util.stream.Stream.concat(java.util.stream.Stream.of(bean), java.util.stream.Stream.of(others))
-                        .toArray(Class<?>[]::new));
+        context = ListenerContext.start(nats, Map.of(), beans -> {
+            beans.register(bean);
+            Arrays.stream(others).forEach(beans::register);
+            beans.registerBean(NatsListenerContainerFactory.class, () -> {
+                NatsListenerContainerFactory factory = DefaultListenerBeans.containerFactory(beans.getBeanFactory());
+                factory.setIncludeExceptionMessage(true);
+                return factory;
+            });
+        });
         return context.bean(bean);
     }
 

@@ -32,7 +32,15 @@ final class PackageTable {
         row("topology", "core");
         row("listener.method", "core", "support", "support.converter");
         row("listener", "event", "listener.method", "core", "observation", "support", "support.converter");
-        row("listener.jetstream", "listener", "listener.method", "topology", "core", "support", "support.converter");
+        row(
+                "listener.jetstream",
+                "listener",
+                "listener.method",
+                "topology",
+                "transaction",
+                "core",
+                "support",
+                "support.converter");
         row("listener.kv", "listener.jetstream", "listener", "listener.method", "kv", "core", "support.converter");
         row(
                 "config",
@@ -42,6 +50,7 @@ final class PackageTable {
                 "event",
                 "listener.method",
                 "topology",
+                "transaction",
                 "kv",
                 "core",
                 "support.converter");
@@ -59,6 +68,7 @@ final class PackageTable {
                 "listener",
                 "listener.method",
                 "topology",
+                "transaction",
                 "core",
                 "support.converter");
     }

@@ -177,7 +177,7 @@ class NatsServiceTest {
         Message broken = request("math.add", "no json");
 
         // then
-        assertThat(failed.getHeaders().getFirst(NatsHeaders.SERVICE_ERROR)).isEqualTo("too small");
+        assertThat(failed.getHeaders().getFirst(NatsHeaders.SERVICE_ERROR)).isEqualTo("Internal error");
         assertThat(failed.getHeaders().getFirst(NatsHeaders.SERVICE_ERROR_CODE)).isEqualTo("500");
         assertThat(broken.getHeaders().getFirst(NatsHeaders.SERVICE_ERROR_CODE)).isEqualTo("400");
         await().untilAsserted(() -> {

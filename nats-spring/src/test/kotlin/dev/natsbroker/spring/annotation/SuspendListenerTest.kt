@@ -68,7 +68,7 @@ class SuspendListenerTest {
     fun shouldReplyWithWhatAFunctionReturns() {
         ListenerContext.start(nats, Replying::class.java).use {
             assertThat(String(ask("double.m", "21").data)).isEqualTo("42 m")
-            assertThat(ask("double.m", "-1").headers.getFirst("Nats-Service-Error")).isEqualTo("too small")
+            assertThat(ask("double.m", "-1").headers.getFirst("Nats-Service-Error")).isEqualTo("Internal error")
         }
     }
 

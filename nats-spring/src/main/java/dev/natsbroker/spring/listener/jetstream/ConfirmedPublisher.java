@@ -14,6 +14,7 @@ import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.PublishOptions;
 import io.nats.client.Subscription;
+import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;
 import io.nats.client.support.NatsJetStreamConstants;
 import java.io.IOException;
@@ -48,10 +49,11 @@ final class ConfirmedPublisher {
      * Publishes a message.
      *
      * @param messageId the id for deduplication within the stream's duplicate window
-     * @return whether a stream stored the message
+     * @return the stream's acknowledgement; null if no stream has the subject
      * @throws NatsException if the message was not delivered, or the outcome is unknown
      */
-    boolean publish(
+    @Nullable
+    PublishAck publish(
             Connection connection, String subject, @Nullable Headers headers, byte[] payload, String messageId) {
         Headers all = new Headers(headers);
         all.put(NatsJetStreamConstants.MSG_ID_HDR, messageId);
@@ -59,12 +61,11 @@ final class ConfirmedPublisher {
         try {
             if (!isStored(connection, subject)) {
                 publishToSubscribers(connection, subject, all, payload);
-                return false;
+                return null;
             }
             PublishOptions confirmed =
                     PublishOptions.builder().streamTimeout(timeout).build();
-            connection.jetStream(options).publish(subject, all, payload, confirmed);
-            return true;
+            return connection.jetStream(options).publish(subject, all, payload, confirmed);
         } catch (JetStreamApiException e) {
             if (e.getApiErrorCode() == TOO_LARGE) {
                 throw tooLarge(connection, subject, (long) all.serializedLength() + payload.length);

@@ -118,6 +118,7 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
             throws IOException, JetStreamApiException {
         ConsumerConfiguration.Builder builder = ConsumerConfiguration.builder();
         ConsumerFields.apply(wanted, ackPolicy, builder);
+        ResultIds.mark(builder);
         if (wanted.mode() == DeliveryMode.PUSH) {
             builder.deliverSubject(connection.createInbox());
         }

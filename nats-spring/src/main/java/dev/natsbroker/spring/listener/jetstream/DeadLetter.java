@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.core.NatsHeaders;
+import dev.natsbroker.spring.listener.ListenerMessageIds;
 import dev.natsbroker.spring.support.PublishInstructions;
 import io.nats.client.Message;
 import io.nats.client.api.MessageInfo;
@@ -9,10 +10,12 @@ import io.nats.client.impl.NatsJetStreamMetaData;
 import io.nats.client.support.JsonValue;
 import io.nats.client.support.NatsJetStreamConstants;
 import java.nio.charset.StandardCharsets;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A message that could not be processed, and the reason. */
@@ -21,6 +24,7 @@ record DeadLetter(
         String stream,
         String consumer,
         long sequence,
+        ZonedDateTime storedAt,
         String subject,
         @Nullable Headers headers,
         byte[] payload,
@@ -34,6 +38,7 @@ record DeadLetter(
                 about.getStream(),
                 about.getConsumer(),
                 about.streamSequence(),
+                about.timestamp(),
                 message.getSubject(),
                 message.getHeaders(),
                 message.getData(),
@@ -47,6 +52,7 @@ record DeadLetter(
                 stream,
                 consumer,
                 message.getSeq(),
+                Objects.requireNonNull(message.getTime()),
                 message.getSubject() == null ? "" : message.getSubject(),
                 message.getHeaders(),
                 payload == null ? new byte[0] : payload,
@@ -58,7 +64,7 @@ record DeadLetter(
 
     /** The message id by which the dead letter stream deduplicates this dead letter, and a redrive recognizes it as a client's. */
     String messageId() {
-        return "dead-letter." + stream + "." + consumer + "." + sequence;
+        return ListenerMessageIds.ofDeadLetter(stream, consumer, ListenerMessageIds.position(sequence, storedAt));
     }
 
     /** The reason of a termination from which the server writes the same cause and message headers. */

@@ -86,7 +86,7 @@ public final class DeadLetterPublisher {
         try {
             boolean stored = true;
             for (DeadLetterPart part : DeadLetterPart.of(letter, limit)) {
-                stored &= publisher.publish(connection, subject, part.headers(), part.payload(), part.id());
+                stored &= publisher.publish(connection, subject, part.headers(), part.payload(), part.id()) != null;
             }
             return stored;
         } catch (PayloadTooLargeException e) {

@@ -42,6 +42,7 @@ final class JetStreamConsumption implements Recovery.Target {
     private final ConsumerProvisioner provisioner;
     private final Counters counters;
     private final Failures failures;
+    private final Worker.Handlers handlers;
     private final Handling handling;
     private final @Nullable MaxDeliveriesWatch deadLetterWatch;
     private final ConnectionListener connectionListener = this::onConnectionEvent;
@@ -68,6 +69,7 @@ final class JetStreamConsumption implements Recovery.Target {
         this.counters = parts.counters();
         this.lastSequence = parts.lastSequence();
         this.connection = connection;
+        this.handlers = handlers;
         boolean acknowledged = isAcknowledged(consumer, settings);
         this.provisioner = provisioner(connection, consumer, settings, parts.streams());
         DeadLetterPublisher publisher = settings.deadLetterSubject() == null
@@ -220,6 +222,7 @@ final class JetStreamConsumption implements Recovery.Target {
         ConsumerConfiguration configuration = info.getConsumerConfiguration();
         counters.initialLag = info.getNumPending();
         serverDeadLetters.note(info);
+        handlers.use(info);
         failures.setMaxDeliver(configuration.getMaxDeliver());
         ackWait = shortestAckWait(configuration);
         deliverSubject = configuration.getDeliverSubject();

@@ -5,27 +5,46 @@ import dev.natsbroker.spring.listener.ListenerObservation.Processing;
 import dev.natsbroker.spring.listener.ListenerObservation.Scope;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import io.nats.client.Message;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Wraps a container's handler invocations in observations. */
 record ListenerObserver(ListenerObservation observation, NatsListenerContainer container, String source) {
+    private static final Logger log = LoggerFactory.getLogger(ListenerObserver.class);
     /** A call of a handler. */
     interface Call {
         void run() throws Exception;
     }
 
-    @SuppressWarnings("try") // the scope variable is only used by try-with-resources
-    void observe(Message message, Call call) throws Exception {
-        if (observation == ListenerObservation.NONE) {
+    /**
+     * Returns whether the call has succeeded.
+     *
+     * @param onFailure gets whatever it throws, within the observation, so that log lines and dead letters belong to the message's trace
+     */
+    boolean observe(Message message, Call call, Consumer<Throwable> onFailure) {
+        Processing processing = Processing.NONE;
+        Scope scope = Scope.NONE;
+        try {
+            processing = observation.start(container, source, message);
+            scope = processing.enter();
             call.run();
-            return;
+        } catch (Throwable e) { // including errors: the message has failed, and the thread must survive
+            onFailure.accept(e);
+            end(processing, scope, e);
+            return false;
         }
-        Processing processing = observation.start(container, source, message);
-        try (Scope scope = processing.enter()) {
-            call.run();
-        } catch (Throwable e) {
-            processing.stop(e);
-            throw e;
+        end(processing, scope, null);
+        return true;
+    }
+
+    private void end(Processing processing, Scope scope, @Nullable Throwable failure) {
+        try {
+            scope.close();
+            processing.stop(failure);
+        } catch (RuntimeException e) {
+            log.warn("The observation of listener '{}' could not be stopped", container.getId(), e);
         }
-        processing.stop(null);
     }
 }

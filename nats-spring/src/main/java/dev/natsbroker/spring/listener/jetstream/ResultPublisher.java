@@ -2,60 +2,42 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.JetStreamFailures;
-import dev.natsbroker.spring.listener.method.SubjectPattern;
-import dev.natsbroker.spring.support.OutboundMessage;
-import dev.natsbroker.spring.support.PublishInstructions;
-import dev.natsbroker.spring.support.converter.PayloadConverters;
-import io.nats.client.Connection;
+import dev.natsbroker.spring.listener.ListenerObservation;
 import io.nats.client.Message;
-import io.nats.client.impl.NatsJetStreamMetaData;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import io.nats.client.api.ConsumerInfo;
 
 /**
- * Publishes the return values of handler methods with a message id derived from the source message's position, so that a stream stores only
- * one result if that message is redelivered. Calls block. Thread-safe.
+ * Publishes the results of a handler method with a message id derived from the source message's position, so that a stream stores only one
+ * result if that message is redelivered. Calls block. Thread-safe.
  */
 final class ResultPublisher {
-    private static final Logger log = LoggerFactory.getLogger(ResultPublisher.class);
-
-    private final PayloadConverters converters;
-    private final List<SubjectPattern> targets;
     private final ConfirmedPublisher publisher;
+    private final ResultIds ids;
+    private final ListenerObservation observation;
 
-    ResultPublisher(PayloadConverters converters, List<SubjectPattern> targets, ConfirmedPublisher publisher) {
-        this.converters = converters;
-        this.targets = targets;
-        this.publisher = publisher;
+    ResultPublisher(ListenerSettings settings, ListenerObservation observation) {
+        this.publisher = new ConfirmedPublisher(settings.jetStreamOptions(), settings.confirmTimeout());
+        this.ids = new ResultIds(settings.jetStreamOptions());
+        this.observation = observation;
     }
 
-    void publish(Message source, @Nullable SubjectPattern pattern, Object value) {
-        if (targets.isEmpty()) {
-            log.debug("The value returned for a message on '{}' is discarded: no @SendTo", source.getSubject());
-            return;
-        }
-        OutboundMessage result = OutboundMessage.of(value, null, converters);
-        PublishInstructions.removeCopied(result.headers(), source.getHeaders());
-        NatsJetStreamMetaData about = source.metaData();
-        for (int i = 0; i < targets.size(); i++) {
-            String id = about.getStream() + "." + about.getConsumer() + "." + about.streamSequence() + "." + i;
-            publish(source.getConnection(), subject(targets.get(i), pattern, source), result, id);
-        }
+    void use(ConsumerInfo consumer) {
+        ids.use(consumer);
     }
 
-    private void publish(Connection connection, String subject, OutboundMessage result, String id) {
+    void publish(Message source, Result result) {
         try {
-            publisher.publish(connection, subject, result.headers(), result.body(), id);
+            observation.send(result.subject(), result.template(), result.headers(), () -> send(source, result));
         } catch (NatsException e) {
             throw JetStreamFailures.isTemporary(e) ? new RetryLaterException(String.valueOf(e.getMessage()), e) : e;
         }
     }
 
-    private static String subject(SubjectPattern target, @Nullable SubjectPattern pattern, Message source) {
-        return target.hasVariables() && pattern != null
-                ? target.expand(pattern.variablesOf(source.getSubject()))
-                : target.subject();
+    private void send(Message source, Result result) {
+        ids.publishOnce(
+                source,
+                result.target(),
+                id -> publisher.publish(
+                        source.getConnection(), result.subject(), result.headers(), result.payload(), id));
     }
 }

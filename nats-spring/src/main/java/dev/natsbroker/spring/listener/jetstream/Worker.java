@@ -5,6 +5,7 @@ import dev.natsbroker.spring.listener.CurrentHandler;
 import dev.natsbroker.spring.listener.ListenerCounters;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import io.nats.client.Message;
+import io.nats.client.api.ConsumerInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,15 @@ final class Worker implements Runnable {
     /** Either a message handler or a batch handler. */
     record Handlers(
             @Nullable JetStreamMessageHandler single,
-            @Nullable JetStreamBatchHandler batch) {}
+            @Nullable JetStreamBatchHandler batch) {
+
+        /** Called before the consumer's first message. */
+        void use(ConsumerInfo consumer) {
+            if (single instanceof JetStreamMethodHandler method) {
+                method.use(consumer);
+            }
+        }
+    }
 
     /** Calls {@code action} for each delivery in progress or not yet acknowledged. May be called by any thread. */
     void forEachHeld(Consumer<Delivery> action) {
@@ -148,15 +157,11 @@ final class Worker implements Runnable {
             return;
         }
         counters.countReceived();
-        try {
-            if (handler != null) {
-                observer.observe(delivery.message(), () -> handler.onMessage(delivery.message(), delivery));
-            }
-        } catch (Throwable e) { // including errors: the message has failed, and the thread must survive
-            failed(delivery, e);
-            return;
+        Message message = delivery.message();
+        if (handler == null
+                || observer.observe(message, () -> handler.onMessage(message, delivery), e -> failed(delivery, e))) {
+            succeeded(delivery);
         }
-        succeeded(delivery);
     }
 
     private Delivery handleBatch(Delivery first, JetStreamBatchHandler batch) throws InterruptedException {
@@ -176,17 +181,19 @@ final class Worker implements Runnable {
 
     private void call(List<Delivery> deliveries, JetStreamBatchHandler batch) {
         deliveries.forEach(delivery -> counters.countReceived());
-        try {
-            List<Message> messages = deliveries.stream().map(Delivery::message).toList();
-            observer.observe(messages.get(0), () -> batch.onMessages(messages, new DeliveryBatch(deliveries)));
-        } catch (BatchFailureException e) {
-            settle(deliveries, e.getFailures());
-            return;
-        } catch (Throwable e) {
-            deliveries.forEach(delivery -> failed(delivery, e));
-            return;
+        List<Message> messages = deliveries.stream().map(Delivery::message).toList();
+        ListenerObserver.Call call = () -> batch.onMessages(messages, new DeliveryBatch(deliveries));
+        if (observer.observe(messages.get(0), call, e -> batchFailed(deliveries, e))) {
+            deliveries.forEach(this::succeeded);
         }
-        deliveries.forEach(this::succeeded);
+    }
+
+    private void batchFailed(List<Delivery> deliveries, Throwable failure) {
+        if (failure instanceof BatchFailureException partly) {
+            settle(deliveries, partly.getFailures());
+        } else {
+            deliveries.forEach(delivery -> failed(delivery, failure));
+        }
     }
 
     private void settle(List<Delivery> deliveries, Map<Integer, Throwable> failures) {

@@ -4,6 +4,7 @@ import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.MethodParameter;
@@ -76,6 +77,12 @@ public final class ListenerMethod extends InvocableHandlerMethod {
             return suspending ? SuspendFunctions.isValue(type) : !isVoid();
         }
         return !adapter.isNoValue() && type.getGeneric(0).resolve(Object.class) != Void.class;
+    }
+
+    /** Whether the method may go on after it has returned. */
+    public boolean isAsynchronous() {
+        Class<?> result = resultType().resolve(Object.class);
+        return suspending || Future.class.isAssignableFrom(result) || reactiveAdapterOf(result) != null;
     }
 
     private ResolvableType resultType() {

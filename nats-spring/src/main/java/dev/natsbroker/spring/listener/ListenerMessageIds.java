@@ -1,0 +1,69 @@
+package dev.natsbroker.spring.listener;
+
+import io.nats.client.Message;
+import io.nats.client.impl.Headers;
+import io.nats.client.impl.NatsJetStreamMetaData;
+import io.nats.client.support.NatsJetStreamConstants;
+import java.time.ZonedDateTime;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The message ids of what listeners derive from a stream's message. A stream that is made again repeats its sequences, so a position also has
+ * the time at which the message was stored. Unlike the stream's creation time, that comes with each delivery, and so is never outdated.
+ * For internal use.
+ */
+public final class ListenerMessageIds {
+    /** By this prefix a redrive recognizes the dead letter of a client. */
+    private static final String DEAD_LETTER = "dead-letter.";
+
+    private static final Pattern RESULT = Pattern.compile("[^.]+\\.[^.]+\\.\\d+@\\d+\\.\\d+");
+    private static final Pattern RESULT_BY_SEQUENCE = Pattern.compile("[^.]+\\.[^.]+\\.\\d+\\.\\d+");
+
+    private ListenerMessageIds() {}
+
+    /** The sequence and the nanoseconds since 1970, as in {@code 17@1767225600000000000}. */
+    public static String position(long sequence, ZonedDateTime storedAt) {
+        return sequence + "@" + (storedAt.toEpochSecond() * 1_000_000_000L + storedAt.getNano());
+    }
+
+    /** The position of a delivered message. */
+    public static String position(NatsJetStreamMetaData source) {
+        return position(source.streamSequence(), source.timestamp());
+    }
+
+    /** The id of a result for the {@code @SendTo} subject with the index {@code target}. */
+    public static String ofResult(NatsJetStreamMetaData source, int target) {
+        return source.getStream() + "." + source.getConsumer() + "." + position(source) + "." + target;
+    }
+
+    /** The id that releases up to 0.3.0 give that result. */
+    public static String ofResultBySequence(NatsJetStreamMetaData source, int target) {
+        return source.getStream() + "." + source.getConsumer() + "." + source.streamSequence() + "." + target;
+    }
+
+    /** The id of a dead letter. */
+    public static String ofDeadLetter(String stream, String consumer, String position) {
+        return DEAD_LETTER + stream + "." + consumer + "." + position;
+    }
+
+    /** The id of a message, unless it has none, or one that a stream that is made again repeats. */
+    public static @Nullable String uniqueIdOf(Message message) {
+        String id = idOf(message);
+        return id == null || id.isEmpty() || RESULT_BY_SEQUENCE.matcher(id).matches() ? null : id;
+    }
+
+    /** Whether a message is a result or a dead letter. Its reply subject only confirms that it has arrived. */
+    static boolean isFromListener(Message message) {
+        String id = idOf(message);
+        return id != null
+                && (id.startsWith(DEAD_LETTER)
+                        || RESULT.matcher(id).matches()
+                        || RESULT_BY_SEQUENCE.matcher(id).matches());
+    }
+
+    private static @Nullable String idOf(Message message) {
+        Headers headers = message.getHeaders();
+        return headers == null ? null : headers.getFirst(NatsJetStreamConstants.MSG_ID_HDR);
+    }
+}

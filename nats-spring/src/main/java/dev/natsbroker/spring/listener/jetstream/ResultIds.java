@@ -1,0 +1,96 @@
+package dev.natsbroker.spring.listener.jetstream;
+
+import dev.natsbroker.spring.listener.ListenerMessageIds;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.Message;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.ConsumerInfo;
+import io.nats.client.api.PublishAck;
+import io.nats.client.api.StreamInfo;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.ZonedDateTime;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the message id of a listener's results. Releases up to 0.3.0 derive it from the sequence alone, and a result that one of them has
+ * published must keep that id when its message is redelivered. So only consumers that are marked when they are created use the
+ * {@linkplain ListenerMessageIds position} at once. Calls block. Thread-safe.
+ */
+final class ResultIds {
+    private static final String KEY = "spring.result_ids";
+    private static final String BY_POSITION = "position";
+    private static final int NO_MESSAGE = 10037;
+
+    private final JetStreamOptions options;
+    private volatile boolean isByPosition = true;
+
+    ResultIds(JetStreamOptions options) {
+        this.options = options;
+    }
+
+    /** Marks a consumer that is about to be created. */
+    static void mark(ConsumerConfiguration.Builder consumer) {
+        Map<String, String> metadata = new TreeMap<>(consumer.build().getMetadata());
+        metadata.put(KEY, BY_POSITION);
+        consumer.metadata(metadata);
+    }
+
+    void use(ConsumerInfo consumer) {
+        isByPosition = BY_POSITION.equals(
+                consumer.getConsumerConfiguration().getMetadata().get(KEY));
+    }
+
+    /**
+     * Publishes a result so that its stream stores it once.
+     *
+     * @param publish publishes it with an id; returns the acknowledgement, or null if no stream has its subject
+     */
+    void publishOnce(Message source, int target, Function<String, @Nullable PublishAck> publish) {
+        if (!isByPosition) {
+            PublishAck ack = publish.apply(ListenerMessageIds.ofResultBySequence(source.metaData(), target));
+            if (ack == null || !ack.isDuplicate() || !mayBeOfEarlierStream(ack, source)) {
+                return;
+            }
+        }
+        publish.apply(ListenerMessageIds.ofResult(source.metaData(), target));
+    }
+
+    /** Whether the result that has taken the id may come from a predecessor of the source's stream. In doubt, storing two is better than none. */
+    private boolean mayBeOfEarlierStream(PublishAck duplicate, Message source) {
+        try {
+            JetStreamManagement streams = source.getConnection().jetStreamManagement(options);
+            ZonedDateTime created =
+                    streams.getStreamInfo(source.metaData().getStream()).getCreateTime();
+            if (!remembersIdsOf(streams.getStreamInfo(duplicate.getStream()), created)) {
+                return false;
+            }
+            ZonedDateTime stored = streams.getMessage(duplicate.getStream(), duplicate.getSeqno())
+                    .getTime();
+            // A restored stream is younger than its messages.
+            return stored == null
+                    || stored.isBefore(created)
+                            && stored.isBefore(source.metaData().timestamp());
+        } catch (JetStreamApiException e) {
+            return e.getApiErrorCode() == NO_MESSAGE || isFirstDelivery(source);
+        } catch (IOException e) { // a request that the user may not send gets no response
+            return isFirstDelivery(source);
+        }
+    }
+
+    private static boolean remembersIdsOf(StreamInfo target, ZonedDateTime time) {
+        Duration window = Objects.requireNonNullElse(target.getConfiguration().getDuplicateWindow(), Duration.ZERO);
+        ZonedDateTime now = target.getTimestamp();
+        return now == null || !time.plus(window).isBefore(now);
+    }
+
+    private static boolean isFirstDelivery(Message source) {
+        return source.metaData().deliveredCount() == 1;
+    }
+}
