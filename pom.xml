@@ -81,6 +81,8 @@
     <jmh.version>1.37</jmh.version>
     <!-- The version of the Boot BOM, which does not manage the compiler's plugin. -->
     <kotlin.version>2.4.21</kotlin.version>
+    <!-- The last version under the Apache License; the Boot BOM names a later one. Only tests use it. -->
+    <liquibase.version>4.33.0</liquibase.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <restrict-imports.version>3.0.2</restrict-imports.version>
@@ -265,6 +267,11 @@
         <groupId>com.marcnuri.helm-java</groupId>
         <artifactId>helm-java</artifactId>
         <version>${helm-java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.liquibase</groupId>
+        <artifactId>liquibase-core</artifactId>
+        <version>${liquibase.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

@@ -39,6 +39,13 @@ public class NatsProperties extends NatsConnectionProperties {
     /** Target of messages that are published after a transaction commits. */
     private AfterCommitTarget afterCommit = AfterCommitTarget.JETSTREAM;
 
+    /** Time for which a message is sent again after a commit, if there is no outbox table. */
+    private Duration afterCommitTimeout = Duration.ofSeconds(30);
+
+    /** Outbox and inbox in the application's database. */
+    @NestedConfigurationProperty
+    private final OutboxProperties outbox = new OutboxProperties();
+
     /** JetStream settings. */
     private final JetStream jetstream = new JetStream();
 
@@ -84,6 +91,18 @@ public class NatsProperties extends NatsConnectionProperties {
 
     public void setAfterCommit(AfterCommitTarget afterCommit) {
         this.afterCommit = afterCommit;
+    }
+
+    public Duration getAfterCommitTimeout() {
+        return afterCommitTimeout;
+    }
+
+    public void setAfterCommitTimeout(Duration afterCommitTimeout) {
+        this.afterCommitTimeout = afterCommitTimeout;
+    }
+
+    public OutboxProperties getOutbox() {
+        return outbox;
     }
 
     public JetStream getJetstream() {

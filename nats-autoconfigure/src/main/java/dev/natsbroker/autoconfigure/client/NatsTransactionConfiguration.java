@@ -2,10 +2,13 @@ package dev.natsbroker.autoconfigure.client;
 
 import dev.natsbroker.autoconfigure.client.NatsProperties.AfterCommitTarget;
 import dev.natsbroker.spring.core.JetStreamOperations;
+import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsOperations;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import dev.natsbroker.spring.transaction.MessagePort;
+import dev.natsbroker.spring.transaction.Outbox;
 import dev.natsbroker.spring.transaction.PublishFailureListener;
+import dev.natsbroker.spring.transaction.RetryingPort;
 import dev.natsbroker.spring.transaction.TransactionalPublisher;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -25,26 +28,19 @@ class NatsTransactionConfiguration {
     @ConditionalOnMissingBean
     TransactionalPublisher natsTransactionalPublisher(
             NatsProperties properties,
+            NatsConnectionFactory connections,
             NatsOperations nats,
             JetStreamOperations jetStream,
             PayloadConverters converters,
+            ObjectProvider<Outbox> outboxes,
             ObjectProvider<PublishFailureListener> listener) {
-        MessagePort port = properties.getAfterCommit() == AfterCommitTarget.CORE ? core(nats) : stream(jetStream);
+        Outbox outbox = outboxes.getIfAvailable();
+        if (outbox != null) {
+            return TransactionalPublisher.withOutbox(outbox, converters);
+        }
+        MessagePort port = properties.getAfterCommit() == AfterCommitTarget.CORE
+                ? RetryingPort.toSubscribers(nats, connections, properties.getAfterCommitTimeout())
+                : RetryingPort.toStreams(jetStream, connections, properties.getAfterCommitTimeout());
         return new TransactionalPublisher(port, converters, listener.getIfUnique(() -> (unpublished, cause) -> {}));
-    }
-
-    private static MessagePort core(NatsOperations nats) {
-        return message -> nats.to(message.getSubject())
-                .payload(message.getData())
-                .headers(message.getHeaders())
-                .publish();
-    }
-
-    private static MessagePort stream(JetStreamOperations jetStream) {
-        return message -> jetStream
-                .to(message.getSubject())
-                .payload(message.getData())
-                .headers(message.getHeaders())
-                .publish();
     }
 }

@@ -93,7 +93,11 @@ class PackageDependenciesTest {
     @Test
     void shouldKnowOptionalLibrariesOnlyInTheirConfigurations() {
         onlyIn("reactor..", "client.NatsReactiveConfiguration");
-        onlyIn("org.springframework.transaction..", "client.NatsTransactionConfiguration");
+        onlyIn(
+                "org.springframework.transaction..",
+                "client.NatsTransactionConfiguration",
+                "client.NatsOutboxAutoConfiguration");
+        onlyIn("org.springframework.boot.sql..", "client.NatsOutboxAutoConfiguration");
         onlyIn("org.springframework.security..", "client.NatsOidcCalloutAutoConfiguration");
         onlyIn("tools.jackson..", "client.NatsTemplatesConfiguration", "client.TemplateAssembly");
     }

@@ -11,4 +11,7 @@ public interface MessagePort {
      * @throws Exception if it could not be sent
      */
     void send(Message message) throws Exception;
+
+    /** Throws an unchecked exception if {@link #send} could never send this message. Called before the commit; accepts all by default. */
+    default void check(Message message) {}
 }

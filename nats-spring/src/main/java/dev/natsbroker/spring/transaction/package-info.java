@@ -1,4 +1,4 @@
-/** Publishing after the commit of a Spring transaction. */
+/** Publishing and consuming as part of a Spring transaction. */
 @NullMarked
 package dev.natsbroker.spring.transaction;
 

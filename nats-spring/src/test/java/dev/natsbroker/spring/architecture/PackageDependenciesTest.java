@@ -95,7 +95,8 @@ class PackageDependenciesTest {
 
     @Test
     void shouldUseTransactionsOnlyForTransactionBoundPublishing() {
-        onlyIn("org.springframework.transaction..", "transaction");
+        onlyIn("org.springframework.transaction..", "transaction", "outbox");
+        onlyIn("org.springframework.jdbc..", "outbox");
     }
 
     @Test

@@ -27,7 +27,8 @@ final class PackageTable {
         row("cache", "bucket", "kv", "support.converter");
         row("lock", "bucket", "core", "kv");
         row("session", "bucket", "kv");
-        row("transaction", "support", "support.converter");
+        row("transaction", "core", "support", "support.converter");
+        row("outbox", "transaction", "core", "observation", "support");
         row("reactive", "core", "kv", "object", "support.converter");
         row("topology", "core");
         row("listener.method", "core", "support", "support.converter");

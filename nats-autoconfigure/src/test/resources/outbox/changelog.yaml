@@ -1,0 +1,3 @@
+databaseChangeLog:
+  - include:
+      file: dev/natsbroker/spring/outbox/changelog.xml

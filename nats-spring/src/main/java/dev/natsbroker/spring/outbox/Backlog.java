@@ -1,0 +1,9 @@
+package dev.natsbroker.spring.outbox;
+
+/**
+ * The rows of the outbox, of all instances.
+ *
+ * @param waiting rows that are not parked, including those behind a parked one
+ * @param parked rows that a server has rejected
+ */
+public record Backlog(Rows waiting, Rows parked) {}

@@ -1,0 +1,92 @@
+package dev.natsbroker.spring.outbox;
+
+import dev.natsbroker.spring.NatsException;
+import java.util.Collections;
+import java.util.Locale;
+
+/** The SQL that differs between databases. All times are the database's, so the clocks of the instances need not agree. */
+enum Dialect {
+    POSTGRESQL,
+    MYSQL,
+    H2;
+
+    static final String RESOURCES = "dev/natsbroker/spring/outbox/";
+
+    static Dialect of(String product) {
+        return switch (product) {
+            case "PostgreSQL" -> POSTGRESQL;
+            case "MySQL", "MariaDB" -> MYSQL;
+            case "H2" -> H2;
+            default ->
+                throw new NatsException(
+                        "The outbox cannot use the database " + product + ": it needs PostgreSQL, MySQL, MariaDB or H2",
+                        null);
+        };
+    }
+
+    /** The folder on the class path that has the schema. */
+    String location() {
+        return RESOURCES + name().toLowerCase(Locale.ROOT);
+    }
+
+    String script() {
+        return location() + "/R__nats_outbox.sql";
+    }
+
+    String now() {
+        return switch (this) {
+            case POSTGRESQL -> "statement_timestamp()";
+            case MYSQL -> "UTC_TIMESTAMP(3)";
+            case H2 -> "CURRENT_TIMESTAMP";
+        };
+    }
+
+    /** The time after as many milliseconds as one parameter says. */
+    String nowPlusMillis() {
+        return switch (this) {
+            case POSTGRESQL -> now() + " + ? * INTERVAL '1 millisecond'";
+            case MYSQL -> "TIMESTAMPADD(MICROSECOND, ? * 1000, " + now() + ")";
+            case H2 -> "DATEADD(MILLISECOND, CAST(? AS BIGINT), " + now() + ")";
+        };
+    }
+
+    String millisSince(String time) {
+        return switch (this) {
+            case POSTGRESQL -> "CAST(EXTRACT(EPOCH FROM " + now() + " - " + time + ") * 1000 AS BIGINT)";
+            case MYSQL -> "TIMESTAMPDIFF(MICROSECOND, " + time + ", " + now() + ") DIV 1000";
+            case H2 -> "DATEDIFF(MILLISECOND, " + time + ", " + now() + ")";
+        };
+    }
+
+    /** The condition that the id is one of {@code count} parameters. */
+    static String whereIdIn(int count) {
+        return " WHERE id IN (" + String.join(",", Collections.nCopies(count, "?")) + ")";
+    }
+
+    /**
+     * Deletes rows by {@code count} ids. For a list, MariaDB may scan the table despite any hint, and then waits for the rows of open transactions
+     * and locks the gaps between them; the join makes it look up each id.
+     */
+    String deleteByIds(String table, int count) {
+        return this == MYSQL
+                ? "DELETE t FROM (SELECT ? AS id" + " UNION ALL SELECT ?".repeat(count - 1) + ") ids STRAIGHT_JOIN "
+                        + table + " t FORCE INDEX (PRIMARY) ON t.id = ids.id"
+                : "DELETE FROM " + table + whereIdIn(count);
+    }
+
+    /** The end of an insert that may meet a duplicate. Only in PostgreSQL does the error abort the transaction. */
+    String unlessDuplicate() {
+        return this == POSTGRESQL ? " ON CONFLICT DO NOTHING" : "";
+    }
+
+    /** A query for about the number of rows, which does not read them. */
+    String estimateRows(String table) {
+        return switch (this) {
+            case POSTGRESQL -> "SELECT CAST(reltuples AS BIGINT) FROM pg_class WHERE oid = '" + table + "'::regclass";
+            case MYSQL ->
+                "SELECT table_rows FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = '"
+                        + table + "'";
+            case H2 -> "SELECT COUNT(*) FROM " + table;
+        };
+    }
+}

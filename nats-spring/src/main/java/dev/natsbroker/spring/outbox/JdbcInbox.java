@@ -1,0 +1,120 @@
+package dev.natsbroker.spring.outbox;
+
+import dev.natsbroker.spring.transaction.Inbox;
+import io.nats.client.Message;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.UnexpectedRollbackException;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+
+/** Records handled messages in the table {@code nats_inbox}, and writes results to the outbox in the same database. Thread-safe. */
+public final class JdbcInbox implements Inbox {
+    private static final TransactionDefinition NEW_TRANSACTION =
+            new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+
+    private static final int PRUNE_BATCH = 500;
+    private static final int COUNTED_ROWS = 10_000;
+
+    private final JdbcOutbox outbox;
+    private final OutboxDatabase database;
+    private final Dialect dialect;
+
+    /** Creates the inbox that belongs to an outbox. */
+    public JdbcInbox(JdbcOutbox outbox) {
+        this.outbox = outbox;
+        this.database = outbox.database();
+        this.dialect = database.dialect();
+    }
+
+    @Override
+    public void inTransaction(Work work) throws Exception {
+        PlatformTransactionManager manager = database.transactionManager();
+        TransactionStatus status = manager.getTransaction(NEW_TRANSACTION);
+        try {
+            Recording recording = new Recording();
+            work.run(recording);
+            recording.requireIntact();
+        } catch (Throwable failure) {
+            try {
+                manager.rollback(status);
+            } catch (RuntimeException e) {
+                failure.addSuppressed(e);
+            }
+            throw failure;
+        }
+        manager.commit(status); // throws if a participant has marked the transaction as rollback-only
+    }
+
+    /** Number and age of the rows. Above 10,000 the number is the database's estimate, so that a large table is not read. */
+    public Rows rows() {
+        return database.autoCommit(jdbc -> {
+            long count =
+                    number(jdbc, "SELECT COUNT(*) FROM (SELECT id FROM nats_inbox LIMIT " + COUNTED_ROWS + ") counted");
+            return Rows.of(
+                    count < COUNTED_ROWS ? count : Math.max(count, number(jdbc, dialect.estimateRows("nats_inbox"))),
+                    number(jdbc, "SELECT " + dialect.millisSince("MIN(created_at)") + " FROM nats_inbox"));
+        });
+    }
+
+    private static long number(JdbcTemplate jdbc, String query) {
+        return Objects.requireNonNullElse(jdbc.queryForObject(query, Long.class), 0L);
+    }
+
+    /** Deletes one batch of the rows that are older than {@code retention}; returns whether there may be more. */
+    boolean prune(Duration retention) {
+        List<byte[]> ids = database.autoCommit(jdbc -> jdbc.query(
+                "SELECT id FROM nats_inbox WHERE created_at < " + dialect.nowPlusMillis()
+                        + " ORDER BY created_at LIMIT " + PRUNE_BATCH,
+                (row, number) -> row.getBytes(1),
+                -retention.toMillis()));
+        database.delete("nats_inbox", ids);
+        return ids.size() == PRUNE_BATCH;
+    }
+
+    /** Owned by the transaction's thread. */
+    private final class Recording implements Transaction {
+        private byte @Nullable [] firstId;
+
+        @Override
+        public boolean record(String consumer, String messageId) {
+            byte[] id = Columns.digest(consumer.length() + ":" + consumer + messageId);
+            boolean isNew = database.insertIfAbsent(
+                    database.inCurrentTransaction(),
+                    "INSERT INTO nats_inbox (id, consumer, message_id, created_at) VALUES (?, ?, ?, " + dialect.now()
+                            + ")",
+                    id,
+                    Columns.label(consumer),
+                    Columns.label(messageId));
+            if (isNew && firstId == null) {
+                firstId = id;
+            }
+            return isNew;
+        }
+
+        @Override
+        public void publish(String key, Message result) {
+            outbox.add(key, result);
+        }
+
+        /**
+         * The work may have caught an error with which the database has ended the transaction: any in PostgreSQL, a deadlock in the others.
+         * The commit would then succeed, without the work's changes.
+         */
+        void requireIntact() {
+            byte[] id = firstId;
+            if (id != null
+                    && database.inCurrentTransaction()
+                            .queryForList("SELECT 1 FROM nats_inbox WHERE id = ?", new Object[] {id})
+                            .isEmpty()) {
+                throw new UnexpectedRollbackException(
+                        "The database has rolled back the listener's transaction; do not catch its errors");
+            }
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package dev.natsbroker.spring.outbox;
+
+import io.nats.client.Message;
+import io.nats.client.impl.Headers;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+
+/** The statements on {@code nats_outbox}. Thread-safe. */
+final class OutboxTable {
+    private final OutboxDatabase database;
+    private final Dialect dialect;
+
+    /** A row without its message; {@code isHeld} if it is parked, or its next attempt is not due. */
+    record Entry(long id, long keyHash, int bytes, boolean isHeld) {}
+
+    OutboxTable(OutboxDatabase database) {
+        this.database = database;
+        this.dialect = database.dialect();
+    }
+
+    /** Two keys with the same hash would merely share one order. */
+    void insert(String key, Message message, Headers headers) {
+        String text = Columns.text(headers);
+        database.inCurrentTransaction()
+                .update(
+                        "INSERT INTO nats_outbox (key_hash, ordering_key, subject, headers, payload, bytes, created_at)"
+                                + " VALUES (?, ?, ?, ?, ?, ?, " + dialect.now() + ")",
+                        ByteBuffer.wrap(Columns.digest(key)).getLong(),
+                        Columns.label(key),
+                        message.getSubject(),
+                        text,
+                        message.getData(),
+                        text.length() + message.getData().length);
+    }
+
+    /** The rows of the keys from {@code firstKeyHash} on, each key from its oldest row. */
+    List<Entry> entries(long firstKeyHash, int limit) {
+        return database.autoCommit(jdbc -> jdbc.query(
+                "SELECT id, key_hash, bytes, parked_at IS NOT NULL OR retry_at > " + dialect.now()
+                        + " FROM nats_outbox WHERE key_hash >= ? ORDER BY key_hash, id LIMIT " + limit,
+                (row, number) -> new Entry(row.getLong(1), row.getLong(2), row.getInt(3), row.getBoolean(4)),
+                firstKeyHash));
+    }
+
+    /** Those of the rows that still exist, the oldest first. */
+    List<OutboxRow> load(List<Long> ids) {
+        return database.autoCommit(jdbc -> jdbc.query(
+                "SELECT id, key_hash, subject, headers, payload, attempts FROM nats_outbox"
+                        + Dialect.whereIdIn(ids.size()) + " ORDER BY id",
+                (row, number) -> new OutboxRow(
+                        row.getLong(1),
+                        row.getLong(2),
+                        row.getString(3),
+                        row.getString(4),
+                        row.getBytes(5),
+                        row.getInt(6)),
+                ids.toArray()));
+    }
+
+    void delete(List<Outcome.Stored> stored) {
+        database.delete("nats_outbox", stored.stream().map(Outcome::id).toList());
+    }
+
+    void hold(List<Outcome.Pending> pending) {
+        update(
+                "retry_at = " + dialect.nowPlusMillis(),
+                pending.stream()
+                        .map(row -> new Object[] {row.timeout().toMillis(), row.id()})
+                        .toList());
+    }
+
+    void postpone(List<Outcome.Failed> failed) {
+        update(
+                "attempts = attempts + 1, reason = ?, retry_at = " + dialect.nowPlusMillis(),
+                failed.stream()
+                        .map(row -> new Object[] {
+                            Columns.label(row.reason()), row.retryDelay().toMillis(), row.id()
+                        })
+                        .toList());
+    }
+
+    void park(List<Outcome.Rejected> rejected) {
+        update(
+                "attempts = attempts + 1, reason = ?, retry_at = NULL, parked_at = " + dialect.now(),
+                rejected.stream()
+                        .map(row -> new Object[] {Columns.label(row.reason()), row.id()})
+                        .toList());
+    }
+
+    private void update(String assignments, List<Object[]> rows) {
+        if (!rows.isEmpty()) {
+            database.autoCommit(
+                    jdbc -> jdbc.batchUpdate("UPDATE nats_outbox SET " + assignments + " WHERE id = ?", rows));
+        }
+    }
+
+    boolean unpark(long id) {
+        return changeParked("UPDATE nats_outbox SET parked_at = NULL", id);
+    }
+
+    boolean deleteParked(long id) {
+        return changeParked("DELETE FROM nats_outbox", id);
+    }
+
+    private boolean changeParked(String change, long id) {
+        return database.autoCommit(jdbc -> jdbc.update(change + " WHERE id = ? AND parked_at IS NOT NULL", id) == 1);
+    }
+
+    List<ParkedMessage> parked(int limit) {
+        return database.autoCommit(jdbc -> jdbc.query(
+                "SELECT id, ordering_key, subject, COALESCE(reason, '') FROM nats_outbox WHERE parked_at IS NOT NULL"
+                        + " ORDER BY id LIMIT ?",
+                (row, number) ->
+                        new ParkedMessage(row.getLong(1), row.getString(2), row.getString(3), row.getString(4)),
+                limit));
+    }
+
+    Backlog backlog() {
+        String query = "SELECT COUNT(*) - COUNT(parked_at), "
+                + dialect.millisSince("MIN(CASE WHEN parked_at IS NULL THEN created_at END)")
+                + ", COUNT(parked_at), "
+                + dialect.millisSince("MIN(CASE WHEN parked_at IS NOT NULL THEN created_at END)")
+                + " FROM nats_outbox";
+        return database.autoCommit(jdbc -> Objects.requireNonNull(jdbc.queryForObject(
+                query,
+                (row, number) -> new Backlog(
+                        Rows.of(row.getLong(1), row.getLong(2)), Rows.of(row.getLong(3), row.getLong(4))))));
+    }
+}

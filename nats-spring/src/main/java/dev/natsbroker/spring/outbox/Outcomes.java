@@ -1,0 +1,91 @@
+package dev.natsbroker.spring.outbox;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Outcomes that the table does not show yet. They are kept while the database is away, so that stored rows are not published again. Owned by
+ * the relay's thread; late outcomes arrive on others.
+ */
+final class Outcomes {
+    private static final Logger log = LoggerFactory.getLogger(OutboxRelay.class);
+    private static final Duration BETWEEN_WARNINGS = Duration.ofSeconds(30);
+
+    private final OutboxTable table;
+    private final Wakeup wakeup;
+    private final Queue<Outcome> unwritten = new ConcurrentLinkedQueue<>();
+    private final Set<CompletableFuture<?>> late = ConcurrentHashMap.newKeySet();
+    private long nextWarning = System.nanoTime();
+
+    Outcomes(OutboxTable table, Wakeup wakeup) {
+        this.table = table;
+        this.wakeup = wakeup;
+    }
+
+    void add(Outcome outcome) {
+        unwritten.add(outcome);
+    }
+
+    void addLater(CompletableFuture<Outcome> outcome) {
+        CompletableFuture<Void> added = outcome.thenAccept(this::add);
+        late.add(added);
+        added.thenRun(() -> {
+            late.remove(added);
+            wakeup.signal();
+        });
+    }
+
+    void awaitLate(Duration limit) {
+        CompletableFuture.allOf(late.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> true)
+                .completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
+    }
+
+    void write() {
+        List<Outcome> all = List.copyOf(unwritten);
+        List<Outcome.Failed> failed = only(Outcome.Failed.class, all);
+        List<Outcome.Rejected> rejected = only(Outcome.Rejected.class, all);
+        table.delete(only(Outcome.Stored.class, all));
+        table.hold(only(Outcome.Pending.class, all));
+        table.postpone(failed);
+        table.park(rejected);
+        all.forEach(written -> unwritten.remove());
+        logFailed(failed);
+        rejected.forEach(Outcomes::logParked);
+    }
+
+    private static <T extends Outcome> List<T> only(Class<T> kind, List<Outcome> all) {
+        return all.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    private void logFailed(List<Outcome.Failed> failed) {
+        if (failed.isEmpty() || System.nanoTime() - nextWarning < 0) {
+            return;
+        }
+        nextWarning = System.nanoTime() + BETWEEN_WARNINGS.toNanos();
+        Outcome.Failed first = failed.get(0);
+        log.warn(
+                "{} rows of the outbox will be tried again, the first of them row {} to '{}': {}",
+                failed.size(),
+                first.id(),
+                first.subject(),
+                first.reason());
+    }
+
+    private static void logParked(Outcome.Rejected row) {
+        log.error(
+                "Row {} of the outbox, to '{}', is parked: {}. The later rows of its key wait until you retry or discard it",
+                row.id(),
+                row.subject(),
+                row.reason());
+    }
+}

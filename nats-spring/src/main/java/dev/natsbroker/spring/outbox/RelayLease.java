@@ -1,0 +1,69 @@
+package dev.natsbroker.spring.outbox;
+
+import java.time.Duration;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * The right to publish, which one relay has at a time: the row of {@code nats_outbox_lease}. Owned by the relay's thread.
+ *
+ * <p>Design note: a row lock would occupy a connection of the pool while the relay waits for a server, and a process that hangs would keep it.
+ */
+final class RelayLease {
+    private final OutboxDatabase database;
+    private final Duration duration;
+    private final LongSupplier nanoTime;
+    private final String owner = UUID.randomUUID().toString();
+    private boolean isHeld;
+
+    /** Read before the statement, so that the lease ends here no later than in the database. */
+    private long renewedAt;
+
+    RelayLease(OutboxDatabase database, Duration duration, LongSupplier nanoTime) {
+        this.database = database;
+        this.duration = duration;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Takes or renews the lease; returns false if another relay has it. */
+    boolean acquire() {
+        long now = nanoTime.getAsLong();
+        if (!isHeld || now - renewedAt > duration.toNanos() / 3) {
+            isHeld = database.autoCommit(jdbc -> take(jdbc) || create(jdbc));
+            renewedAt = now;
+        }
+        return isHeld;
+    }
+
+    private boolean take(JdbcTemplate jdbc) {
+        Dialect dialect = database.dialect();
+        String update = "UPDATE nats_outbox_lease SET holder = ?, expires_at = " + dialect.nowPlusMillis()
+                + " WHERE id = 1 AND (holder IS NULL OR holder = ? OR expires_at < " + dialect.now() + ")";
+        return jdbc.update(update, owner, duration.toMillis(), owner) == 1;
+    }
+
+    /** The schema does not bring the row, because applications' tests empty all tables. */
+    private boolean create(JdbcTemplate jdbc) {
+        String insert = "INSERT INTO nats_outbox_lease (id, holder, expires_at) VALUES (1, ?, "
+                + database.dialect().nowPlusMillis() + ")";
+        return jdbc.queryForList("SELECT id FROM nats_outbox_lease").isEmpty()
+                && database.insertIfAbsent(jdbc, insert, owner, duration.toMillis());
+    }
+
+    /** False after a pause in which another relay may have taken over. */
+    boolean isValid() {
+        return isHeld && nanoTime.getAsLong() - renewedAt < duration.toNanos();
+    }
+
+    /** Gives the lease up; returns false if it was not held. */
+    boolean release() {
+        if (!isHeld) {
+            return false;
+        }
+        isHeld = false;
+        database.autoCommit(
+                jdbc -> jdbc.update("UPDATE nats_outbox_lease SET holder = NULL WHERE id = 1 AND holder = ?", owner));
+        return true;
+    }
+}

@@ -1,0 +1,15 @@
+package dev.natsbroker.spring.outbox;
+
+import java.time.Duration;
+
+/**
+ * Number and age of some rows.
+ *
+ * @param count their number
+ * @param oldest time since the oldest was written, by the database's clock; zero if there is none
+ */
+public record Rows(long count, Duration oldest) {
+    static Rows of(long count, long oldestMillis) {
+        return new Rows(count, Duration.ofMillis(Math.max(0, oldestMillis)));
+    }
+}

@@ -1,0 +1,15 @@
+package dev.natsbroker.spring.outbox;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+@Tag("full")
+class MariaDbOutboxTest extends OutboxContract {
+    @RegisterExtension
+    static final DatabaseServer server = DatabaseServer.mariadb();
+
+    @Override
+    String url() {
+        return server.url();
+    }
+}
