@@ -48,6 +48,11 @@ public final class BucketMessage extends ListenerMessage {
     }
 
     @Override
+    protected boolean isTombstone() {
+        return entry.value() == null;
+    }
+
+    @Override
     protected void collectHeaders(Map<String, Object> target) {
         target.put(NatsHeaders.BUCKET, entry.bucket());
         target.put(NatsHeaders.KEY, entry.key());

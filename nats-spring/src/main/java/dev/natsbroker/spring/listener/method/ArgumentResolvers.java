@@ -3,9 +3,7 @@ package dev.natsbroker.spring.listener.method;
 import dev.natsbroker.spring.core.NatsHeaders;
 import dev.natsbroker.spring.core.Sender;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
-import dev.natsbroker.spring.support.converter.Tombstones;
 import io.nats.client.Connection;
-import io.nats.client.api.KeyValueOperation;
 import io.nats.client.impl.Headers;
 import java.util.Collection;
 import java.util.List;
@@ -103,10 +101,7 @@ final class ArgumentResolvers {
         }
 
         private static boolean isTombstone(Message<?> message) {
-            if (message.getHeaders().get(NatsHeaders.OPERATION) instanceof KeyValueOperation operation) {
-                return operation != KeyValueOperation.PUT;
-            }
-            return message instanceof ListenerMessage view && Tombstones.isOne(view.getNativeMessage());
+            return message instanceof ListenerMessage view && view.isTombstone();
         }
     }
 

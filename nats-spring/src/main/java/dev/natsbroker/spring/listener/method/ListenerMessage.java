@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.method;
 
+import dev.natsbroker.spring.support.converter.Tombstones;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,11 @@ public abstract class ListenerMessage implements Message<Object> {
 
     /** Media type of the payload, null if unspecified. */
     public abstract @Nullable String getContentType();
+
+    /** Whether its payload is empty because it has no value, as after the removal of a key, so that no converter may read one from it. */
+    protected boolean isTombstone() {
+        return Tombstones.isOne(getNativeMessage());
+    }
 
     /** Puts all headers available to {@code @Header} into {@code target}; called at most once. */
     protected abstract void collectHeaders(Map<String, Object> target);
