@@ -38,6 +38,10 @@ final class ConnectionErrors implements ErrorListener {
         this.onSlowConsumer = onSlowConsumer;
     }
 
+    String connectionName() {
+        return name;
+    }
+
     /** Starts reporting exceptions; earlier ones are reported as part of the failed connection attempt. */
     void connectionEstablished() {
         established = true;

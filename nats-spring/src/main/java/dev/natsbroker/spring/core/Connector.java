@@ -137,9 +137,15 @@ final class Connector {
         ErrorListener application = current.getErrorListener();
         boolean isLibraryDefault = application == null || application.getClass() == ErrorListenerLoggerImpl.class;
         ConnectionErrors errors = new ConnectionErrors(name, isLibraryDefault ? null : application, onSlowConsumer);
+        ReaderWatch readers = new ReaderWatch(name, copyOf(current).build());
         try {
-            Connection connection = Nats.connect(withErrorListener(current, errors));
+            Connection connection = Nats.connect(copyOf(current)
+                    .errorListener(errors)
+                    .dataPortType(FilteringDataPort.typeFor(current))
+                    .readerExecutor(readers)
+                    .build());
             errors.connectionEstablished();
+            readers.connectionEstablished(connection);
             return connection;
         } catch (AuthenticationException e) {
             throw new NatsConnectionException(
@@ -154,13 +160,13 @@ final class Connector {
         }
     }
 
-    private static Options withErrorListener(Options options, ErrorListener errors) {
-        Options.Builder copy = new Options.Builder(options).errorListener(errors);
+    private static Options.Builder copyOf(Options options) {
+        Options.Builder copy = new Options.Builder(options);
         if (!options.isTraceConnection()) {
             // The library (2.26.3) mistakes a copied no-op trace logger for a request to enable tracing.
             copy.timeTraceLogger(null);
         }
-        return copy.build();
+        return copy;
     }
 
     private static String servers(Options options) {

@@ -19,6 +19,9 @@ final class NatsClientRuntimeHints implements RuntimeHintsRegistrar {
         hints.reflection()
                 .registerType(
                         TypeReference.of(Options.DEFAULT_DATA_PORT_TYPE), MemberCategory.INVOKE_DECLARED_CONSTRUCTORS);
+        hints.reflection().registerType(FilteringDataPort.class, MemberCategory.INVOKE_DECLARED_CONSTRUCTORS);
+        hints.reflection()
+                .registerType(FilteringDataPort.WithWriteTimeout.class, MemberCategory.INVOKE_DECLARED_CONSTRUCTORS);
         hints.resources().registerPattern("io/nats/jnats/version.properties");
     }
 }

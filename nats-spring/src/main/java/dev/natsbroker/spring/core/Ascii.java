@@ -1,0 +1,46 @@
+package dev.natsbroker.spring.core;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.function.IntPredicate;
+
+/** Protocol text as bytes, or as a string with one character for each byte. */
+final class Ascii {
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
+    private Ascii() {}
+
+    static byte[] bytes(String text) {
+        return text.getBytes(ISO_8859_1);
+    }
+
+    static boolean isDigit(byte b) {
+        return b >= '0' && b <= '9';
+    }
+
+    static boolean startsWith(byte[] bytes, int from, int to, byte[] prefix) {
+        return to - from >= prefix.length && Arrays.equals(bytes, from, from + prefix.length, prefix, 0, prefix.length);
+    }
+
+    /** Writes each character that is not {@code allowed} as {@code %XX}. */
+    static String percentEncode(String text, IntPredicate allowed) {
+        StringBuilder encoded = new StringBuilder(text.length());
+        text.chars().forEach(c -> {
+            if (allowed.test(c)) {
+                encoded.append((char) c);
+            } else {
+                encoded.append('%').append(HEX.toHexDigits((byte) c));
+            }
+        });
+        return encoded.toString();
+    }
+
+    /** Foreign text as it may stand in a log: printable, and short. */
+    static String quote(String text) {
+        int max = 100;
+        String shown = text.length() <= max ? text : text.substring(0, max) + "...";
+        return "'" + percentEncode(shown, c -> c >= ' ' && c <= '~') + "'";
+    }
+}

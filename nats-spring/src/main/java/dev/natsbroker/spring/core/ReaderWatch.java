@@ -1,0 +1,137 @@
+package dev.natsbroker.spring.core;
+
+import io.nats.client.Connection;
+import io.nats.client.Connection.Status;
+import io.nats.client.ForceReconnectOptions;
+import io.nats.client.Options;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RunnableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the readers of one connection, and reconnects when one has ended without a successor. The client library notices only I/O errors: after
+ * anything else the connection stays "connected", and nothing arrives. Thread-safe.
+ */
+final class ReaderWatch extends AbstractExecutorService {
+    private static final Logger log = LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
+
+    /** How long the client library has to react to the end of a reader by itself. */
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
+    private final String name;
+    private final Options threads;
+    private final AtomicLong readers = new AtomicLong();
+    private volatile @Nullable Connection connection;
+
+    /** Readers run where {@code threads} say, which no connection may use: closing it would interrupt them. */
+    ReaderWatch(String name, Options threads) {
+        this.name = name;
+        this.threads = threads;
+    }
+
+    /** Until now, the end of a reader has failed the attempt to connect. */
+    void connectionEstablished(Connection established) {
+        connection = established;
+    }
+
+    @Override
+    protected <T> RunnableFuture<T> newTaskFor(Runnable reader, T result) {
+        long number = readers.incrementAndGet();
+        return new FutureTask<>(() -> run(reader, number), result);
+    }
+
+    private void run(Runnable reader, long number) {
+        try {
+            reader.run();
+        } catch (RuntimeException | Error e) {
+            log.error("NATS connection '{}': the reader of the client library has failed", name, e);
+            startThread(() -> replace(number));
+        } finally {
+            checkLater(number);
+        }
+    }
+
+    private void checkLater(long number) {
+        Executor later = CompletableFuture.delayedExecutor(GRACE.toNanos(), TimeUnit.NANOSECONDS, Runnable::run);
+        later.execute(() -> {
+            if (lacksReader(number)) {
+                startThread(() -> replace(number));
+                checkLater(number); // the library ignores a forced reconnect while it finishes another
+            }
+        });
+    }
+
+    private boolean lacksReader(long ended) {
+        Connection current = connection;
+        return current != null && current.getStatus() == Status.CONNECTED && readers.get() == ended;
+    }
+
+    private void replace(long ended) {
+        Connection current = connection;
+        if (current == null || !lacksReader(ended)) {
+            return;
+        }
+        log.warn("NATS connection '{}' has no reader, and receives nothing; reconnecting", name);
+        try {
+            current.forceReconnect(ForceReconnectOptions.FORCE_CLOSE_INSTANCE);
+        } catch (IOException e) {
+            log.warn("NATS connection '{}' failed to reconnect", name, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Reconnecting blocks, and keeps the JVM alive as the reader did. */
+    private void startThread(Runnable work) {
+        Thread thread = new Thread(work, "nats-reconnect-" + name);
+        thread.setDaemon(false);
+        thread.start();
+    }
+
+    @Override
+    public void execute(Runnable reader) {
+        ExecutorService executor = threads.getReaderExecutor();
+        boolean isOfApplication = executor.equals(threads.getExecutor())
+                ? !threads.executorIsInternal()
+                : !threads.readerExecutorIsInternal();
+        executor.execute(reader);
+        if (!isOfApplication) {
+            executor.shutdown(); // its thread ends with the reader, and the options make another for the next
+        }
+    }
+
+    /** Does nothing: the client library stops its readers, and no thread outlives one. */
+    @Override
+    public void shutdown() {}
+
+    @Override
+    public List<Runnable> shutdownNow() {
+        return List.of();
+    }
+
+    @Override
+    public boolean isShutdown() {
+        return false;
+    }
+
+    @Override
+    public boolean isTerminated() {
+        return false;
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) {
+        return false;
+    }
+}
