@@ -35,6 +35,9 @@ public class NatsConsumerProperties {
     /** Maximum number of deliveries of a message. Guards against messages that crash the process. */
     private @Nullable Integer maxDeliver;
 
+    /** Placeholder of the destination whose messages are handled one at a time, in order, for each value. */
+    private @Nullable String orderBy;
+
     /** Maximum number of messages held by an instance. */
     private @Nullable Integer prefetch;
 
@@ -123,6 +126,14 @@ public class NatsConsumerProperties {
 
     public void setMaxDeliver(@Nullable Integer maxDeliver) {
         this.maxDeliver = maxDeliver;
+    }
+
+    public @Nullable String getOrderBy() {
+        return orderBy;
+    }
+
+    public void setOrderBy(@Nullable String orderBy) {
+        this.orderBy = orderBy;
     }
 
     public @Nullable Integer getPrefetch() {

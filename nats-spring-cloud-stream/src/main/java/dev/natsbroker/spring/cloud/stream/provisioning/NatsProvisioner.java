@@ -126,17 +126,24 @@ public final class NatsProvisioner
     }
 
     private static void requireCoreOnly(String name, ExtendedConsumerProperties<NatsConsumerProperties> properties) {
-        boolean letters = properties.getExtension().isAutoBindDlq();
-        if (letters || properties.isBatchMode()) {
-            throw new ProvisioningException("Destination '" + name + "' has "
-                    + (letters ? "auto-bind-dlq" : "batch-mode")
+        requireNotCore(name, "auto-bind-dlq", properties.getExtension().isAutoBindDlq());
+        requireNotCore(name, "batch-mode", properties.isBatchMode());
+        requireNotCore(
+                name, "order-by", StringUtils.hasText(properties.getExtension().getOrderBy()));
+    }
+
+    private static void requireNotCore(String name, String property, boolean isSet) {
+        if (isSet) {
+            throw new ProvisioningException("Destination '" + name + "' has " + property
                     + ", which core NATS cannot do; remove it, or 'core' for a stream");
         }
     }
 
     private InputDestination.Source source(
-            String destination, ExtendedConsumerProperties<NatsConsumerProperties> properties) {
+            String pattern, ExtendedConsumerProperties<NatsConsumerProperties> properties) {
         NatsConsumerProperties extension = properties.getExtension();
+        Integer orderByToken = positionOfKey(pattern, extension.getOrderBy());
+        String destination = orderByToken == null ? pattern : subject(pattern).subject();
         requireSubject(destination, !properties.isPartitioned());
         StreamWish wish = properties.isPartitioned()
                 ? StreamWish.ofPartition(
@@ -150,7 +157,20 @@ public final class NatsProvisioner
         }
         String stream = streams.require(wish);
         StreamConfiguration own = wish.mayCreate() && stream.equals(wish.name()) ? streams.definition(wish) : null;
-        return new InputDestination.Source(wish.subject(), stream, own);
+        return new InputDestination.Source(wish.subject(), stream, own, orderByToken);
+    }
+
+    private static @Nullable Integer positionOfKey(String destination, @Nullable String orderBy) {
+        if (orderBy == null || orderBy.isBlank()) {
+            return null;
+        }
+        SubjectPattern pattern = subject(destination);
+        if (!pattern.variableNames().contains(orderBy)) {
+            throw new ProvisioningException(
+                    "Destination '" + destination + "' has order-by, and needs the placeholder {" + orderBy
+                            + "} in place of the token that is the key");
+        }
+        return pattern.positionOf(orderBy);
     }
 
     /** Ensures that a stream captures the dead letter subjects. Blocks until the server responds. */
@@ -175,8 +195,9 @@ public final class NatsProvisioner
     private static void requireSubject(String destination, boolean wildcards) {
         SubjectPattern subject = subject(destination);
         if (subject.hasVariables()) {
-            throw new ProvisioningException("Destination '" + destination
-                    + "' has placeholders, which only annotated listeners have; use the wildcards * and > to receive");
+            throw new ProvisioningException(
+                    "Destination '" + destination
+                            + "' has placeholders, which only annotated listeners and input bindings with order-by have; use the wildcards * and > to receive");
         }
         if (!wildcards && StreamWish.hasWildcards(destination)) {
             throw new ProvisioningException("Destination '" + destination

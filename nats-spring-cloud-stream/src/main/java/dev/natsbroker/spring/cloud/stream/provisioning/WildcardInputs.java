@@ -3,6 +3,7 @@ package dev.natsbroker.spring.cloud.stream.provisioning;
 import dev.natsbroker.spring.cloud.stream.binding.BoundFunctions;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
 import dev.natsbroker.spring.cloud.stream.properties.NatsExtendedBindingProperties;
+import dev.natsbroker.spring.listener.method.SubjectPattern;
 import dev.natsbroker.spring.topology.Provision;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -30,7 +31,8 @@ public record WildcardInputs(BoundFunctions functions, NatsExtendedBindingProper
         String binder = output == null ? null : all.getBinder(output);
         for (String name : new TreeSet<>(all.getBindings().keySet())) {
             BindingProperties binding = all.getBindingProperties(name);
-            for (String destination : StringUtils.tokenizeToStringArray(binding.getDestination(), ",")) {
+            for (String pattern : StringUtils.tokenizeToStringArray(binding.getDestination(), ",")) {
+                String destination = withoutPlaceholders(pattern);
                 if (Objects.equals(binding.getBinder(), binder) && covers(destination, subject)) {
                     NatsConsumerProperties input = extensions.getExtendedConsumerProperties(name);
                     if (!input.isCore() && input.getProvision() != Provision.NONE) {
@@ -43,6 +45,14 @@ public record WildcardInputs(BoundFunctions functions, NatsExtendedBindingProper
             }
         }
         return null;
+    }
+
+    private static String withoutPlaceholders(String destination) {
+        try {
+            return SubjectPattern.parse(destination).subject();
+        } catch (IllegalArgumentException e) {
+            return destination; // reported when its own binding is provisioned
+        }
     }
 
     /** Whether a destination's wildcards match a strict superset of a subject, which may also contain wildcards. */
