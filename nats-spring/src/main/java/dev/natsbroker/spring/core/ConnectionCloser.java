@@ -22,8 +22,17 @@ final class ConnectionCloser {
         this.drainTimeout = drainTimeout;
     }
 
-    void close(Connection open) {
+    /** Draining ends the subscription for acknowledgements, so the publisher is closed first. */
+    void close(Connection open, OrderedPublisher publisher) {
         try {
+            int abandoned = publisher.close(drainTimeout);
+            if (abandoned > 0) {
+                log.warn(
+                        "NATS connection '{}' is closed although {} publishes were not acknowledged within {} ms",
+                        name,
+                        abandoned,
+                        drainTimeout.toMillis());
+            }
             if (open.getStatus() == Status.CONNECTED && !drainTimeout.isZero()) {
                 drain(open);
             }

@@ -40,6 +40,7 @@ public final class DefaultNatsConnectionFactory
     private final CurrentConnection current;
     private final Executor continuations = new ReplyThreads();
     private final Preparations preparations;
+    private final OrderedPublishers publishers = new OrderedPublishers();
     private volatile boolean running;
     private volatile boolean draining;
 
@@ -54,6 +55,10 @@ public final class DefaultNatsConnectionFactory
         this.closer = new ConnectionCloser(name, settings.drainTimeout());
         this.preparations = new Preparations(settings.waitTimeout());
         this.current = new CurrentConnection(name, options, settings.retryDelay(), events, preparations::begin);
+    }
+
+    OrderedPublishers publishers() {
+        return publishers;
     }
 
     private void renew(Connection closed) {
@@ -173,7 +178,7 @@ public final class DefaultNatsConnectionFactory
         }
     }
 
-    /** Handlers can still use the connection while it drains, but no new connection is created. */
+    /** Waits for asynchronous publishes, then drains. Handlers can still use the connection while it drains, but no new connection is created. */
     @Override
     public void stop() {
         running = false;
@@ -181,7 +186,7 @@ public final class DefaultNatsConnectionFactory
         Connection open = current.present();
         if (open != null) {
             draining = true;
-            closer.close(open);
+            closer.close(open, publishers.on(open));
             current.forget();
             draining = false;
         }

@@ -27,7 +27,7 @@ public final class JetStreamFailures {
     /** Creates the exception for a rejected request; {@code what} starts its message. */
     public static JetStreamException refused(String what, JetStreamApiException e) {
         int code = e.getApiErrorCode();
-        if (code == NOT_ENABLED_FOR_ACCOUNT || code == NOT_ENABLED) {
+        if (isNotEnabled(code)) {
             return new JetStreamNotEnabledException(
                     what + " failed: JetStream is not enabled for this account; enable it there", code, e);
         }
@@ -54,6 +54,10 @@ public final class JetStreamFailures {
                             || refusal.getErrorCode() == TOO_MANY_REQUESTS);
         }
         return failure instanceof NatsConnectionException || failure instanceof NatsTimeoutException;
+    }
+
+    static boolean isNotEnabled(int errorCode) {
+        return errorCode == NOT_ENABLED_FOR_ACCOUNT || errorCode == NOT_ENABLED;
     }
 
     static boolean hasNoJetStream(Connection connection) {

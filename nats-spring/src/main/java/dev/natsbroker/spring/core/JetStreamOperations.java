@@ -25,7 +25,10 @@ public interface JetStreamOperations {
     /** Publishes, and waits until the server has stored the message. */
     PublishAck publish(String subject, @Nullable Object payload);
 
-    /** Publishes asynchronously. */
+    /**
+     * Publishes asynchronously. A stream stores the messages that succeed in the order of their calls; one that could only be stored behind a
+     * later message fails. Blocks while 4,096 messages or 64 MiB await their acknowledgements, at most for the timeout.
+     */
     CompletableFuture<PublishAck> publishAsync(String subject, @Nullable Object payload);
 
     /** Starts building a message with headers or options; subject and variables are as for {@link NatsOperations#to}. */

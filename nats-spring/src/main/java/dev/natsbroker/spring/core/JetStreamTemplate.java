@@ -30,6 +30,7 @@ public class JetStreamTemplate implements JetStreamOperations {
     private final Duration timeout;
     private final SendObservations observations;
     private final Executor continuations;
+    private final OrderedPublishers publishers;
     private final DefaultStreamMessageSpec.Sender sender = new ObservedSender();
 
     /** Creates a template with a 5 s timeout for publish acknowledgements and no observations. */
@@ -58,6 +59,7 @@ public class JetStreamTemplate implements JetStreamOperations {
         this.timeout = timeout;
         this.observations = observations;
         this.continuations = continuations;
+        this.publishers = OrderedPublishers.of(connectionFactory);
     }
 
     @Override
@@ -181,8 +183,9 @@ public class JetStreamTemplate implements JetStreamOperations {
         private CompletableFuture<PublishAck> publishAsync(
                 DefaultStreamMessageSpec spec, @Nullable Headers headers, byte[] body) {
             try {
-                return StreamPublisher.publishAsync(
-                        connection(), spec.subject(), headers, body, spec.timeout(), continuations);
+                return publishers
+                        .on(connection())
+                        .publish(StreamMessage.of(spec.subject(), headers, body, spec.timeout(), continuations));
             } catch (NatsException e) {
                 return CompletableFuture.failedFuture(e);
             }

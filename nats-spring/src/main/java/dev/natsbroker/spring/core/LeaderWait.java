@@ -2,9 +2,6 @@ package dev.natsbroker.spring.core;
 
 import io.nats.client.Connection;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import org.springframework.util.StringUtils;
 
 /**
@@ -13,7 +10,7 @@ import org.springframework.util.StringUtils;
  */
 public final class LeaderWait {
     /** ADR-22. */
-    private static final Duration PAUSE = Duration.ofMillis(250);
+    static final Duration PAUSE = Duration.ofMillis(250);
 
     private final Connection connection;
     private final long deadline;
@@ -35,7 +32,7 @@ public final class LeaderWait {
     }
 
     /** Counts a failed attempt; returns whether to retry. */
-    boolean takeRetry() {
+    private boolean takeRetry() {
         if (JetStreamFailures.hasNoJetStream(connection)) {
             return false;
         }
@@ -45,8 +42,7 @@ public final class LeaderWait {
         }
         // The last attempt needs time for its response: a timeout would turn a definite "not stored" into an unknown
         // outcome.
-        return StringUtils.hasLength(connection.getServerInfo().getCluster())
-                && timeLeft().compareTo(PAUSE.multipliedBy(2)) > 0;
+        return isClustered(connection) && timeLeft().compareTo(PAUSE.multipliedBy(2)) > 0;
     }
 
     /** Waits for the next attempt; returns false if no retry is left, or the thread was interrupted. */
@@ -63,8 +59,7 @@ public final class LeaderWait {
         }
     }
 
-    static CompletableFuture<Void> pause(Executor continuations) {
-        return CompletableFuture.runAsync(
-                () -> {}, CompletableFuture.delayedExecutor(PAUSE.toNanos(), TimeUnit.NANOSECONDS, continuations));
+    static boolean isClustered(Connection connection) {
+        return StringUtils.hasLength(connection.getServerInfo().getCluster());
     }
 }

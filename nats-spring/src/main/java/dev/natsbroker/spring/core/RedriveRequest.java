@@ -1,7 +1,9 @@
 package dev.natsbroker.spring.core;
 
+import dev.natsbroker.spring.NatsException;
 import io.nats.client.Connection;
 import io.nats.client.Message;
+import io.nats.client.api.ServerInfo;
 import io.nats.client.support.JsonParseException;
 import io.nats.client.support.JsonParser;
 import io.nats.client.support.JsonValue;
@@ -14,6 +16,12 @@ import java.util.Locale;
 record RedriveRequest(String operation, String stream, String body, Duration timeout)
         implements ConnectionCallback<RedriveStatus> {
     static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
+
+    /**
+     * nats-server is asked too, since it may be a leaf node of a server with redrive. Otherwise it reports at once that nobody responds, unless
+     * a wildcard subscriber gets the request.
+     */
+    private static final Duration RELAYED_MAX = Duration.ofSeconds(1);
 
     RedriveRequest {
         if (!stream.matches("[^\\s.*>]+")) {
@@ -42,16 +50,9 @@ record RedriveRequest(String operation, String stream, String body, Duration tim
     }
 
     @Override
-    public RedriveStatus doWith(Connection connection) throws InterruptedException, JsonParseException {
+    public RedriveStatus doWith(Connection connection) throws JsonParseException {
         String subject = "$BROKER.API.REDRIVE." + operation + "." + stream;
-        Message response = connection.request(subject, body.getBytes(StandardCharsets.UTF_8), timeout);
-        if (response == null || response.isStatusMessage()) {
-            throw new JetStreamException(
-                    "Request to '" + subject + "' got no response within " + timeout
-                            + ": it needs a server that supports redrive, a leader of the stream, and the permission to publish there",
-                    0,
-                    null);
-        }
+        Message response = request(connection, subject);
         JsonValue fields = JsonParser.parse(response.getData());
         JsonValue error = JsonValueUtils.readValue(fields, "error");
         if (error != null) {
@@ -63,6 +64,37 @@ record RedriveRequest(String operation, String stream, String body, Duration tim
                     null);
         }
         return statusOf(fields);
+    }
+
+    private Message request(Connection connection, String subject) {
+        ServerInfo server = connection.getServerInfo();
+        boolean isNatsServer = server.getGoVersion().startsWith("go");
+        Duration limit = isNatsServer && timeout.compareTo(RELAYED_MAX) > 0 ? RELAYED_MAX : timeout;
+        try {
+            return Requests.request(connection, subject, null, body.getBytes(StandardCharsets.UTF_8), limit);
+        } catch (NoRespondersException | NatsTimeoutException e) {
+            if (isNatsServer) {
+                throw new JetStreamException(
+                        "Dead letters of stream '" + stream + "' cannot be redriven: the server is nats-server "
+                                + server.getVersion() + ", which has no redrive; consume them and publish them again",
+                        0,
+                        e);
+            }
+            throw unanswered(
+                    subject,
+                    e instanceof NoRespondersException ? "has no responders" : "got no response within " + limit,
+                    e);
+        } catch (NatsConnectionException e) {
+            throw unanswered(subject, "failed, and the connection is " + connection.getStatus(), e);
+        }
+    }
+
+    private static JetStreamException unanswered(String subject, String what, NatsException cause) {
+        return new JetStreamException(
+                "Request to '" + subject + "' " + what
+                        + ": it needs a server with JetStream and redrive, a leader of the stream, and the permission to publish there",
+                0,
+                cause);
     }
 
     private static RedriveStatus statusOf(JsonValue fields) {

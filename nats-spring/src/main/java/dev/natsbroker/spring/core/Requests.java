@@ -47,7 +47,7 @@ final class Requests {
     }
 
     /** The connection is closed or draining, or has been disconnected for so long that its reconnect buffer is full. */
-    private static NatsConnectionException notSent(Connection connection, String subject, IllegalStateException e) {
+    static NatsConnectionException notSent(Connection connection, String subject, IllegalStateException e) {
         return new NatsConnectionException(
                 "Message to '" + subject + "' was not sent: " + e.getMessage() + "; the connection is "
                         + connection.getStatus(),
@@ -103,14 +103,18 @@ final class Requests {
             return noResponders(subject, cause);
         }
         if (cause instanceof TimeoutException || isTimeout(cause)) {
-            return new NatsTimeoutException(
-                    "Request to '" + subject + "' had no reply within " + timeout.toMillis()
-                            + " ms: it may or may not have been processed",
-                    cause);
+            return timedOut(subject, timeout, cause);
         }
         return new NatsConnectionException(
                 "Request to '" + subject + "' had no reply, because the connection was lost: whether it was handled is"
                         + " not known",
+                cause);
+    }
+
+    static NatsTimeoutException timedOut(String subject, Duration timeout, @Nullable Throwable cause) {
+        return new NatsTimeoutException(
+                "Request to '" + subject + "' had no reply within " + timeout.toMillis()
+                        + " ms: it may or may not have been processed",
                 cause);
     }
 
@@ -125,7 +129,7 @@ final class Requests {
                 && String.valueOf(cause.getMessage()).contains("not registered in time");
     }
 
-    private static NoRespondersException noResponders(String subject, @Nullable Throwable cause) {
+    static NoRespondersException noResponders(String subject, @Nullable Throwable cause) {
         return new NoRespondersException(
                 "Request to '" + subject + "' has no responders: no subscription matches the subject", cause);
     }

@@ -58,6 +58,6 @@ public interface StreamMessageSpec {
     /** Publishes, and waits until the server has stored the message. */
     PublishAck publish();
 
-    /** Publishes asynchronously. */
+    /** Publishes asynchronously, and in order as {@link JetStreamOperations#publishAsync} does. */
     CompletableFuture<PublishAck> publishAsync();
 }

@@ -6,20 +6,17 @@ import io.nats.client.Message;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;
 import io.nats.client.support.NatsJetStreamConstants;
+import io.nats.client.support.Status;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes to streams with a request whose reply is the publish acknowledgement, and retries during a leader change. */
+/** Publishes to streams with a request whose reply is the publish acknowledgement, and retries during a leader change. Also interprets the replies to asynchronous publishes. */
 final class StreamPublisher {
     /** ADR-22. */
-    private static final int RETRIES = 2;
+    static final int RETRIES = 2;
 
     /** {@code err_code} of a leader that was deposed before it knew whether the message is stored. */
     private static final int OUTCOME_UNKNOWN = 10008;
@@ -57,18 +54,21 @@ final class StreamPublisher {
     }
 
     /** Only a message id prevents a retry from being stored twice. A new leader has no state for a batch in progress. */
+    private static boolean isRepeatable(@Nullable Headers headers) {
+        return headers != null
+                && headers.containsKey(NatsJetStreamConstants.MSG_ID_HDR)
+                && !headers.containsKey(NatsJetStreamConstants.NATS_BATCH_ID_HDR);
+    }
+
     private static boolean asksForAnother(Message reply, @Nullable Headers headers) {
-        if (headers == null
-                || !isRefusal(reply.getData())
-                || !headers.containsKey(NatsJetStreamConstants.MSG_ID_HDR)
-                || headers.containsKey(NatsJetStreamConstants.NATS_BATCH_ID_HDR)) {
+        if (!isRefusal(reply.getData()) || !isRepeatable(headers)) {
             return false;
         }
         try {
             ackOf(reply, "");
             return false;
         } catch (JetStreamException e) {
-            return e.getErrorCode() == OUTCOME_UNKNOWN;
+            return isInDoubt(e);
         }
     }
 
@@ -77,59 +77,50 @@ final class StreamPublisher {
         return answer != null && Arrays.mismatch(answer, REFUSAL_START) == REFUSAL_START.length;
     }
 
-    static CompletableFuture<PublishAck> publishAsync(
-            Connection connection,
-            String subject,
-            @Nullable Headers headers,
-            byte[] body,
-            Duration timeout,
-            Executor continuations) {
-        LeaderWait wait = new LeaderWait(connection, timeout, RETRIES);
-        Supplier<CompletableFuture<Message>> request =
-                () -> Requests.requestAsync(connection, subject, headers, body, wait.timeLeft(), continuations);
-        return requestAsync(request, headers, wait, continuations).handle((reply, failure) -> {
-            if (failure != null) {
-                throw failure(connection, subject, failure);
-            }
-            return ackOf(reply, subject);
-        });
-    }
-
-    private static CompletableFuture<Message> requestAsync(
-            Supplier<CompletableFuture<Message>> request,
-            @Nullable Headers headers,
-            LeaderWait wait,
-            Executor continuations) {
-        Supplier<CompletableFuture<Message>> again = () -> LeaderWait.pause(continuations)
-                .thenCompose(ignored -> requestAsync(request, headers, wait, continuations));
-        CompletableFuture<Message> attempt = request.get();
-        return attempt.handle((reply, failure) -> {
-                    boolean isPassing = failure == null ? asksForAnother(reply, headers) : isNobodyThere(failure);
-                    if (!isPassing || !wait.takeRetry()) {
-                        return attempt;
-                    }
-                    // After a reply with an unknown outcome, "not stored" may be untrue.
-                    return again.get()
-                            .exceptionallyCompose(
-                                    later -> isNobodyThere(later) ? attempt : CompletableFuture.failedFuture(later));
-                })
-                .thenCompose(outcome -> outcome);
-    }
-
-    private static boolean isNobodyThere(Throwable failure) {
-        return unwrap(failure) instanceof NoRespondersException;
-    }
-
-    private static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
-    private static RuntimeException failure(Connection connection, String subject, Throwable failure) {
-        Throwable cause = unwrap(failure);
-        if (cause instanceof NoRespondersException noResponders) {
-            return noStream(connection, subject, noResponders);
+    /** Returns null for any reply but an acknowledgement. */
+    static @Nullable PublishAck ackIfStored(Message reply) {
+        try {
+            return reply.isStatusMessage() || isRefusal(reply.getData()) ? null : new PublishAck(reply);
+        } catch (JetStreamApiException | IOException | RuntimeException e) {
+            return null;
         }
-        return cause instanceof RuntimeException unchecked ? unchecked : new CompletionException(cause);
+    }
+
+    /** Describes a reply that is no acknowledgement. */
+    static JetStreamException refusalOf(Connection connection, Message reply, String subject) {
+        if (reply.isStatusMessage() && reply.getStatus().getCode() == Status.NO_RESPONDERS_CODE) {
+            return noStream(connection, subject, Requests.noResponders(subject, null));
+        }
+        try {
+            ackOf(reply, subject);
+            return notByStream(subject, null);
+        } catch (JetStreamException e) {
+            return e;
+        } catch (RuntimeException e) {
+            return notByStream(subject, e);
+        }
+    }
+
+    /** Whether a later attempt may succeed, and cannot store the message twice. */
+    static boolean maySendAgain(JetStreamException refusal, @Nullable Headers headers) {
+        return isInDoubt(refusal)
+                ? isRepeatable(headers)
+                : refusal.getCause() instanceof NoRespondersException
+                        && !(refusal instanceof JetStreamNotEnabledException);
+    }
+
+    static boolean isInDoubt(JetStreamException refusal) {
+        return refusal.getErrorCode() == OUTCOME_UNKNOWN;
+    }
+
+    /** The failure of a refused message that is not sent again, because a later one has been stored. */
+    static JetStreamException overtaken(String subject, JetStreamException refusal) {
+        return new JetStreamException(
+                "Message to '" + subject + "' " + (isInDoubt(refusal) ? "may not have been" : "was not")
+                        + " stored, because its stream had no leader. It is not sent again, since a later message has"
+                        + " been stored; publish it again if their order does not matter",
+                refusal.getErrorCode(),
+                refusal.getCause());
     }
 
     static PublishAck ackOf(Message reply, String subject) {
@@ -138,23 +129,30 @@ final class StreamPublisher {
         } catch (JetStreamApiException e) {
             throw JetStreamFailures.refused("Message to '" + subject + "'", e);
         } catch (IOException e) {
-            throw new JetStreamException(
-                    "Message to '" + subject
-                            + "' was answered, but not by a stream; another client is subscribed to the" + " subject",
-                    0,
-                    e);
+            throw notByStream(subject, e);
         }
     }
 
+    private static JetStreamException notByStream(String subject, @Nullable Exception cause) {
+        return new JetStreamException(
+                "Message to '" + subject
+                        + "' was answered, but not by a stream; another client is subscribed to the subject",
+                0,
+                cause);
+    }
+
     static JetStreamException noStream(Connection connection, String subject, NoRespondersException cause) {
-        String what = "Message to '" + subject + "'";
         return JetStreamFailures.hasNoJetStream(connection)
-                ? JetStreamFailures.notEnabled(what, cause)
-                : new JetStreamException(
-                        what
-                                + " was not stored: no stream has this subject, or the stream has no leader for the moment;"
-                                + " create a stream, add the subject to one, or publish again",
-                        0,
-                        cause);
+                ? JetStreamFailures.notEnabled("Message to '" + subject + "'", cause)
+                : noStream(subject, cause);
+    }
+
+    static JetStreamException noStream(String subject, NoRespondersException cause) {
+        return new JetStreamException(
+                "Message to '" + subject
+                        + "' was not stored: no stream has this subject, or the stream has no leader for the moment;"
+                        + " create a stream, add the subject to one, or publish again",
+                0,
+                cause);
     }
 }

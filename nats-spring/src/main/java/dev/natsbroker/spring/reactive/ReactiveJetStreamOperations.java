@@ -1,5 +1,8 @@
 package dev.natsbroker.spring.reactive;
 
+import dev.natsbroker.spring.core.JetStreamOperations;
+import dev.natsbroker.spring.core.Redrive;
+import dev.natsbroker.spring.core.RedriveStatus;
 import io.nats.client.api.PublishAck;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -8,7 +11,8 @@ import reactor.core.publisher.Mono;
 /** Reactive JetStream operations. Nothing happens until the returned publisher is subscribed to. Thread-safe. */
 public interface ReactiveJetStreamOperations {
     /**
-     * Publishes a message; completes when a stream has stored it.
+     * Publishes a message; completes when a stream has stored it. A stream stores the messages that succeed in the order of the
+     * subscriptions.
      *
      * @param messageId id by which the stream drops duplicates, null for none
      */
@@ -23,4 +27,29 @@ public interface ReactiveJetStreamOperations {
      * cancellation, messages that were pulled but not emitted are nak'd.
      */
     <T> Flux<ReactiveDelivery<T>> consume(String stream, String consumer, Class<T> type);
+
+    /**
+     * Starts returning dead letters, each to the consumer that gave up on it, as {@link JetStreamOperations#redrive} does.
+     *
+     * @param stream the stream that stores the dead letters
+     */
+    default Mono<RedriveStatus> redrive(String stream, Redrive redrive) {
+        return noRedrive();
+    }
+
+    /** Emits the progress of the last {@link #redrive} of a stream. */
+    default Mono<RedriveStatus> redriveStatus(String stream) {
+        return noRedrive();
+    }
+
+    /** Cancels the {@link #redrive} of a stream; the dead letters that it has not reached stay there. */
+    default Mono<RedriveStatus> cancelRedrive(String stream) {
+        return noRedrive();
+    }
+
+    /** For implementations that were written before this interface had a redrive. */
+    private Mono<RedriveStatus> noRedrive() {
+        return Mono.error(new UnsupportedOperationException(
+                getClass().getName() + " does not implement redrive; use ReactiveJetStreamTemplate"));
+    }
 }

@@ -3,6 +3,8 @@ package dev.natsbroker.spring.reactive;
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.core.Redrive;
+import dev.natsbroker.spring.core.RedriveStatus;
 import dev.natsbroker.spring.core.StreamMessageSpec;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.Message;
@@ -11,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /** {@link ReactiveJetStreamOperations} on a connection. Thread-safe. */
 public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperations {
     private final JetStreamOperations jetStream;
     private final NatsConnectionFactory connections;
     private final PayloadConverters converters;
+    private final PublishCalls calls;
 
     /** Creates a template with a 5 s timeout for publish acknowledgements and no observations. */
     public ReactiveJetStreamTemplate(NatsConnectionFactory connections, PayloadConverters converters) {
@@ -30,6 +32,7 @@ public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperati
         this.jetStream = jetStream;
         this.connections = connections;
         this.converters = converters;
+        this.calls = new PublishCalls(connections);
     }
 
     @Override
@@ -39,14 +42,27 @@ public final class ReactiveJetStreamTemplate implements ReactiveJetStreamOperati
 
     @Override
     public Mono<PublishAck> publish(String subject, @Nullable Object payload, @Nullable String messageId) {
-        return ReactorObservations.future(
-                        () -> message(subject, payload, messageId).publishAsync())
-                .subscribeOn(Schedulers.boundedElastic());
+        return calls.inTurn(() -> message(subject, payload, messageId).publishAsync());
     }
 
     private StreamMessageSpec message(String subject, @Nullable Object payload, @Nullable String messageId) {
         StreamMessageSpec message = jetStream.to(subject).payload(payload);
         return messageId == null ? message : message.messageId(messageId);
+    }
+
+    @Override
+    public Mono<RedriveStatus> redrive(String stream, Redrive redrive) {
+        return Elastic.call(() -> jetStream.redrive(stream, redrive));
+    }
+
+    @Override
+    public Mono<RedriveStatus> redriveStatus(String stream) {
+        return Elastic.call(() -> jetStream.redriveStatus(stream));
+    }
+
+    @Override
+    public Mono<RedriveStatus> cancelRedrive(String stream) {
+        return Elastic.call(() -> jetStream.cancelRedrive(stream));
     }
 
     @Override

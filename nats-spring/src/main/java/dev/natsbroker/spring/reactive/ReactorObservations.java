@@ -32,7 +32,7 @@ public final class ReactorObservations {
     }
 
     @SuppressWarnings("try") // the scope variable is only used by try-with-resources
-    private static <T> T within(ContextView context, Supplier<T> send) {
+    static <T> T within(ContextView context, Supplier<T> send) {
         @Nullable Observation parent = context.getOrDefault(ObservationThreadLocalAccessor.KEY, null);
         if (parent == null) {
             return send.get();

@@ -19,6 +19,7 @@ import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.MessageInfo;
 import io.nats.client.api.PublishAck;
+import io.nats.client.api.ServerInfo;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfoOptions;
@@ -317,16 +318,43 @@ class JetStreamTemplateTest {
     }
 
     @Test
+    void shouldSayThatNatsServerHasNoRedrive() {
+        // given a connection that answers as nats-server does
+        Connection connection = nats.connect();
+        Connection toNatsServer = (Connection) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("getServerInfo")) {
+                        return new ServerInfo("{\"version\":\"2.15.1\",\"go\":\"go1.26\"}");
+                    }
+                    if (method.getName().equals("requestWithTimeout")) {
+                        arguments[0] = "nowhere";
+                    }
+                    return method.invoke(connection, arguments);
+                });
+        JetStreamTemplate onNatsServer = new JetStreamTemplate(new FixedConnectionFactory(toNatsServer), converters);
+
+        // when, then
+        assertThatThrownBy(() -> onNatsServer.redrive(stream, Redrive.all()))
+                .isInstanceOf(JetStreamException.class)
+                .hasMessageContaining("nats-server 2.15.1, which has no redrive");
+    }
+
+    @Test
     void shouldPublishAgainWhenNobodyIsThere() throws Exception {
         // given a stream without a leader at first, which answers as little as none
         AtomicInteger requests = new AtomicInteger();
         Connection connection = nats.connect();
         Connection electing = (Connection) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("requestWithTimeout") && requests.incrementAndGet() % 3 != 0) {
+                    if (method.getName().equals("requestWithTimeout")
+                            && arguments[0].equals(stream + ".a")
+                            && requests.incrementAndGet() % 3 != 0) {
                         CompletableFuture<Message> nobody = new CompletableFuture<>();
                         nobody.cancel(true);
                         return nobody;
+                    }
+                    if (method.getName().equals("publish") && requests.incrementAndGet() % 3 != 0) {
+                        arguments[0] = "nowhere";
                     }
                     return method.invoke(connection, arguments);
                 });

@@ -79,7 +79,8 @@ class StreamPublisherTest {
                 .unsubscribe(subject, answers.length);
         try {
             return isAsync
-                    ? StreamPublisher.publishAsync(connection, subject, headers, new byte[0], LIMIT, Runnable::run)
+                    ? new OrderedPublisher(connection)
+                            .publish(StreamMessage.of(subject, headers, new byte[0], LIMIT, Runnable::run))
                             .get()
                     : StreamPublisher.publish(connection, subject, headers, new byte[0], LIMIT);
         } catch (ExecutionException e) {

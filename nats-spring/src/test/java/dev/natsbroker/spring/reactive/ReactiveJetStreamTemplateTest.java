@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.core.Redrive;
 import dev.natsbroker.spring.support.converter.JacksonConverter;
 import dev.natsbroker.spring.support.converter.PayloadConversionException;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
@@ -60,6 +61,23 @@ class ReactiveJetStreamTemplateTest {
         Flux.range(1, count)
                 .concatMap(n -> template.publish("orders." + name, new Order(name, n)))
                 .blockLast(LIMIT);
+    }
+
+    @Test
+    void shouldRedrive() throws Exception {
+        // given a message that is no dead letter
+        management.addStream(StreamConfiguration.builder().name("DEAD").build());
+        template.publish("DEAD", "x").block(LIMIT);
+
+        // when
+        template.redrive("DEAD", Redrive.all()).block(LIMIT);
+
+        // then
+        await().until(() -> template.redriveStatus("DEAD").block(LIMIT).skipped() == 1);
+        StepVerifier.create(template.cancelRedrive("MISSING"))
+                .expectErrorSatisfies(
+                        failure -> assertThat(failure).hasMessageContaining("CANCEL.MISSING' was rejected"))
+                .verify(LIMIT);
     }
 
     @Test

@@ -1,0 +1,95 @@
+package dev.natsbroker.starter;
+
+import static dev.natsbroker.starter.Wait.LIMIT;
+import static dev.natsbroker.starter.Wait.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.spring.core.JetStreamOperations;
+import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.reactive.ReactiveJetStreamOperations;
+import io.nats.client.Connection;
+import io.nats.client.api.PublishAck;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Configuration;
+import reactor.core.publisher.Flux;
+
+/** Asynchronous publishes are stored in the order of their calls, and none is left behind. */
+class PublishOrderTest {
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Application {}
+
+    private static ConfigurableApplicationContext run(TestServer server, String stream) {
+        return Applications.run(
+                server,
+                Application.class,
+                "nats.drain-timeout=" + LIMIT,
+                "nats.jetstream.streams." + stream + ".subjects=" + stream + ".>");
+    }
+
+    @Test
+    void shouldWaitForAcknowledgementsWhenItCloses() {
+        List<CompletableFuture<PublishAck>> sent;
+        try (ConfigurableApplicationContext context = run(TestServer.shared(), "CLOSING")) {
+            sent = publish(context.getBean(JetStreamOperations.class), "CLOSING", 5_000);
+        }
+
+        assertInOrder(sent);
+    }
+
+    @Test
+    void shouldKeepTheOrderOfSubscriptions() {
+        try (ConfigurableApplicationContext context = run(TestServer.shared(), "SUBSCRIBED")) {
+            ReactiveJetStreamOperations reactive = context.getBean(ReactiveJetStreamOperations.class);
+
+            List<Long> sequences = Flux.range(0, 1_000)
+                    .flatMapSequential(i -> reactive.publish("SUBSCRIBED." + i, "x"))
+                    .map(PublishAck::getSeqno)
+                    .collectList()
+                    .block(LIMIT);
+
+            assertThat(sequences).hasSize(1_000).isSorted();
+        }
+    }
+
+    @Test
+    @StopsTheServer
+    void shouldKeepTheOrderThroughAReconnect() {
+        try (TestServer server = TestServer.startOwn();
+                ConfigurableApplicationContext context = run(server, "RESTARTED")) {
+            // given
+            JetStreamOperations jetStream = context.getBean(JetStreamOperations.class);
+            NatsConnectionFactory connections = context.getBean(NatsConnectionFactory.class);
+            jetStream.publishAsync("RESTARTED.first", "x").join();
+            server.stop();
+            await().until(() -> connections.getStatus() != Connection.Status.CONNECTED);
+
+            // when
+            List<CompletableFuture<PublishAck>> sent = new ArrayList<>(publish(jetStream, "RESTARTED", 200));
+            server.start();
+            sent.addAll(publish(jetStream, "RESTARTED", 200));
+
+            // then
+            await().until(() -> sent.stream().allMatch(CompletableFuture::isDone));
+            assertInOrder(sent);
+        }
+    }
+
+    private static List<CompletableFuture<PublishAck>> publish(
+            JetStreamOperations jetStream, String stream, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> jetStream.publishAsync(stream + "." + i, "x"))
+                .toList();
+    }
+
+    private static void assertInOrder(List<CompletableFuture<PublishAck>> sent) {
+        sent.forEach(CompletableFuture::join);
+        assertThat(sent).map(ack -> ack.join().getSeqno()).isSorted().doesNotHaveDuplicates();
+    }
+}
