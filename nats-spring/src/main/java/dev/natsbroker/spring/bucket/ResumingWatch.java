@@ -1,5 +1,16 @@
 package dev.natsbroker.spring.bucket;
 
+import java.util.function.Function;
+import java.util.function.Consumer;
+import java.io.IOException;
+import io.nats.client.api.StreamInfo;
+import io.nats.client.api.DeliverPolicy;
+import io.nats.client.api.ConsumerInfo;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.Message;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamApiException;
+import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.NatsException;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
@@ -14,8 +25,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bucket watch that resumes after the last delivered change on every reconnect, since the server may have discarded its consumer, and when a
- * closed connection is replaced. Each subscription is a generation; late deliveries from older generations are dropped.
+ * A bucket watch that resumes after the last delivered change on every reconnect, since the server may have discarded its consumer, when a
+ * closed connection is replaced, and when its consumer is lost. A bucket that was created again is watched from its beginning. Each
+ * subscription is a generation; late deliveries from older generations are dropped.
  *
  * <p>{@code delivery} is held during callbacks, to serialize them across generations, which use different threads. {@code beginning} is held
  * while a generation starts. Closing takes neither lock, so callbacks may close the watch.
@@ -30,11 +42,11 @@ public abstract class ResumingWatch implements AutoCloseable {
     private final ReentrantLock delivery = new ReentrantLock();
     private final ReentrantLock beginning = new ReentrantLock();
     private final AtomicInteger generation = new AtomicInteger();
-    private final AtomicBoolean failing = new AtomicBoolean();
+    private final AtomicReference<@Nullable NatsException> interruption = new AtomicReference<>();
     private final AtomicReference<@Nullable Runnable> subscription = new AtomicReference<>();
     private final AtomicReference<@Nullable Connection> listenedTo = new AtomicReference<>();
     private final ConnectionListener listener = new Reconnections();
-    private volatile long lastSequence;
+    private final StreamPosition position = new StreamPosition();
     private volatile boolean closed;
 
     /** Creates an unstarted watch; {@code updatesOnly} skips the entries that exist when it first starts. */
@@ -42,7 +54,7 @@ public abstract class ResumingWatch implements AutoCloseable {
         this.updatesOnly = updatesOnly;
     }
 
-    /** Subscribes on the connection in use, between {@link #next} and {@link #begun}. */
+    /** Subscribes on the connection in use, with {@link #consume}, or between {@link #next} and {@link #begun}. */
     protected abstract void subscribe();
 
     /** Completes when a connection is available; a new one if the previous one was closed. */
@@ -109,6 +121,62 @@ public abstract class ResumingWatch implements AutoCloseable {
         }
     }
 
+    /** Why the watch cannot resume; null if it is not interrupted. */
+    public @Nullable NatsException getInterruption() {
+        return interruption.get();
+    }
+
+    /**
+     * Begins the next generation, with a consumer at the watch's position.
+     *
+     * @param selection returns the filters of a consumer of this stream, and the deliver policy of a watch that starts with existing entries
+     * @param onChange called for each message
+     * @param onCurrent called whenever no further message is pending
+     */
+    protected final void consume(
+            BucketTarget target,
+            Function<StreamInfo, ConsumerConfiguration.Builder> selection,
+            Consumer<Message> onChange,
+            Runnable onCurrent)
+            throws IOException, JetStreamApiException {
+        Connection connection = target.connection();
+        int number = next(connection);
+        JetStreamManagement jetStream = connection.jetStreamManagement(target.options());
+        StreamInfo stream = jetStream.getStreamInfo(target.stream());
+        position.follow(stream);
+        long from = startIn(stream.getStreamState().getLastSequence());
+        ConsumerConfiguration.Builder consumer = selection.apply(stream);
+        if (from != FROM_THE_START) {
+            consumer.deliverPolicy(DeliverPolicy.ByStartSequence).startSequence(from);
+        }
+        WatchSubscription opened = new WatchSubscription(
+                connection,
+                message -> deliver(number, message.metaData().streamSequence(), () -> onChange.accept(message)),
+                () -> deliver(number, onCurrent),
+                () -> resumeLater(connection));
+        try {
+            ConsumerInfo created = jetStream.createConsumer(target.stream(), opened.configure(consumer));
+            if (number > 1 && from > 1 && position.follow(jetStream.getStreamInfo(target.stream()))) {
+                throw new NatsException(target.failure("resume a watch") + ": the bucket was replaced meanwhile");
+            }
+            if (created.getCalculatedPending() == 0) {
+                deliver(number, onCurrent);
+            }
+            opened.start();
+        } catch (IOException | JetStreamApiException | RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+        begun(opened::close);
+    }
+
+    private long startIn(long lastSequence) {
+        if (updatesOnly) {
+            position.beginAfter(lastSequence);
+        }
+        return updatesOnly || position.next() > 1 ? position.next() : FROM_THE_START;
+    }
+
     /** Ends the previous generation and returns the number of the next one, which uses the given connection. */
     protected final int next(Connection connection) {
         listenTo(connection);
@@ -121,16 +189,14 @@ public abstract class ResumingWatch implements AutoCloseable {
      * Returns the start sequence, or {@link #FROM_THE_START}. The sequences of a recreated bucket restart at 1.
      *
      * @param last the last sequence of the bucket's stream
+     * @deprecated a sequence does not identify a bucket that was created again; use {@link #consume}
      */
+    @Deprecated
     protected final long firstSequence(long last) {
-        if (generation.get() == 1 && updatesOnly) {
-            lastSequence = last;
-            return last + 1;
+        if (last < position.next() - 1) {
+            position.rewindTo(1);
         }
-        if (last < lastSequence) {
-            lastSequence = 0;
-        }
-        return lastSequence > 0 || updatesOnly ? lastSequence + 1 : FROM_THE_START;
+        return startIn(last);
     }
 
     /** Records that the generation has subscribed; {@code end} unsubscribes it and may interrupt its callback thread. */
@@ -141,7 +207,7 @@ public abstract class ResumingWatch implements AutoCloseable {
     /** Delivers a change, unless the watch is closed or has been restarted since. */
     protected final void deliver(int number, long sequence, Runnable callback) {
         deliver(number, () -> {
-            lastSequence = sequence;
+            position.advancePast(sequence);
             callback.run();
         });
     }
@@ -188,9 +254,9 @@ public abstract class ResumingWatch implements AutoCloseable {
         listenTo(connection);
         try {
             begin();
-            failing.set(false);
+            interruption.set(null);
         } catch (NatsException e) {
-            if (failing.compareAndSet(false, true)) {
+            if (interruption.getAndSet(e) == null) {
                 onInterruption(e);
             }
             Options clientOptions = connection.getOptions();

@@ -1,5 +1,12 @@
 package dev.natsbroker.spring.kv;
 
+import io.nats.client.support.NatsKeyValueUtil;
+import io.nats.client.api.StreamInfo;
+import io.nats.client.api.Mirror;
+import io.nats.client.api.KeyValueOperation;
+import io.nats.client.api.DeliverPolicy;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.Message;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.ResumingWatch;
 import io.nats.client.Connection;
@@ -15,7 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Watches keys, using the client library's watch for as long as the connection lasts. */
+/** Watches keys (ADR-8). */
 final class KeyWatch<T> extends ResumingWatch implements BucketWatch {
     private final KeyValueTemplate template;
     private final String bucketName;
@@ -44,23 +51,23 @@ final class KeyWatch<T> extends ResumingWatch implements BucketWatch {
     @Override
     protected void subscribe() {
         template.<@Nullable Void>call(bucketName, "watch " + filters, bucket -> {
-            subscribe(bucket);
+            consume(bucket.target(), this::selection, this::onChange, this::onCurrent);
             return null;
         });
     }
 
-    private void subscribe(OpenBucket bucket) throws IOException, JetStreamApiException, InterruptedException {
-        Generation generation = new Generation(next(bucket.connection()));
-        long from = firstSequence(bucket.keyValue()
-                .getStatus()
-                .getBackingStreamInfo()
-                .getStreamState()
-                .getLastSequence());
-        KeyValueWatchOption[] remaining = options.stream()
-                .filter(option -> option != KeyValueWatchOption.UPDATES_ONLY)
-                .toArray(KeyValueWatchOption[]::new);
-        NatsKeyValueWatchSubscription subscription = bucket.keyValue().watch(filters, generation, from, remaining);
-        begun(subscription::unsubscribe);
+    private ConsumerConfiguration.Builder selection(StreamInfo stream) {
+        String prefix = NatsKeyValueUtil.toKeyPrefix(bucketInSubjects(stream.getConfiguration().getMirror()));
+        boolean history = options.contains(KeyValueWatchOption.INCLUDE_HISTORY);
+        return ConsumerConfiguration.builder()
+                .filterSubjects(filters.stream().map(filter -> prefix + filter).toList())
+                .headersOnly(options.contains(KeyValueWatchOption.META_ONLY))
+                .deliverPolicy(history ? DeliverPolicy.All : DeliverPolicy.LastPerSubject);
+    }
+
+    /** The mirror of a bucket in another domain keeps the subjects of its origin. */
+    private String bucketInSubjects(@Nullable Mirror mirror) {
+        return mirror == null || mirror.getExternal() == null ? bucketName : NatsKeyValueUtil.trimPrefix(mirror.getName());
     }
 
     @Override
@@ -73,25 +80,16 @@ final class KeyWatch<T> extends ResumingWatch implements BucketWatch {
         watcher.onError(reason);
     }
 
-    private final class Generation implements KeyValueWatcher {
-        private final int number;
-
-        Generation(int number) {
-            this.number = number;
+    private void onChange(Message message) {
+        KeyValueEntry entry = new KeyValueEntry(message);
+        if (entry.getOperation() == KeyValueOperation.PUT || !options.contains(KeyValueWatchOption.IGNORE_DELETE)) {
+            tell(entry);
         }
+    }
 
-        @Override
-        public void watch(KeyValueEntry entry) {
-            KeyWatch.this.deliver(number, entry.getRevision(), () -> tell(entry));
-        }
-
-        @Override
-        public void endOfData() {
-            KeyWatch.this.deliver(number, () -> {
-                if (current.compareAndSet(false, true)) {
-                    watcher.onCurrent();
-                }
-            });
+    private void onCurrent() {
+        if (current.compareAndSet(false, true)) {
+            watcher.onCurrent();
         }
     }
 

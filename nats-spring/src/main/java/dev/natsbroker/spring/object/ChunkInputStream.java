@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads an object's chunks on demand, prefetching a few, and verifies size and digest at the end (ADR-20). Not thread-safe. */
 final class ChunkInputStream extends InputStream {
     private static final int CHUNKS_AHEAD = 16;
+    private static final long BYTES_AHEAD = 2 << 20;
     private static final byte[] NONE = {};
 
     private final BucketTarget target;
@@ -55,7 +56,8 @@ final class ChunkInputStream extends InputStream {
 
     private IterableConsumer openConsumer() throws IOException, JetStreamApiException {
         String chunks = NatsObjectStoreUtil.toChunkPrefix(target.bucket()) + info.getNuid();
-        ConsumeOptions ahead = ConsumeOptions.builder().batchSize(CHUNKS_AHEAD).build();
+        long fitting = BYTES_AHEAD / Math.max(1, info.getSize() / info.getChunks());
+        ConsumeOptions ahead = ConsumeOptions.builder().batchSize((int) Math.max(2, Math.min(CHUNKS_AHEAD, fitting))).build();
         return target.connection()
                 .getStreamContext(target.stream(), target.options())
                 .createOrderedConsumer(new OrderedConsumerConfiguration().filterSubject(chunks))

@@ -52,48 +52,16 @@ final class StoreWatch extends ResumingWatch implements ObjectWatch {
     protected void subscribe() {
         BucketTarget target = template.target(bucket);
         target.<@Nullable Void>call("watch objects", () -> {
-            subscribe(target);
+            consume(target, stream -> selection(), this::tell, () -> {});
             return null;
         });
     }
 
-    private void subscribe(BucketTarget target) throws IOException, JetStreamApiException {
-        Connection connection = target.connection();
-        int generation = next(connection);
-        long from = firstSequence(connection
-                .jetStreamManagement(target.options())
-                .getStreamInfo(target.stream())
-                .getStreamState()
-                .getLastSequence());
-        Dispatcher dispatcher = connection.createDispatcher();
-        begun(() -> connection.closeDispatcher(dispatcher));
-        connection
-                .jetStream(target.options())
-                .subscribe(
-                        NatsObjectStoreUtil.toMetaStreamSubject(bucket),
-                        dispatcher,
-                        message -> receive(generation, message),
-                        false,
-                        PushSubscribeOptions.builder().stream(target.stream())
-                                .ordered(true)
-                                .configuration(consumer(from))
-                                .build());
-    }
-
-    private ConsumerConfiguration consumer(long from) {
-        ConsumerConfiguration.Builder consumer = ConsumerConfiguration.builder().ackPolicy(AckPolicy.None);
-        if (from != FROM_THE_START) {
-            return consumer.deliverPolicy(DeliverPolicy.ByStartSequence)
-                    .startSequence(from)
-                    .build();
-        }
+    private ConsumerConfiguration.Builder selection() {
         boolean history = options.contains(ObjectStoreWatchOption.INCLUDE_HISTORY);
-        return consumer.deliverPolicy(history ? DeliverPolicy.All : DeliverPolicy.LastPerSubject)
-                .build();
-    }
-
-    private void receive(int generation, Message message) {
-        deliver(generation, message.metaData().streamSequence(), () -> tell(message));
+        return ConsumerConfiguration.builder()
+                .filterSubject(NatsObjectStoreUtil.toMetaStreamSubject(bucket))
+                .deliverPolicy(history ? DeliverPolicy.All : DeliverPolicy.LastPerSubject);
     }
 
     private void tell(Message message) {

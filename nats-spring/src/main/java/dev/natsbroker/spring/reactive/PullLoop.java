@@ -29,6 +29,8 @@ import reactor.core.scheduler.Schedulers;
  */
 final class PullLoop {
     private static final int BATCH_MAX = 100;
+    private static final int BATCH_BYTES = 4 << 20;
+    private static final int BYTES_MAX = 16 << 20;
     private static final long FETCH_MILLIS = 2_000;
     private static final long PAUSE_MILLIS = 250;
 
@@ -39,6 +41,12 @@ final class PullLoop {
     private final Scheduler.Worker worker = Schedulers.boundedElastic().createWorker();
     private final AtomicLong demand = new AtomicLong();
     private @Nullable ConsumerContext context;
+
+    /** Whether the consumer allows {@link #BYTES_MAX}, and any message fits into it. */
+    private boolean limitsBytes;
+
+    /** The size of the largest message of the last fetch that had any; assumed to be large at first. */
+    private long largestBytes = 1 << 20;
 
     PullLoop(NatsConnectionFactory connections, String stream, String consumer, FluxSink<Message> sink) {
         this.connections = connections;
@@ -120,14 +128,13 @@ final class PullLoop {
     @SuppressWarnings("try") // closing may be interrupted, like every call here
     private int fetch(int count)
             throws IOException, JetStreamApiException, JetStreamStatusCheckedException, InterruptedException {
-        FetchConsumeOptions options = FetchConsumeOptions.builder()
-                .maxMessages(count)
-                .expiresIn(FETCH_MILLIS)
-                .build();
+        long largest = 1;
         int delivered = 0;
-        try (FetchConsumer fetch = context().fetch(options)) {
+        try (FetchConsumer fetch = context().fetch(options(count))) {
             Message message = fetch.nextMessage();
             while (message != null) {
+                largest = Math.max(largest, message.consumeByteCount());
+                largestBytes = largest;
                 if (sink.isCancelled()) {
                     message.nak();
                 } else {
@@ -146,10 +153,25 @@ final class PullLoop {
         return delivered;
     }
 
+    /**
+     * Bounds a fetch by the expected size of its messages. The limit in bytes is only for a sudden change of size: jnats ends a fetch at the
+     * status that reports it, which may overtake messages of a replicated consumer, and those then wait for their redelivery.
+     */
+    private FetchConsumeOptions options(int count) {
+        int messages = (int) Math.max(1, Math.min(count, BATCH_BYTES / largestBytes));
+        FetchConsumeOptions.Builder options = FetchConsumeOptions.builder().expiresIn(FETCH_MILLIS);
+        return limitsBytes
+                ? options.max(BYTES_MAX, messages).build()
+                : options.maxMessages(messages).build();
+    }
+
     private ConsumerContext context() throws IOException, JetStreamApiException {
         ConsumerContext known = context;
         if (known == null) {
-            known = connections.getConnection().getStreamContext(stream).getConsumerContext(consumer);
+            Connection connection = connections.getConnection();
+            known = connection.getStreamContext(stream).getConsumerContext(consumer);
+            long allowed = known.getCachedConsumerInfo().getConsumerConfiguration().getMaxBytes();
+            limitsBytes = connection.getMaxPayload() <= BYTES_MAX / 2 && (allowed <= 0 || allowed >= BYTES_MAX);
             context = known;
         }
         return known;

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.core.StreamPosition;
 import io.nats.client.Message;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,8 +45,8 @@ final class Handling implements Worker.WorkerListener {
     /** Whether a rejected message will be received again. */
     private final boolean ordered;
 
-    /** The sequence after which an ordered consumer resumes. */
-    private final AtomicLong lastSequence;
+    /** Where an ordered consumer resumes. */
+    private final StreamPosition position;
 
     private volatile State state = State.CLOSED;
     private volatile boolean stopping;
@@ -75,7 +76,7 @@ final class Handling implements Worker.WorkerListener {
         this.deliverySettings = new Delivery.DeliverySettings(
                 acknowledged, settings.confirmTimeout(), failures::serverDeadLettersTerminated);
         this.room = acknowledged ? null : new Room(settings.prefetch());
-        this.lastSequence = parts.lastSequence();
+        this.position = parts.position();
         this.ordered = parts.consumer().mode() == DeliveryMode.ORDERED;
         this.ended = new CountDownLatch(settings.concurrency());
         for (int i = 0; i < settings.concurrency(); i++) {
@@ -124,8 +125,8 @@ final class Handling implements Worker.WorkerListener {
     private void reportLost(List<Delivery> lost) {
         Delivery first = lost.get(0);
         if (ordered) {
-            // the next start begins with them
-            lastSequence.set(OrderedSource.after(first.message().metaData().streamSequence() - 1));
+            // the next start begins with them; the first may be of a stream that was replaced since
+            lost.forEach(delivery -> position.rewindTo(delivery.message().metaData().streamSequence()));
         }
         log.warn(
                 "Listener '{}' was stopped before it could handle {} messages, which cannot be returned to the server: "

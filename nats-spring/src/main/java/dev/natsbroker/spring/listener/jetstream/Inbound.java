@@ -37,11 +37,6 @@ final class Inbound {
         }
     }
 
-    /** Publishes a request whose replies go to this subscription. */
-    void request(String subject, byte[] payload) {
-        connection.publish(subject, inbox, payload);
-    }
-
     /** Unsubscribes, and returns when all messages that the server had already sent have been handled. */
     void close() {
         if (!dispatcher.isActive()) {

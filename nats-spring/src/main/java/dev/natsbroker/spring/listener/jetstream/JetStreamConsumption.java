@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.listener.RoundTrips;
 import io.nats.client.Connection;
@@ -46,7 +47,8 @@ final class JetStreamConsumption implements Recovery.Target {
     private final Handling handling;
     private final @Nullable MaxDeliveriesWatch deadLetterWatch;
     private final ConnectionListener connectionListener = this::onConnectionEvent;
-    private final AtomicLong lastSequence;
+    private final StreamPosition position;
+    private final Capacity capacity;
     private final @Nullable DeadLetterPublisher deadLetters;
     private final ServerDeadLetters serverDeadLetters;
     private final Recovery recovery;
@@ -67,7 +69,8 @@ final class JetStreamConsumption implements Recovery.Target {
         this.settings = parts.settings();
         this.scheduler = parts.scheduler();
         this.counters = parts.counters();
-        this.lastSequence = parts.lastSequence();
+        this.position = parts.position();
+        this.capacity = new Capacity(settings, handlers.batch() != null, counters.inFlight);
         this.connection = connection;
         this.handlers = handlers;
         boolean acknowledged = isAcknowledged(consumer, settings);
@@ -98,7 +101,7 @@ final class JetStreamConsumption implements Recovery.Target {
      * The collaborators that a container passes to each run.
      *
      * @param observer observes handler invocations
-     * @param lastSequence last sequence of an ordered consumer, after which the next one resumes
+     * @param position where an ordered consumer resumes
      * @param failedMessages the state of failed messages that await redelivery
      * @param onFailure notified when consuming is not possible, once per reason
      */
@@ -110,7 +113,7 @@ final class JetStreamConsumption implements Recovery.Target {
             ListenerObserver observer,
             ScheduledExecutorService scheduler,
             Counters counters,
-            AtomicLong lastSequence,
+            StreamPosition position,
             FailedMessages failedMessages,
             Consumer<Throwable> onFailure) {}
 
@@ -176,10 +179,7 @@ final class JetStreamConsumption implements Recovery.Target {
             if (deadLetters != null) {
                 deadLetters.requireOutside(stream, consumer, settings.id());
             }
-            if (stream.getStreamState().getLastSequence() < lastSequence.get()) {
-                // the stream was recreated and its sequences restart at 1
-                lastSequence.set(OrderedSource.FROM_FIRST);
-            }
+            position.follow(stream);
             failures.setRetention(stream.getConfiguration().getRetentionPolicy());
             if (info != null) {
                 use(info);
@@ -239,11 +239,11 @@ final class JetStreamConsumption implements Recovery.Target {
     private MessageSource newSource(@Nullable ConsumerInfo info) {
         Incoming sink = new Incoming();
         if (info == null) {
-            return new OrderedSource(connection, consumer, settings, lastSequence, counters.inFlight, sink);
+            return new OrderedSource(connection, consumer, settings, position, capacity, sink);
         }
         return consumer.mode() == DeliveryMode.PUSH
                 ? new PushSource(connection, info, settings.pullExpires().dividedBy(3), sink)
-                : new PullSource(connection, info, settings, counters.inFlight, sink);
+                : new PullSource(connection, info, settings, capacity, sink);
     }
 
     /** Stops receiving; messages that no handler is processing are returned to the server. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
@@ -28,7 +29,7 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
     private final ListenerSettings settings;
     private final Worker.Handlers handlers;
     private final Counters numbers = new Counters(counters);
-    private final AtomicLong lastSequence = new AtomicLong();
+    private final StreamPosition position = new StreamPosition();
     private final FailedMessages failedMessages = new FailedMessages();
     private StreamDefinitions streams = StreamDefinitions.NONE;
     private Executor executor;
@@ -133,7 +134,7 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
                         observer(),
                         scheduler,
                         numbers,
-                        lastSequence,
+                        position,
                         failedMessages,
                         this::publishFailure),
                 connection,

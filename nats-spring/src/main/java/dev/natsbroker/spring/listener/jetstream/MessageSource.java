@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import org.jspecify.annotations.Nullable;
 import io.nats.client.Message;
 
 /** Supplies the messages of a container between {@link #open} and {@link #close}. Single-use. */
@@ -18,6 +19,10 @@ interface MessageSource {
 
     /** Called after a reconnect to the same or another server. */
     void reconnected();
+
+    /** Why the source receives nothing although its consumer may exist; null if nothing is known to be wrong. Does not block. */
+    @Nullable
+    String problem();
 
     /** Receives the messages of a source. */
     interface Sink {

@@ -1,5 +1,8 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import io.nats.client.JetStreamManagement;
+import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
@@ -29,10 +32,6 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe.
  */
 final class OrderedSource implements MessageSource {
-
-    /** Special value for the last sequence: nothing was received, but the start position is fixed at the first message of the stream. */
-    static final long FROM_FIRST = -1;
-
     private static final Logger log = LoggerFactory.getLogger(OrderedSource.class);
 
     /** A pull has six heartbeats, so that a server that has died is noticed within three seconds. */
@@ -43,8 +42,8 @@ final class OrderedSource implements MessageSource {
     private final Connection connection;
     private final ConsumerSettings consumer;
     private final ListenerSettings settings;
-    private final AtomicLong lastSequence;
-    private final AtomicInteger held;
+    private final StreamPosition position;
+    private final Capacity capacity;
     private final Sink sink;
     private final String name = NUID.nextGlobal();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -54,45 +53,44 @@ final class OrderedSource implements MessageSource {
     /**
      * Creates a source.
      *
-     * @param lastSequence stream sequence of the last message that went to the sink, in this source or an earlier one; 0 for none
-     * @param held how many messages the container holds
+     * @param position follows the last message that went to the sink, in this source or an earlier one
      */
     OrderedSource(
             Connection connection,
             ConsumerSettings consumer,
             ListenerSettings settings,
-            AtomicLong lastSequence,
-            AtomicInteger held,
+            StreamPosition position,
+            Capacity capacity,
             Sink sink) {
         this.connection = connection;
         this.consumer = consumer;
         this.settings = settings;
-        this.lastSequence = lastSequence;
-        this.held = held;
+        this.position = position;
+        this.capacity = capacity;
         this.sink = sink;
-    }
-
-    /** Returns the last-sequence value that makes a source resume after the given sequence, which may be 0. */
-    static long after(long sequence) {
-        return sequence == 0 ? FROM_FIRST : sequence;
     }
 
     @Override
     public void open() {
         ConsumerInfo created = create();
         if (consumer.deliverPolicy() == DeliverPolicy.New) { // else the next source would miss what comes in between
-            lastSequence.compareAndSet(0, after(created.getDelivered().getStreamSequence()));
+            position.beginAfter(created.getDelivered().getStreamSequence());
         }
-        PullSource opened = new PullSource(connection, created, settings, held, new InOrder());
+        PullSource opened = new PullSource(connection, created, settings, capacity, new InOrder());
         pulls = opened;
         opened.open();
     }
 
     private ConsumerInfo create() {
         try {
-            return connection
-                    .jetStreamManagement(settings.jetStreamOptions())
-                    .createConsumer(consumer.stream(), configuration());
+            JetStreamManagement jetStream = connection.jetStreamManagement(settings.jetStreamOptions());
+            long from = position.next();
+            ConsumerInfo created = jetStream.createConsumer(consumer.stream(), configuration(consumer, name, from).build());
+            if (from > 1 && position.follow(jetStream.getStreamInfo(consumer.stream()))) {
+                deleteConsumer();
+                throw new NatsException("Stream '" + consumer.stream() + "' was replaced while its consumer was created");
+            }
+            return created;
         } catch (JetStreamApiException e) {
             throw JetStreamFailures.refused("Creating the " + consumer.describe(), e);
         } catch (IOException e) {
@@ -100,7 +98,8 @@ final class OrderedSource implements MessageSource {
         }
     }
 
-    private ConsumerConfiguration configuration() {
+    /** The configuration of a consumer that starts at {@code from}, which may be {@link StreamPosition#NOT_BEGUN}. */
+    static ConsumerConfiguration.Builder configuration(ConsumerSettings consumer, String name, long from) {
         ConsumerConfiguration.Builder configuration = ConsumerConfiguration.builder()
                 .name(name)
                 .ackPolicy(AckPolicy.None)
@@ -111,18 +110,13 @@ final class OrderedSource implements MessageSource {
                 .filterSubjects(consumer.filterSubjects().isEmpty() ? List.of(">") : consumer.filterSubjects())
                 .headersOnly(consumer.headersOnly())
                 .replayPolicy(consumer.replayPolicy());
-        long last = lastSequence.get();
-        if (last != 0) {
-            return configuration
-                    .deliverPolicy(DeliverPolicy.ByStartSequence)
-                    .startSequence(Math.max(0, last) + 1)
-                    .build();
+        if (from != StreamPosition.NOT_BEGUN) {
+            return configuration.deliverPolicy(DeliverPolicy.ByStartSequence).startSequence(from);
         }
         return configuration
                 .deliverPolicy(consumer.deliverPolicy())
                 .startSequence(consumer.startSequence())
-                .startTime(consumer.startTime())
-                .build();
+                .startTime(consumer.startTime());
     }
 
     @Override
@@ -171,6 +165,12 @@ final class OrderedSource implements MessageSource {
         sink.lost("the connection was lost");
     }
 
+    @Override
+    public @Nullable String problem() {
+        PullSource open = pulls;
+        return open == null ? null : open.problem();
+    }
+
     /** Forwards messages up to the first gap. Called by one thread at a time. */
     private final class InOrder implements Sink {
         private long deliveries;
@@ -180,14 +180,14 @@ final class OrderedSource implements MessageSource {
             deliveries++;
             delivered(message.metaData().consumerSequence());
             long sequence = message.metaData().streamSequence();
-            if (!hasGap && !closed.get() && sequence > lastSequence.get()) {
+            if (!hasGap && !closed.get() && sequence >= position.next()) {
                 if (sink.accept(message)) {
-                    lastSequence.set(sequence);
+                    position.advancePast(sequence);
                 } else {
                     hasGap = true;
                 }
             }
-            return true;
+            return !hasGap;
         }
 
         @Override

@@ -1,189 +1,338 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.listener.jetstream.PullWindow.Kind;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.PullRequestOptions;
+import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.impl.Headers;
 import io.nats.client.support.NatsJetStreamConstants;
 import io.nats.client.support.Status;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pulls as many messages as the container has capacity for (ADR-13, ADR-37).
+ * Pulls as many messages as the container has capacity for, and as many bytes as the connection has (ADR-13, ADR-37).
  *
  * <p>Design note: jnats' {@code consume} buffers fetched messages in an internal queue, where their ack wait runs but they can be neither
  * marked in progress nor nak'd. So this class sends the pull requests itself: the container tracks each message from its arrival, and holds at
  * most {@code prefetch} messages.
  *
- * <p>Thread-safe: requests are sent under the lock.
+ * <p>Thread-safe: the lock guards the requests and their accounting. The sink is never called under it.
  */
 final class PullSource implements MessageSource {
     private static final Logger log = LoggerFactory.getLogger(PullSource.class);
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final int HEARTBEATS_PER_PULL = 6;
 
+    /** Others wait for the turn, so a request that has one does not wait long for messages. */
+    private static final Duration TURN_EXPIRES = Duration.ofMillis(100);
+
+    /** A rejected request is repeated sooner than this, so an older rejection is over. */
+    private static final long REJECTION_LASTS = 3 * SECOND;
+
+    private static final Pattern LIMIT = Pattern.compile("Exceeded MaxRequest(Batch|MaxBytes) of (\\d{1,18})");
+
     private final Inbound inbound;
     private final Connection connection;
+    private final ConnectionBudget budget;
+    private final Capacity capacity;
     private final Sink sink;
     private final String subject;
-    private final AtomicInteger held;
-    private final int prefetch;
-    private final int largestPull;
+    private final String inbox;
     private final Duration expires;
     private final Duration heartbeat;
     private final ReentrantLock lock = new ReentrantLock();
-    private final AtomicInteger requested = new AtomicInteger();
-    private final AtomicLong notBeforeNanos = new AtomicLong(System.nanoTime());
-    private volatile long heardNanos = System.nanoTime();
+    private final PullWindow window = new PullWindow();
+    private boolean open;
+    private long batchMax;
+    private long bytesMax;
+    private long notBeforeNanos = System.nanoTime();
+    private @Nullable CompletableFuture<@Nullable Void> turn;
 
-    /**
-     * Creates a source for a consumer.
-     *
-     * @param held how many messages the container holds
-     */
-    PullSource(Connection connection, ConsumerInfo consumer, ListenerSettings settings, AtomicInteger held, Sink sink) {
+    /** Whether the last request could not fill the free capacity, so that the next one is due however little is free. */
+    private volatile boolean cutShort;
+
+    private volatile long heardNanos = System.nanoTime();
+    private volatile boolean unanswered;
+    private volatile @Nullable Rejection rejection;
+
+    private record Rejection(String reason, long nanos) {}
+
+    PullSource(Connection connection, ConsumerInfo consumer, ListenerSettings settings, Capacity capacity, Sink sink) {
         this.connection = connection;
+        this.budget = ConnectionBudget.of(connection);
+        this.capacity = capacity;
         this.sink = sink;
-        this.held = held;
-        this.prefetch = settings.prefetch();
         this.subject = settings.jetStreamOptions().getPrefix() + "CONSUMER.MSG.NEXT." + consumer.getStreamName() + "."
                 + consumer.getName();
-        long batch = consumer.getConsumerConfiguration().getMaxBatch();
-        this.largestPull = batch > 0 ? (int) Math.min(batch, prefetch) : prefetch;
-        Duration longest = consumer.getConsumerConfiguration().getMaxExpires();
-        this.expires = longest != null && !longest.isZero() && longest.compareTo(settings.pullExpires()) < 0
-                ? longest
-                : settings.pullExpires();
+        this.inbox = connection.createInbox() + ".";
+        ConsumerConfiguration limits = consumer.getConsumerConfiguration();
+        this.batchMax = limits.getMaxBatch() > 0 ? limits.getMaxBatch() : Long.MAX_VALUE;
+        this.bytesMax = limits.getMaxBytes() > 0 ? limits.getMaxBytes() : Long.MAX_VALUE;
+        Duration longest = limits.getMaxExpires();
+        this.expires =
+                longest == null || longest.isZero() ? settings.pullExpires() : shorter(longest, settings.pullExpires());
         this.heartbeat = expires.dividedBy(HEARTBEATS_PER_PULL);
         this.inbound = new Inbound(connection, this::onMessage);
     }
 
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+
     @Override
     public void open() {
-        inbound.subscribe(connection.createInbox(), null);
+        inbound.subscribe(inbox + "*", null);
+        locked(() -> {
+            open = true;
+            budget.addSource();
+        });
         pullIfRoom();
     }
 
     @Override
     public void close() {
-        inbound.close();
+        locked(() -> {
+            if (open) {
+                open = false;
+                budget.removeSource();
+            }
+        });
+        try {
+            inbound.close();
+        } finally {
+            locked(this::endRound);
+        }
     }
 
     private void onMessage(Message message) {
         heardNanos = System.nanoTime();
+        if (unanswered) {
+            unanswered = false;
+        }
         Status status = message.getStatus();
-        if (status != null) {
-            onStatus(status, message.getHeaders());
-            return;
-        }
-        if (requested.get() > 0) {
-            requested.decrementAndGet();
-        }
-        sink.accept(message);
-    }
-
-    private void onStatus(Status status, @Nullable Headers headers) {
-        if (status.isHeartbeat()) {
-            String delivered = headers == null ? null : headers.getFirst(NatsJetStreamConstants.LAST_CONSUMER_HDR);
-            if (delivered != null) {
-                sink.delivered(Long.parseLong(delivered));
+        if (status == null) {
+            onDelivery(message);
+        } else if (status.isHeartbeat()) {
+            long delivered = number(message.getHeaders(), NatsJetStreamConstants.LAST_CONSUMER_HDR);
+            if (delivered >= 0) {
+                sink.delivered(delivered);
             }
-            return;
+        } else {
+            onRequestEnded(status, message);
         }
-        log.debug("{} answered {} {}", subject, status.getCode(), status.getMessage());
-        requestEnded(headers == null ? null : headers.getFirst("Nats-Pending-Messages"));
+    }
+
+    /** The message counts as outstanding until the container holds it, so that its place is never requested twice. */
+    private void onDelivery(Message message) {
+        long size = message.consumeByteCount();
+        capacity.noteSize(size);
+        if (!sink.accept(message)) {
+            pauseRequests(SECOND);
+        }
+        lock.lock();
+        try {
+            if (window.received(size)) {
+                endRound();
+            }
+        } finally {
+            lock.unlock();
+        }
+        pullIfDue();
+    }
+
+    private void onRequestEnded(Status status, Message message) {
+        String text = String.valueOf(status.getMessage());
+        log.debug("{} answered {} {}", subject, status.getCode(), text);
         switch (status.getCode()) {
-            case 404, 408 -> pullIfRoom();
-            case 409 -> onConflict(String.valueOf(status.getMessage()));
-            case 503 -> lost("its pull request has no responders");
-            default -> lost("the server answered " + status.getCode() + " " + status.getMessage());
+            case 404, 408 -> {
+                countUnsent(message, false);
+                pullIfRoom();
+            }
+            case 409 -> onConflict(text, message);
+            case 503 -> rejected("its pull request has no responders");
+            default -> rejected("the server answered " + status.getCode() + " " + text);
         }
     }
 
-    /**
-     * Handles a pull request that ended with this many messages undelivered; all outstanding messages are written off if the server reports no
-     * count.
-     */
-    private void requestEnded(@Nullable String pending) {
-        int unsent = pending == null ? Integer.MAX_VALUE : Integer.parseInt(pending);
-        requested.updateAndGet(count -> Math.max(0, count - unsent));
-    }
-
-    private void onConflict(String text) {
-        if (text.startsWith("Consumer Deleted") || text.startsWith("Consumer is push")) {
+    private void onConflict(String text, Message message) {
+        Matcher limit = LIMIT.matcher(text);
+        if (text.startsWith("Batch Completed") || text.startsWith("Message Size")) {
+            countUnsent(message, text.startsWith("Message Size"));
+            pullIfDue();
+        } else if (text.startsWith("Consumer Deleted") || text.startsWith("Consumer is push")) {
             lost(text);
-        } else if (text.startsWith("Batch Completed") || text.startsWith("Message Size")) {
-            pullIfRoom();
+        } else if (limit.matches()) {
+            adopt(limit.group(1), Long.parseLong(limit.group(2)));
         } else {
             // "Exceeded Max…", "Server Shutdown", "Leadership Change": an immediate retry would be rejected again
-            log.debug("Pull of {} ended: {}", subject, text);
-            pauseRequests(SECOND / 2);
+            if (text.startsWith("Exceeded")) {
+                rejection = new Rejection("the server answered 409 " + text, System.nanoTime());
+            }
+            writeOff(SECOND / 2);
         }
+    }
+
+    /** Adopts a limit that the consumer has got since it was looked up. */
+    private void adopt(String limit, long value) {
+        locked(() -> {
+            if (limit.equals("Batch")) {
+                batchMax = value;
+            } else {
+                bytesMax = value;
+            }
+        });
+        writeOff(SECOND / 2);
+    }
+
+    /** Counts what an ended request has left; all that is outstanding is written off if the server reports no count. */
+    private void countUnsent(Message status, boolean tooFewBytes) {
+        long messages = number(status.getHeaders(), "Nats-Pending-Messages");
+        long bytes = number(status.getHeaders(), "Nats-Pending-Bytes");
+        locked(() -> {
+            if (!status.getSubject().equals(replySubject())) {
+                return;
+            }
+            if (tooFewBytes) {
+                window.noteTooFewBytes();
+                cutShort = true;
+            }
+            if (messages < 0 || bytes < 0 || window.unsent((int) messages, bytes)) {
+                endRound();
+            }
+        });
+    }
+
+    /** The value of a header; -1 if it is missing. */
+    private static long number(@Nullable Headers headers, String name) {
+        String value = headers == null ? null : headers.getFirst(name);
+        return value == null ? -1 : Long.parseLong(value);
+    }
+
+    private void rejected(String reason) {
+        rejection = new Rejection(reason, System.nanoTime());
+        lost(reason);
     }
 
     private void lost(String reason) {
-        pauseRequests(SECOND);
+        writeOff(SECOND);
         sink.lost(reason);
     }
 
+    /** Gives up what is outstanding, and sends no request for this long. */
+    private void writeOff(long pauseNanos) {
+        locked(() -> {
+            pauseRequests(pauseNanos);
+            endRound();
+        });
+    }
+
     private void pauseRequests(long nanos) {
-        notBeforeNanos.set(System.nanoTime() + nanos);
+        locked(() -> notBeforeNanos = System.nanoTime() + nanos);
+    }
+
+    private void endRound() {
+        window.endRound(Math.min(budget.share(), bytesMax));
+        endTurn();
+    }
+
+    private void endTurn() {
+        CompletableFuture<@Nullable Void> taken = turn;
+        turn = null;
+        if (taken != null) {
+            budget.pulls.end(taken);
+        }
     }
 
     @Override
     public void released() {
-        if (prefetch - held.get() - requested.get() >= threshold()) {
-            pullIfRoom();
-        }
+        pullIfDue();
     }
 
-    private int threshold() {
-        return Math.max(1, prefetch / 2);
+    private void pullIfDue() {
+        int outstanding = window.messages();
+        if (capacity.free() - outstanding >= (cutShort && outstanding == 0 ? 1 : capacity.threshold())) {
+            pullIfRoom();
+        }
     }
 
     /** Requests messages for the free capacity, if it is large enough to justify a request. */
     private void pullIfRoom() {
         lock.lock();
         try {
-            int outstanding = requested.get();
-            int room = prefetch - held.get() - outstanding;
-            if (room < 1 || (outstanding > 0 && room < threshold()) || System.nanoTime() - notBeforeNanos.get() < 0) {
-                return;
+            int outstanding = window.messages();
+            int room = capacity.free() - outstanding;
+            if (open && room >= (outstanding == 0 ? 1 : capacity.threshold()) && System.nanoTime() - notBeforeNanos >= 0) {
+                pull(room);
+            } else if (outstanding == 0) {
+                endTurn();
             }
-            int batch = Math.min(room, largestPull);
-            requested.addAndGet(batch);
-            inbound.request(subject, pull(batch));
         } catch (IllegalStateException e) {
             // no connection now; the next tick or the reconnect retries
-            requested.set(0);
-            pauseRequests(SECOND / 2);
+            writeOff(SECOND / 2);
             log.debug("Cannot pull from {}", subject, e);
         } finally {
             lock.unlock();
         }
     }
 
-    private byte[] pull(int batch) {
-        return PullRequestOptions.builder(batch)
-                .expiresIn(expires)
-                .idleHeartbeat(heartbeat)
-                .build()
-                .serialize();
+    private void pull(int room) {
+        Kind kind = window.kind();
+        long maxBytes =
+                switch (kind) {
+                    case SHARE -> Math.min(bytesMax, budget.share());
+                    case TURN -> Math.min(bytesMax, ConnectionBudget.TURN_BYTES);
+                    case SINGLE -> 0;
+                };
+        if (!window.admits(maxBytes) || (kind != Kind.SHARE && !hasTurn())) {
+            return;
+        }
+        int batch = kind == Kind.SINGLE ? 1 : (int) Math.min(room, batchMax);
+        cutShort = batch < room;
+        if (window.messages() == 0) {
+            heardNanos = System.nanoTime();
+        }
+        window.requested(batch, maxBytes);
+        PullRequestOptions.Builder request = PullRequestOptions.builder(batch).maxBytes(maxBytes);
+        if (kind == Kind.SHARE) {
+            request.expiresIn(expires).idleHeartbeat(heartbeat);
+        } else {
+            request.expiresIn(shorter(expires, TURN_EXPIRES));
+        }
+        connection.publish(subject, replySubject(), request.build().serialize());
+    }
+
+    private String replySubject() {
+        return inbox + window.round();
+    }
+
+    /** Asks for a turn if necessary. One that begins later is used on another thread, since the source that ends its own holds its lock. */
+    private boolean hasTurn() {
+        CompletableFuture<@Nullable Void> taken = turn;
+        if (taken == null) {
+            taken = budget.pulls.take();
+            turn = taken;
+            if (!taken.isDone()) {
+                taken.thenRunAsync(this::pullIfRoom, connection.getOptions().getExecutor());
+            }
+        }
+        return taken.isDone();
     }
 
     @Override
     public void tick(long nowNanos) {
-        boolean silent = nowNanos - heardNanos > 3 * heartbeat.toNanos();
-        if (silent && requested.get() > 0 && connection.getStatus() == Connection.Status.CONNECTED) {
-            heardNanos = nowNanos;
-            requested.set(0);
+        if (window.messages() > 0
+                && nowNanos - heardNanos > 3 * heartbeat.toNanos()
+                && connection.getStatus() == Connection.Status.CONNECTED) {
+            unanswered = true;
             lost("no heartbeat came for " + heartbeat.multipliedBy(3));
         }
         pullIfRoom();
@@ -192,9 +341,28 @@ final class PullSource implements MessageSource {
     @Override
     public void reconnected() {
         // requests do not survive the connection
-        requested.set(0);
-        heardNanos = System.nanoTime();
-        notBeforeNanos.set(heardNanos);
+        writeOff(0);
         pullIfRoom();
+    }
+
+    @Override
+    public @Nullable String problem() {
+        if (unanswered) {
+            return "Its pull requests get no response; check that the consumer has a leader, and that the user may publish to "
+                    + subject;
+        }
+        Rejection last = rejection;
+        return last != null && System.nanoTime() - last.nanos() < REJECTION_LASTS
+                ? "It cannot pull: " + last.reason()
+                : null;
+    }
+
+    private void locked(Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
     }
 }

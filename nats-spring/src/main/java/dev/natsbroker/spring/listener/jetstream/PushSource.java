@@ -75,4 +75,9 @@ final class PushSource implements MessageSource {
     public void reconnected() {
         sink.lost("the connection was lost");
     }
+
+    @Override
+    public @Nullable String problem() {
+        return null;
+    }
 }

@@ -1,0 +1,53 @@
+package dev.natsbroker.spring.listener.jetstream;
+
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * How many more messages a container can hold: up to its prefetch, and fewer of large ones, but always enough to occupy its handlers.
+ * Thread-safe; one thread at a time reports sizes.
+ */
+final class Capacity {
+    private static final long HELD_BYTES = 32 << 20;
+
+    /** About this many of the last messages make up the average size. */
+    private static final int AVERAGED = 8;
+
+    private final AtomicInteger held;
+    private final int prefetch;
+    private final long least;
+    private final int thresholdMax;
+    private long averageBytes;
+    private volatile int limit;
+
+    /**
+     * Creates the capacity of a container.
+     *
+     * @param batches whether its handler takes batches
+     * @param held how many messages it holds
+     */
+    Capacity(ListenerSettings settings, boolean batches, AtomicInteger held) {
+        this.held = held;
+        this.prefetch = settings.prefetch();
+        this.least = (long) settings.concurrency() * (batches ? settings.batchSize() : 2);
+        this.thresholdMax = batches ? settings.batchSize() : prefetch;
+        this.limit = prefetch;
+    }
+
+    void noteSize(long bytes) {
+        averageBytes += (bytes - averageBytes) / AVERAGED;
+        int fitting = (int) Math.min(prefetch, Math.max(least, HELD_BYTES / Math.max(1, averageBytes)));
+        if (fitting != limit) {
+            limit = fitting;
+        }
+    }
+
+    /** May be negative. */
+    int free() {
+        return limit - held.get();
+    }
+
+    /** The free capacity that justifies a request. */
+    int threshold() {
+        return Math.max(1, Math.min(thresholdMax, limit / 2));
+    }
+}
