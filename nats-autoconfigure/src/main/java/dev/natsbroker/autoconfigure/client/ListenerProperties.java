@@ -21,6 +21,9 @@ public class ListenerProperties {
     /** Whether error replies and service statistics reveal the message of an unexpected exception to requesters. */
     private boolean includeExceptionMessage;
 
+    /** Processing time after which a handler counts as hung, and the health is down. A longer timeout applies instead. Use 0 for no limit. */
+    private Duration hangThreshold = Duration.ofMinutes(5);
+
     /** Time to wait for running handlers when a listener stops. */
     private Duration shutdownTimeout = Duration.ofSeconds(5);
 
@@ -68,6 +71,14 @@ public class ListenerProperties {
 
     public void setIncludeExceptionMessage(boolean includeExceptionMessage) {
         this.includeExceptionMessage = includeExceptionMessage;
+    }
+
+    public Duration getHangThreshold() {
+        return hangThreshold;
+    }
+
+    public void setHangThreshold(Duration hangThreshold) {
+        this.hangThreshold = hangThreshold;
     }
 
     public Duration getShutdownTimeout() {

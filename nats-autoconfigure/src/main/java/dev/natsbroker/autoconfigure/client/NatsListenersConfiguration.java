@@ -73,6 +73,7 @@ class NatsListenersConfiguration {
     private static void apply(ListenerProperties properties, NatsListenerContainerFactory factory) {
         factory.setAutoStartup(properties.isAutoStartup());
         factory.setQueue(properties.getQueue());
+        factory.setHangThreshold(properties.getHangThreshold());
         factory.setConcurrency(properties.getConcurrency());
         factory.setTimeout(properties.getTimeout());
         factory.setIncludeExceptionMessage(properties.isIncludeExceptionMessage());

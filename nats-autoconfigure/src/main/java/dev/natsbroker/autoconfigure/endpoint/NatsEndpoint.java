@@ -41,6 +41,7 @@ public final class NatsEndpoint {
     /** All connections and listeners, by name and id. */
     @ReadOperation
     public NatsDescriptor nats() {
+        listeners.measureLag();
         return new NatsDescriptor(
                 connections.getAll().stream()
                         .map(ConnectionDescriptor::of)

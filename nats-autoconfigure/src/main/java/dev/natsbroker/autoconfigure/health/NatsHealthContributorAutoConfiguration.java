@@ -1,5 +1,8 @@
 package dev.natsbroker.autoconfigure.health;
 
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.ObjectProvider;
+import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnections;
@@ -14,7 +17,7 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthContributor;
 import org.springframework.context.annotation.Bean;
 
-/** Auto-configuration for connection health: a single indicator, or one per connection under its name. */
+/** Auto-configuration for the health of connections and their listeners: a single indicator, or one per connection under its name. */
 @AutoConfiguration(after = NatsAutoConfiguration.class)
 @ConditionalOnClass({NatsConnectionFactory.class, ConditionalOnEnabledHealthIndicator.class, HealthContributor.class})
 @ConditionalOnBean(NatsConnections.class)
@@ -22,9 +25,14 @@ import org.springframework.context.annotation.Bean;
 public final class NatsHealthContributorAutoConfiguration
         extends CompositeHealthContributorConfiguration<NatsHealthIndicator, NatsConnectionFactory> {
 
-    /** Called by Spring. */
+    /** Creates a configuration whose indicators leave out the listeners. */
     public NatsHealthContributorAutoConfiguration() {
         super(NatsHealthIndicator::new);
+    }
+
+    @Autowired
+    NatsHealthContributorAutoConfiguration(ObjectProvider<NatsListenerEndpointRegistry> registries) {
+        super(connection -> new NatsHealthIndicator(connection, () -> registries.stream().flatMap(registry -> registry.getContainers().stream()).toList()));
     }
 
     @Bean

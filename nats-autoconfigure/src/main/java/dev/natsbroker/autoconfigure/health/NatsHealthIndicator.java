@@ -1,5 +1,11 @@
 package dev.natsbroker.autoconfigure.health;
 
+import java.util.function.Supplier;
+import java.util.TreeMap;
+import java.util.Map;
+import java.util.List;
+import java.util.Collection;
+import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.listener.RoundTrips;
 import dev.natsbroker.spring.support.Secrets;
@@ -13,17 +19,25 @@ import org.springframework.boot.health.contributor.Health;
 
 /**
  * Health indicator for one connection. Reports up while the server responds, out of service while the connection is draining, down while it is
- * not established, lost or closed, and unknown while it is not needed. Each check takes one round trip to the server.
+ * not established, lost or closed, and unknown while it is not needed. Also down while a listener on the connection cannot consume.
+ * Each check takes one round trip to the server.
  */
 public final class NatsHealthIndicator extends AbstractHealthIndicator {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
 
     private final NatsConnectionFactory connectionFactory;
+    private final Supplier<Collection<NatsListenerContainer>> listeners;
 
     /** Creates an indicator for this factory's connection. The indicator never opens a connection. */
     public NatsHealthIndicator(NatsConnectionFactory connectionFactory) {
+        this(connectionFactory, List::of);
+    }
+
+    /** Creates an indicator for this factory's connection and those of the listeners that use it. */
+    public NatsHealthIndicator(NatsConnectionFactory connectionFactory, Supplier<Collection<NatsListenerContainer>> listeners) {
         super("NATS health check failed");
         this.connectionFactory = connectionFactory;
+        this.listeners = listeners;
     }
 
     @Override
@@ -44,9 +58,23 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
             builder.outOfService();
         } else if (status == Status.CONNECTED) {
             checkServer(builder, connection);
+            checkListeners(builder);
         } else {
             builder.down();
             describeLastError(builder, connection);
+        }
+    }
+
+    private void checkListeners(Health.Builder builder) {
+        Map<String, String> problems = new TreeMap<>();
+        for (NatsListenerContainer listener : listeners.get()) {
+            String problem = listener.getConnectionFactory() == connectionFactory ? listener.getProblem() : null;
+            if (problem != null) {
+                problems.put(listener.getId(), Secrets.hide(problem));
+            }
+        }
+        if (!problems.isEmpty()) {
+            builder.down().withDetail("listeners", problems);
         }
     }
 

@@ -1,5 +1,9 @@
 package dev.natsbroker.autoconfigure.metrics;
 
+import java.util.function.ToDoubleFunction;
+import io.micrometer.core.instrument.TimeGauge;
+import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.listener.ListenerSnapshot;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
@@ -58,6 +62,11 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
     }
 
     private void bindJetStream(JetStreamListenerContainer listener, Tags tags) {
+        removeOfPredecessor("nats.listener.lag.age", tags);
+        TimeGauge.builder("nats.listener.lag.age", listener, TimeUnit.MILLISECONDS, each -> lagAge(measured(each).getSnapshot()))
+                .description("Age of the oldest message pending for the listener")
+                .tags(tags)
+                .register(registry);
         countOfStream(listener, "nats.listener.acked", "Messages acknowledged", tags, JetStreamListenerState::acked);
         countOfStream(
                 listener,
@@ -80,16 +89,29 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
             Tags tags,
             ToLongFunction<JetStreamListenerState> value) {
         removeOfPredecessor(name, tags);
-        FunctionCounter.builder(name, listener, each -> value.applyAsLong(each.getJetStreamState()))
+        FunctionCounter.builder(name, listener, each -> value.applyAsLong(measured(each).getJetStreamState()))
                 .baseUnit("messages")
                 .description(description)
                 .tags(tags)
                 .register(registry);
     }
 
-    private static long lag(ListenerSnapshot snapshot) {
+    /** The first meter of a scrape has all listeners measure their lag, so that the scrape waits for the server only once. */
+    private <T extends NatsListenerContainer> T measured(T listener) {
+        if (listener instanceof JetStreamListenerContainer jetStream && jetStream.measureLag()) {
+            listeners.measureLag();
+        }
+        return listener;
+    }
+
+    private static double lag(ListenerSnapshot snapshot) {
         Long lag = snapshot.lag();
-        return lag == null ? 0 : lag;
+        return lag == null ? Double.NaN : lag.doubleValue();
+    }
+
+    private static double lagAge(ListenerSnapshot snapshot) {
+        Duration age = snapshot.lagAge();
+        return age == null ? Double.NaN : (double) age.toMillis();
     }
 
     private void count(
@@ -99,7 +121,7 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
             Tags tags,
             ToLongFunction<ListenerSnapshot> value) {
         removeOfPredecessor(name, tags);
-        FunctionCounter.builder(name, listener, each -> value.applyAsLong(each.getSnapshot()))
+        FunctionCounter.builder(name, listener, each -> value.applyAsLong(measured(each).getSnapshot()))
                 .baseUnit("messages")
                 .description(description)
                 .tags(tags)
@@ -111,9 +133,9 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
             String name,
             String description,
             Tags tags,
-            ToLongFunction<ListenerSnapshot> value) {
+            ToDoubleFunction<ListenerSnapshot> value) {
         removeOfPredecessor(name, tags);
-        Gauge.builder(name, listener, each -> value.applyAsLong(each.getSnapshot()))
+        Gauge.builder(name, listener, each -> value.applyAsDouble(measured(each).getSnapshot()))
                 .baseUnit("messages")
                 .description(description)
                 .tags(tags)

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.config;
 
+import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
 import dev.natsbroker.spring.core.NatsConnections;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
@@ -34,6 +35,7 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
     private ConversionService conversionService = new LazyConversionService(DefaultFormattingConversionService::new);
     private ListenerObservation observation = ListenerObservation.NONE;
     private Duration shutdownTimeout = Duration.ofSeconds(5);
+    private Duration hangThreshold = NatsListenerContainer.DEFAULT_HANG_THRESHOLD;
     private JetStreamListenerDefaults jetStream = new JetStreamListenerDefaults();
     private boolean autoStartup = true;
     private boolean includeExceptionMessage;
@@ -55,7 +57,17 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
 
     /** Creates a stopped container for {@code endpoint}. */
     public NatsListenerContainer createContainer(NatsListenerEndpoint endpoint) {
-        return endpoint.createContainer(this);
+        NatsListenerContainer container = endpoint.createContainer(this);
+        if (container instanceof AbstractNatsListenerContainer watched) {
+            watched.setHangThreshold(hangThresholdOf(endpoint));
+        }
+        return container;
+    }
+
+    /** A handler may run as long as its timeout allows. */
+    private Duration hangThresholdOf(NatsListenerEndpoint endpoint) {
+        Duration allowed = endpoint instanceof AbstractNatsListenerEndpoint known ? known.timeout(this) : null;
+        return allowed == null || hangThreshold.isZero() || allowed.compareTo(hangThreshold) < 0 ? hangThreshold : allowed;
     }
 
     /** Creates a listener method factory that uses this factory's converters, validator and argument resolvers. */
@@ -170,6 +182,19 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
     /** See {@link #setTimeout}. */
     public @Nullable Duration getTimeout() {
         return timeout;
+    }
+
+    /**
+     * Sets how long a call of a handler may run before its listener reports it as hung; 5 minutes by default, zero for no limit. A listener's
+     * timeout applies instead if it is longer.
+     */
+    public void setHangThreshold(Duration hangThreshold) {
+        this.hangThreshold = hangThreshold;
+    }
+
+    /** See {@link #setHangThreshold}. */
+    public Duration getHangThreshold() {
+        return hangThreshold;
     }
 
     /** Sets the maximum time to wait for running handlers when their listener stops; 5 s by default. */

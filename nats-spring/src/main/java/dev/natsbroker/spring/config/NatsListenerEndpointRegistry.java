@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.config;
 
+import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
 import dev.natsbroker.spring.event.NatsListenerEvent;
 import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
@@ -145,6 +146,15 @@ public final class NatsListenerEndpointRegistry implements SmartLifecycle, Appli
     /** All containers, in no particular order. */
     public Collection<NatsListenerContainer> getContainers() {
         return List.copyOf(containers.values());
+    }
+
+    /** Asks the server for the lag of all JetStream listeners at once, so that reading their states waits at most a second in all. */
+    public void measureLag() {
+        for (NatsListenerContainer container : containers.values()) {
+            if (container instanceof JetStreamListenerContainer jetStream) {
+                jetStream.measureLag();
+            }
+        }
     }
 
     /** Starts a listener, even if its auto-startup is disabled. */

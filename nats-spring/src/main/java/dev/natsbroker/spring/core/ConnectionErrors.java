@@ -54,6 +54,7 @@ final class ConnectionErrors implements ErrorListener {
 
     @Override
     public void errorOccurred(Connection connection, String error) {
+        SubscriptionPermission.onError(connection, error);
         if (application != null) {
             application.errorOccurred(connection, error);
         } else {

@@ -42,6 +42,7 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
 
     private final ConnectionListener closed = this::onConnectionEvent;
     private final ContainerEvents events = new ContainerEvents();
+    private final ContainerProblems problems = new ContainerProblems();
     private final OwnRequests ownRequests;
 
     /**
@@ -61,6 +62,11 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
     /** Sets the publisher for this container's {@link NatsListenerEvent}s; without one, no events are published. */
     public final void setApplicationEventPublisher(@Nullable ApplicationEventPublisher publisher) {
         events.setPublisher(publisher);
+    }
+
+    /** Sets how long a call of the handler may run before it is reported as a {@linkplain #getProblem problem}; zero for no limit. */
+    public void setHangThreshold(Duration threshold) {
+        problems.setHangThreshold(threshold);
     }
 
     /** Starts receiving, or throws if that is not possible. Called under the lock; may block on server responses. */
@@ -136,6 +142,7 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
             connected.whenComplete((connection, error) -> startLater(first, started, connection, error));
             return false;
         } catch (RuntimeException e) {
+            problems.noteStartFailure(e);
             state = ListenerState.FAILED;
             throw e;
         } finally {
@@ -174,6 +181,7 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         try {
             started = start.getAsBoolean();
         } catch (RuntimeException e) {
+            problems.noteStartFailure(e);
             state = ListenerState.FAILED;
             failure = e;
         } finally {
@@ -419,9 +427,34 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
         return connectionFactory;
     }
 
-    /** Number of messages pending for this listener; null if unknown. Must not block on the server. */
+    /** Number of messages pending for this listener; null if unknown. Must not wait long for the server. */
     protected @Nullable Long lag() {
         return null;
+    }
+
+    /** Age of the oldest message pending for this listener; null if unknown. Must not wait long for the server. */
+    protected @Nullable Duration lagAge() {
+        return null;
+    }
+
+    /** Why this running container receives no messages; null if it does. Must not block. */
+    protected @Nullable String receiveFailure() {
+        return null;
+    }
+
+    /** How long the oldest running call of the handler has taken so far. Must not block. */
+    protected Duration longestCall() {
+        return Duration.ZERO;
+    }
+
+    @Override
+    public @Nullable String getProblem() {
+        ListenerState now = state;
+        if (paused || now != ListenerState.RUNNING) {
+            return !paused && now == ListenerState.FAILED ? problems.startFailure() : null;
+        }
+        String failure = receiveFailure();
+        return failure == null ? problems.hang(longestCall()) : failure;
     }
 
     /** Messages that the client library dropped because the listener was too slow. */
@@ -443,7 +476,9 @@ public abstract class AbstractNatsListenerContainer implements NatsListenerConta
                 counters.failed(),
                 counters.inFlight(),
                 dropped(),
-                lag());
+                lag(),
+                lagAge(),
+                getProblem());
     }
 
     @Override

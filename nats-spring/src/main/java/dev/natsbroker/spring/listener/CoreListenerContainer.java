@@ -138,12 +138,23 @@ public final class CoreListenerContainer extends AbstractNatsListenerContainer {
     @Override
     protected @Nullable Long lag() {
         CoreSubscription current = subscription;
-        return current == null ? null : current.pending();
+        return current == null ? 0 : current.pending();
     }
 
     @Override
     protected long dropped() {
         CoreSubscription current = subscription;
         return droppedBefore.get() + (current == null ? 0 : current.dropped());
+    }
+
+    @Override
+    protected @Nullable String receiveFailure() {
+        CoreSubscription current = subscription;
+        return current == null ? null : current.denial();
+    }
+
+    @Override
+    protected Duration longestCall() {
+        return slots.longestCall();
     }
 }

@@ -1,5 +1,8 @@
 package dev.natsbroker.spring.listener;
 
+import java.util.Objects;
+import java.util.List;
+import dev.natsbroker.spring.core.SubscriptionPermission;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
@@ -28,6 +31,7 @@ final class CoreSubscription {
     private final Connection connection;
     private final CoreListenerOptions options;
     private final Dispatcher dispatcher;
+    private final List<SubscriptionPermission> permissions;
     private @Nullable CompletableFuture<Boolean> draining;
     /** Written by the receiving thread only. */
     private long droppedReported;
@@ -36,6 +40,7 @@ final class CoreSubscription {
         this.listenerId = listenerId;
         this.connection = connection;
         this.options = options;
+        this.permissions = options.subjects().stream().map(pattern -> SubscriptionPermission.of(connection, pattern.subject(), options.queue())).toList();
         this.dispatcher = connection.createDispatcher();
         dispatcher.setPendingLimits(options.pendingMessagesMax(), options.pendingBytesMax());
     }
@@ -64,6 +69,18 @@ final class CoreSubscription {
                     options.pendingBytesMax());
             droppedReported = dropped;
         }
+    }
+
+    /** Describes a subscription that the server has denied; null if there is none. */
+    @Nullable
+    String denial() {
+        for (SubscriptionPermission permission : permissions) {
+            String denial = permission.denial();
+            if (denial != null) {
+                return denial;
+            }
+        }
+        return null;
     }
 
     long dropped() {

@@ -31,6 +31,7 @@ final class HandlerSlots {
 
     /** The state between one start and stop, so that a message still waiting for a slot is not carried over to the next start. */
     private static final class Run {
+        final RunningCalls calls = new RunningCalls();
         final Semaphore free;
         final @Nullable Executor executor;
         volatile boolean closed;
@@ -78,11 +79,11 @@ final class HandlerSlots {
             return;
         }
         if (run.executor == null) {
-            runHere(run.free, task);
+            runHere(run, task);
             return;
         }
         try {
-            run.executor.execute(() -> runHere(run.free, task));
+            run.executor.execute(() -> runHere(run, task));
         } catch (RejectedExecutionException e) {
             run.free.release();
             rejected.accept(e);
@@ -104,18 +105,29 @@ final class HandlerSlots {
         return true;
     }
 
-    private static void runHere(Semaphore slots, Supplier<@Nullable CompletionStage<?>> task) {
+    private static void runHere(Run run, Supplier<@Nullable CompletionStage<?>> task) {
+        RunningCalls.Call call = run.calls.begin();
         CompletionStage<?> pending = null;
         try {
             pending = task.get();
         } finally {
             if (pending == null) {
-                slots.release();
+                release(run, call);
             }
         }
         if (pending != null) {
-            pending.whenComplete((value, failure) -> slots.release());
+            pending.whenComplete((value, failure) -> release(run, call));
         }
+    }
+
+    private static void release(Run run, RunningCalls.Call call) {
+        call.end();
+        run.free.release();
+    }
+
+    /** How long the oldest message in process has had its slot. */
+    Duration longestCall() {
+        return current.calls.longest();
     }
 
     /** Whether the receiving thread handles messages itself, so that ending it interrupts a handler. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener;
 
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param failed messages whose handler failed, or that could not be converted to its arguments
  * @param inFlight messages being handled now
  * @param dropped messages that the client library dropped because the listener was too slow
- * @param lag messages pending for the listener, null if unknown
+ * @param lag messages pending for the listener, null if unknown; for a JetStream listener, those that are undelivered or unacknowledged
+ * @param lagAge age of the oldest message pending for a JetStream listener; zero if there is none, null if unknown
+ * @param problem why the listener cannot consume although it should; null if it can, or is paused or stopped
  */
 public record ListenerSnapshot(
         String id,
@@ -31,4 +34,11 @@ public record ListenerSnapshot(
         long failed,
         long inFlight,
         long dropped,
-        @Nullable Long lag) {}
+        @Nullable Long lag,
+        @Nullable Duration lagAge,
+        @Nullable String problem) {
+    /** Creates a snapshot without a problem, in which the age of the lag is unknown. */
+    public ListenerSnapshot(String id, String kind, String connection, List<String> sources, ListenerState state, boolean paused, long received, long processed, long failed, long inFlight, long dropped, @Nullable Long lag) {
+        this(id, kind, connection, sources, state, paused, received, processed, failed, inFlight, dropped, lag, null, null);
+    }
+}

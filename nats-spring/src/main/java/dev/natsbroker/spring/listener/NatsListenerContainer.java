@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.listener;
 
+import org.jspecify.annotations.Nullable;
+import java.time.Duration;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import java.util.List;
 import org.springframework.context.SmartLifecycle;
@@ -13,6 +15,9 @@ import org.springframework.context.SmartLifecycle;
 public interface NatsListenerContainer extends SmartLifecycle {
     /** The lifecycle phase of all listeners, which start late and stop early. The phase of connections is {@code Integer.MIN_VALUE / 2 + 1000}. */
     int PHASE = Integer.MAX_VALUE - 100;
+
+    /** How long a call of a handler may run before the listener reports it as hung, unless that is configured. */
+    Duration DEFAULT_HANG_THRESHOLD = Duration.ofMinutes(5);
 
     /** Id of the listener, unique in its registry. */
     String getId();
@@ -43,7 +48,15 @@ public interface NatsListenerContainer extends SmartLifecycle {
     /** Whether it was paused and not resumed since. */
     boolean isPaused();
 
-    /** Returns a snapshot of the listener's state and statistics. */
+    /**
+     * Why the listener cannot consume although it should: it failed to start, its stream, consumer or bucket is missing, it lacks a permission,
+     * or its handler hangs. Null if it can, or is paused or stopped. Does not block.
+     */
+    default @Nullable String getProblem() {
+        return null;
+    }
+
+    /** Returns a snapshot of the listener's state and statistics. A JetStream listener waits up to a second for the server to report its lag. */
     ListenerSnapshot getSnapshot();
 
     @Override

@@ -142,7 +142,20 @@ final class ServiceContainer extends AbstractNatsListenerContainer {
                 sum(parts, ListenerSnapshot::failed),
                 sum(parts, ListenerSnapshot::inFlight),
                 sum(parts, ListenerSnapshot::dropped),
-                sum(parts, ServiceContainer::lagOf));
+                sum(parts, ServiceContainer::lagOf),
+                null,
+                getProblem());
+    }
+
+    @Override
+    protected @Nullable String receiveFailure() {
+        for (Member member : members) {
+            String problem = member.container.getProblem();
+            if (problem != null) {
+                return "Endpoint '" + member.description.name() + "': " + problem;
+            }
+        }
+        return null;
     }
 
     private static long lagOf(ListenerSnapshot snapshot) {

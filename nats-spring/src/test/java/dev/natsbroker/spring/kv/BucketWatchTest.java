@@ -5,6 +5,7 @@ import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
@@ -253,6 +254,48 @@ class BucketWatchTest {
             assertThat(recorder.errors.get(1)).hasMessageContaining("'b'").hasMessageContaining("mine");
             assertThat(recorder.seen).contains("PUT b=2");
             assertThat(watch).isNotNull();
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void shouldWatchABucketThatWasCreatedAgainFromItsBeginning() {
+        // given
+        KeyValueBucket<String> bucket = bucket("replaced", String.class);
+        Recorder<String> all = new Recorder<>();
+        Recorder<String> updates = new Recorder<>();
+        bucket.put("a", "old");
+        try (BucketWatch one = bucket.watch(all);
+                BucketWatch two = bucket.watch(updates, KeyValueWatchOption.UPDATES_ONLY)) {
+            await().until(() -> all.seen.contains("current"));
+
+            // when the new bucket is longer than the old one before the watches notice
+            template.deleteBucket("replaced");
+            bucket("replaced", String.class).put("a", "new");
+            bucket.put("b", "new");
+
+            // then
+            await().untilAsserted(() -> assertThat(all.seen).containsExactly("PUT a=old", "current", "PUT a=new", "PUT b=new"));
+            await().untilAsserted(() -> assertThat(updates.seen).containsExactly("current", "PUT a=new", "PUT b=new"));
+            await().until(() -> one.getInterruption() == null && two.getInterruption() == null);
+        }
+    }
+
+    @Test
+    void shouldDeliverMoreThanFlowControlLetsThroughAtOnce() {
+        // given
+        KeyValueBucket<byte[]> bucket = bucket("large", byte[].class);
+        for (int i = 0; i < 12; i++) {
+            bucket.put("k" + i, new byte[900_000]);
+        }
+        List<String> keys = new CopyOnWriteArrayList<>();
+
+        // when
+        try (BucketWatch watch = bucket.watch(entry -> keys.add(entry.key()))) {
+
+            // then
+            await().untilAsserted(() -> assertThat(keys).hasSize(12).doesNotHaveDuplicates());
+            assertThat(watch.getInterruption()).isNull();
         }
     }
 }

@@ -83,4 +83,29 @@ class ObjectWatchTest {
             factory.destroy();
         }
     }
+
+    @Test
+    void shouldWatchAStoreThatWasCreatedAgainFromItsBeginning() throws Exception {
+        // given
+        bucket("replaced").put("old", new byte[3]);
+        DefaultNatsConnectionFactory factory =
+                new DefaultNatsConnectionFactory("other", nats::options, BrokerFixture.SETTINGS);
+        try (ObjectWatch watch = new ObjectStoreTemplate(factory).bucket("replaced").watch(info -> all.add(text(info)))) {
+            await().until(() -> all.contains("old"));
+
+            // when
+            factory.stop();
+            nats.client().objectStoreManagement().delete("replaced");
+            ObjectBucket replaced = bucket("replaced");
+            replaced.put("a", new byte[3]);
+            replaced.put("b", new byte[3]);
+            factory.start();
+
+            // then
+            await().untilAsserted(() -> assertThat(all).containsExactly("old", "a", "b"));
+            assertThat(watch).isNotNull();
+        } finally {
+            factory.destroy();
+        }
+    }
 }

@@ -30,17 +30,22 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
     private final StreamProvisioning streams;
     private final @Nullable DeadLetterProvisioner deadLetters;
 
+    /** For a new consumer whose settings have none; null for the default of the server. */
+    private final @Nullable Long maxAckPending;
+
     ConsumerProvisioner(
             Connection connection,
             ConsumerSettings settings,
             AckPolicy ackPolicy,
             StreamDefinitions definitions,
             JetStreamOptions options,
-            @Nullable String deadLetterSubject) {
+            @Nullable String deadLetterSubject,
+            @Nullable Long maxAckPending) {
         super(connection, options, settings.provision(), Wisher.LISTENER);
         this.connection = connection;
         this.settings = settings;
         this.ackPolicy = ackPolicy;
+        this.maxAckPending = ackPolicy == AckPolicy.None ? null : maxAckPending;
         this.definitions = definitions;
         this.streams = new StreamProvisioning(connection, options, Provision.CREATE);
         this.deadLetters = deadLetterSubject == null || ackPolicy == AckPolicy.None
@@ -116,7 +121,7 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
     @Override
     protected ConsumerInfo create(JetStreamManagement jetStream, ConsumerSettings wanted)
             throws IOException, JetStreamApiException {
-        ConsumerConfiguration.Builder builder = ConsumerConfiguration.builder();
+        ConsumerConfiguration.Builder builder = ConsumerConfiguration.builder().maxAckPending(maxAckPending);
         ConsumerFields.apply(wanted, ackPolicy, builder);
         ResultIds.mark(builder);
         if (wanted.mode() == DeliveryMode.PUSH) {

@@ -24,16 +24,4 @@ final class Counters {
 
     /** Deliveries that are queued or being processed; a source checks this before it requests more. */
     final AtomicInteger inFlight = new AtomicInteger();
-
-    /** Messages that the consumer had not delivered when it was set up; -1 if not known. */
-    volatile long initialLag = -1;
-
-    /** The last received message, whose metadata has the pending count. */
-    volatile @Nullable Message last;
-
-    /** Messages that the consumer has not delivered yet; -1 if not known. */
-    long lag() {
-        Message message = last;
-        return message == null ? initialLag : message.metaData().pendingCount();
-    }
 }

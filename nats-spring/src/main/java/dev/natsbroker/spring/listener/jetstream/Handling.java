@@ -1,5 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import java.util.Comparator;
+import java.time.Instant;
 import dev.natsbroker.spring.core.StreamPosition;
 import io.nats.client.Message;
 import java.time.Duration;
@@ -36,6 +38,7 @@ final class Handling implements Worker.WorkerListener {
     private final LinkedBlockingQueue<Delivery> queue = new LinkedBlockingQueue<>();
     private final Queue<Delivery> parked = new ConcurrentLinkedQueue<>();
     private final List<Worker> workers = new ArrayList<>();
+    private final List<WorkerWatch> watches;
     private final Delivery end = Delivery.end();
     private final CountDownLatch ended;
 
@@ -82,6 +85,7 @@ final class Handling implements Worker.WorkerListener {
         for (int i = 0; i < settings.concurrency(); i++) {
             workers.add(new Worker(settings, queue, end, handlers, failures, parts.observer(), counters.handled, this));
         }
+        this.watches = workers.stream().map(WorkerWatch::new).toList();
     }
 
     void start() {
@@ -148,7 +152,6 @@ final class Handling implements Worker.WorkerListener {
         }
         Delivery delivery = new Delivery(message, deliverySettings, counters, System.nanoTime());
         counters.received.increment();
-        counters.last = message;
         if (state == State.CLOSED && acknowledged) {
             delivery.giveBack();
             return true;
@@ -190,6 +193,28 @@ final class Handling implements Worker.WorkerListener {
         void takeOneMore() {
             reducePermits(1);
         }
+    }
+
+    /** Called periodically, by one thread at a time. */
+    void watchWorkers(long nowNanos) {
+        watches.forEach(watch -> watch.tick(nowNanos));
+    }
+
+    /** The longest time for which a worker has been at one delivery. */
+    Duration longestDelivery() {
+        return watches.stream().map(WorkerWatch::busy).max(Comparator.naturalOrder()).orElseThrow();
+    }
+
+    /** When the oldest of the messages that are queued or in progress was stored; {@link Instant#MAX} if there is none. */
+    Instant oldestHeld() {
+        List<Delivery> candidates = new ArrayList<>();
+        queue.stream().findFirst().ifPresent(candidates::add);
+        workers.forEach(worker -> worker.forEachHeld(candidates::add));
+        return candidates.stream()
+                .filter(delivery -> delivery != end)
+                .map(delivery -> delivery.message().metaData().timestamp().toInstant())
+                .min(Comparator.naturalOrder())
+                .orElse(Instant.MAX);
     }
 
     /** Signals progress for all held messages whose last signal is older than {@code interval}. */

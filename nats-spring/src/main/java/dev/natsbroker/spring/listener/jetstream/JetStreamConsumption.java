@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import java.time.Instant;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.listener.RoundTrips;
@@ -48,6 +49,7 @@ final class JetStreamConsumption implements Recovery.Target {
     private final @Nullable MaxDeliveriesWatch deadLetterWatch;
     private final ConnectionListener connectionListener = this::onConnectionEvent;
     private final StreamPosition position;
+    private final boolean batches;
     private final Capacity capacity;
     private final @Nullable DeadLetterPublisher deadLetters;
     private final ServerDeadLetters serverDeadLetters;
@@ -70,7 +72,8 @@ final class JetStreamConsumption implements Recovery.Target {
         this.scheduler = parts.scheduler();
         this.counters = parts.counters();
         this.position = parts.position();
-        this.capacity = new Capacity(settings, handlers.batch() != null, counters.inFlight);
+        this.batches = handlers.batch() != null;
+        this.capacity = new Capacity(settings, batches, counters.inFlight);
         this.connection = connection;
         this.handlers = handlers;
         boolean acknowledged = isAcknowledged(consumer, settings);
@@ -125,7 +128,7 @@ final class JetStreamConsumption implements Recovery.Target {
             Connection connection, ConsumerSettings consumer, ListenerSettings settings, StreamDefinitions streams) {
         AckPolicy ackPolicy = isAcknowledged(consumer, settings) ? AckPolicy.Explicit : AckPolicy.None;
         return new ConsumerProvisioner(
-                connection, consumer, ackPolicy, streams, settings.jetStreamOptions(), settings.deadLetterSubject());
+                connection, consumer, ackPolicy, streams, settings.jetStreamOptions(), settings.deadLetterSubject(), BatchLimits.maxAckPendingFor(settings));
     }
 
     private String name() {
@@ -219,8 +222,10 @@ final class JetStreamConsumption implements Recovery.Target {
     }
 
     private void use(ConsumerInfo info) {
+        if (batches) {
+            BatchLimits.check(info, settings);
+        }
         ConsumerConfiguration configuration = info.getConsumerConfiguration();
-        counters.initialLag = info.getNumPending();
         serverDeadLetters.note(info);
         handlers.use(info);
         failures.setMaxDeliver(configuration.getMaxDeliver());
@@ -322,6 +327,7 @@ final class JetStreamConsumption implements Recovery.Target {
     private void tick() {
         try {
             long now = System.nanoTime();
+            handling.watchWorkers(now);
             if (settings.progress()) {
                 handling.signalProgress(now, ackWait.dividedBy(3));
             }
@@ -360,12 +366,29 @@ final class JetStreamConsumption implements Recovery.Target {
     }
 
     boolean isConsuming() {
-        return source != null && recovery.lastFailure() == null;
+        return source != null && lastFailure() == null;
     }
 
     @Nullable
     String lastFailure() {
-        return recovery.lastFailure();
+        String failure = recovery.lastFailure();
+        MessageSource open = source;
+        return failure != null || open == null ? failure : open.problem();
+    }
+
+    /** How long the oldest running call has taken; the wait for a batch to fill does not count. */
+    Duration longestCall() {
+        return handling.longestDelivery().minus(batches ? settings.batchWait() : Duration.ZERO);
+    }
+
+    Instant oldestHeld() {
+        return handling.oldestHeld();
+    }
+
+    /** The name of the ordered consumer in use; null if there is none. */
+    @Nullable
+    String orderedConsumer() {
+        return source instanceof OrderedSource ordered ? ordered.name() : null;
     }
 
     /** Receives messages from a source. */

@@ -1,5 +1,8 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import java.util.concurrent.CompletableFuture;
+import java.time.Instant;
+import io.nats.client.api.ConsumerInfo;
 import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -31,6 +34,7 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
     private final Counters numbers = new Counters(counters);
     private final StreamPosition position = new StreamPosition();
     private final FailedMessages failedMessages = new FailedMessages();
+    private final LagProbe lag;
     private StreamDefinitions streams = StreamDefinitions.NONE;
     private Executor executor;
     private ScheduledExecutorService scheduler = ListenerScheduler.create();
@@ -75,9 +79,13 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
                     "Listener '" + settings.id() + "' is ordered by a key, which needs acknowledgements:"
                             + " use mode PULL or PUSH, and an ack mode other than NONE");
         }
+        if (handlers.batch() != null) {
+            BatchLimits.check(consumer, settings);
+        }
         this.consumer = consumer;
         this.settings = settings;
         this.handlers = handlers;
+        this.lag = new LagProbe(connectionFactory, settings.jetStreamOptions().getPrefix(), consumer.stream(), new Measured());
         this.executor = new SimpleAsyncTaskExecutor("nats-js-" + settings.id() + "-");
     }
 
@@ -199,12 +207,37 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
 
     @Override
     protected @Nullable Long lag() {
-        long lag = numbers.lag();
-        return lag < 0 ? null : lag;
+        return lag.messages();
     }
 
-    /** Returns JetStream-specific state and counters, in addition to {@link #getSnapshot()}. */
+    @Override
+    protected @Nullable Duration lagAge() {
+        return lag.age();
+    }
+
+    /**
+     * Asks the server for the lag, unless that was just done, and returns whether it did. Does not wait: call it for all listeners before
+     * reading their states, so that they wait for the server together.
+     */
+    public boolean measureLag() {
+        return lag.measure();
+    }
+
+    @Override
+    protected @Nullable String receiveFailure() {
+        JetStreamConsumption running = consumption;
+        return running == null ? null : running.lastFailure();
+    }
+
+    @Override
+    protected Duration longestCall() {
+        JetStreamConsumption running = consumption;
+        return running == null ? Duration.ZERO : running.longestCall();
+    }
+
+    /** Returns JetStream-specific state and counters, in addition to {@link #getSnapshot()}. Waits up to a second for the lag. */
     public JetStreamListenerState getJetStreamState() {
+        Long waiting = lag.messages();
         JetStreamConsumption running = consumption;
         return new JetStreamListenerState(
                 consumer.stream(),
@@ -217,7 +250,33 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
                 numbers.deadLettered.sum(),
                 numbers.failed.sum(),
                 numbers.inFlight.get(),
-                numbers.lag(),
+                waiting == null ? -1 : waiting,
                 running == null ? startFailure : running.lastFailure());
+    }
+
+    private final class Measured implements LagProbe.Listener {
+        @Override
+        public CompletableFuture<ConsumerInfo> consumer(LagQueries queries) {
+            JetStreamConsumption running = consumption;
+            String ordered = running == null ? null : running.orderedConsumer();
+            String name = consumer.mode() == DeliveryMode.ORDERED ? ordered : consumer.consumer();
+            if (name != null) {
+                return queries.consumer(name);
+            }
+            return isPaused() || !isRunning()
+                    ? queries.consumerAt(position, consumer)
+                    : CompletableFuture.failedFuture(new NatsException("The listener is setting up its consumer"));
+        }
+
+        @Override
+        public int held() {
+            return numbers.inFlight.get();
+        }
+
+        @Override
+        public Instant oldestHeld() {
+            JetStreamConsumption running = consumption;
+            return running == null ? Instant.MAX : running.oldestHeld();
+        }
     }
 }

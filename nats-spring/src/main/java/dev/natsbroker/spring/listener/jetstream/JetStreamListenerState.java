@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param deadLettered published to the dead letter subject
  * @param failed times that a handler failed
  * @param inFlight received and neither handled nor returned to the server
- * @param lag messages in the stream that the consumer has not delivered yet, as of the last message or, before the first, of the consumer's
- *     info; -1 if not known
+ * @param lag messages that are undelivered or unacknowledged, as the server has just reported; -1 if not known
  * @param lastFailure why the listener is not consuming; null if it is, or has not tried
  */
 public record JetStreamListenerState(

@@ -41,6 +41,9 @@ public record ListenerSettings(
         Duration retryInterval,
         Duration pullExpires,
         JetStreamOptions jetStreamOptions) {
+    static final int DEFAULT_BATCH_SIZE = 100;
+    private static final int DEFAULT_PREFETCH = 500;
+
     /** Validates the value ranges. */
     public ListenerSettings {
         atLeast("Concurrency", concurrency, 1);
@@ -67,8 +70,8 @@ public record ListenerSettings(
         private final String id;
         private AckMode ackMode = AckMode.AUTO;
         private int concurrency = 1;
-        private int prefetch = 500;
-        private int batchSize = 100;
+        private @Nullable Integer prefetch;
+        private @Nullable Integer batchSize;
         private Duration batchWait = Duration.ofMillis(50);
         private boolean progress = true;
         private JetStreamErrorHandler errorHandler = RetrySettings.DEFAULT;
@@ -96,7 +99,7 @@ public record ListenerSettings(
             return this;
         }
 
-        /** Sets the maximum number of messages that the listener holds; 500 if not set. */
+        /** Sets the maximum number of messages that the listener holds; if not set, 500, or more if a batch of the size that is set needs it in each thread. */
         public Builder prefetch(int value) {
             this.prefetch = value;
             return this;
@@ -168,14 +171,19 @@ public record ListenerSettings(
             return this;
         }
 
+        private int defaultPrefetch() {
+            long batches = batchSize == null ? 0 : (long) batchSize * concurrency;
+            return (int) Math.min(Integer.MAX_VALUE, Math.max(DEFAULT_PREFETCH, batches));
+        }
+
         /** Builds the settings. */
         public ListenerSettings build() {
             return new ListenerSettings(
                     id,
                     ackMode,
                     concurrency,
-                    Math.max(prefetch, concurrency),
-                    batchSize,
+                    Math.max(prefetch == null ? defaultPrefetch() : prefetch, concurrency),
+                    batchSize == null ? DEFAULT_BATCH_SIZE : batchSize,
                     batchWait,
                     progress,
                     errorHandler,

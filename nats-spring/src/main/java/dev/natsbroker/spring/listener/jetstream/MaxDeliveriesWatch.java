@@ -1,5 +1,8 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import io.nats.client.api.StreamInfo;
+import org.jspecify.annotations.Nullable;
+import java.time.ZonedDateTime;
 import dev.natsbroker.spring.NatsException;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
@@ -81,7 +84,8 @@ final class MaxDeliveriesWatch {
         }
         long sequence = JsonValueUtils.readLong(fields, "stream_seq", 0);
         long deliveries = JsonValueUtils.readLong(fields, "deliveries", 0);
-        while (!isDone(sequence, deliveries) && !closed.await(retryInterval.toMillis(), TimeUnit.MILLISECONDS)) {
+        ZonedDateTime sent = JsonValueUtils.readDate(fields, "timestamp");
+        while (!isDone(sequence, deliveries, sent) && !closed.await(retryInterval.toMillis(), TimeUnit.MILLISECONDS)) {
             log.debug("Retrying the dead letter for message {} of stream '{}'", sequence, stream);
         }
     }
@@ -90,7 +94,7 @@ final class MaxDeliveriesWatch {
         return new String(advisory.getData(), StandardCharsets.UTF_8);
     }
 
-    private boolean isDone(long sequence, long deliveries) {
+    private boolean isDone(long sequence, long deliveries, @Nullable ZonedDateTime sent) {
         try {
             if (server.areInForce()) {
                 counters.deadLettered.increment();
@@ -104,6 +108,11 @@ final class MaxDeliveriesWatch {
             }
             JetStreamManagement jsm = connection.jetStreamManagement(options);
             MessageInfo message = jsm.getMessage(stream, sequence);
+            StreamInfo current = jsm.getStreamInfo(stream);
+            if (sent != null && current.getCreateTime().isAfter(sent)) {
+                log.info("Stream '{}' was replaced; its former message {} cannot be dead-lettered", stream, sequence);
+                return true;
+            }
             DeadLetter letter = DeadLetter.of(message, stream, consumer, deliveries);
             deadLetters.publish(connection, letter);
             counters.deadLettered.increment();
@@ -112,7 +121,7 @@ final class MaxDeliveriesWatch {
                     letter,
                     deliveries,
                     consumer);
-            removeFromWorkQueue(jsm, sequence);
+            removeFromWorkQueue(jsm, current, sequence);
             return true;
         } catch (JetStreamApiException e) {
             if (e.getApiErrorCode() == NO_MESSAGE) {
@@ -126,8 +135,8 @@ final class MaxDeliveriesWatch {
     }
 
     /** The message can no longer be acknowledged, and a work queue would retain it forever. */
-    private void removeFromWorkQueue(JetStreamManagement jsm, long sequence) throws IOException, JetStreamApiException {
-        if (jsm.getStreamInfo(stream).getConfiguration().getRetentionPolicy() == RetentionPolicy.WorkQueue) {
+    private void removeFromWorkQueue(JetStreamManagement jsm, StreamInfo info, long sequence) throws IOException, JetStreamApiException {
+        if (info.getConfiguration().getRetentionPolicy() == RetentionPolicy.WorkQueue) {
             jsm.deleteMessage(stream, sequence, false);
         }
     }

@@ -70,6 +70,11 @@ final class OrderedSource implements MessageSource {
         this.sink = sink;
     }
 
+    /** The name of its consumer. */
+    String name() {
+        return name;
+    }
+
     @Override
     public void open() {
         ConsumerInfo created = create();

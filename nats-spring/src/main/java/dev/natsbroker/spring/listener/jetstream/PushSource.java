@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.listener.jetstream;
 
+import dev.natsbroker.spring.core.SubscriptionPermission;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.api.ConsumerConfiguration;
@@ -18,6 +19,7 @@ final class PushSource implements MessageSource {
     private final Sink sink;
     private final long quietNanos;
     private final Inbound inbound;
+    private final SubscriptionPermission permission;
     private volatile long heardNanos = System.nanoTime();
 
     /** Creates a source that checks that its consumer exists after being idle for {@code quiet}. */
@@ -26,6 +28,7 @@ final class PushSource implements MessageSource {
         this.connection = connection;
         this.consumer = consumer.getConsumerConfiguration();
         this.sink = sink;
+        this.permission = SubscriptionPermission.of(connection, Objects.requireNonNull(this.consumer.getDeliverSubject()), this.consumer.getDeliverGroup());
         this.inbound = new Inbound(connection, this::onMessage);
     }
 
@@ -78,6 +81,6 @@ final class PushSource implements MessageSource {
 
     @Override
     public @Nullable String problem() {
-        return null;
+        return permission.denial();
     }
 }

@@ -65,6 +65,12 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
         private final CountDownLatch stopped = new CountDownLatch(1);
         private volatile @Nullable BucketWatch watch;
 
+        /** Why there is no watch yet. */
+        private volatile @Nullable NatsException failure;
+
+        /** The value of {@link System#nanoTime} when the running call began; null between calls. */
+        private volatile @Nullable Long callBegan;
+
         private boolean isStopped() {
             return stopped.getCount() == 0;
         }
@@ -86,6 +92,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
                     options.bucket(),
                     options.retryInterval(),
                     e.getMessage());
+            started.failure = e;
             publishFailure(e);
             Thread starter = new Thread(() -> watchLater(started), "nats-watch-" + getId());
             starter.setDaemon(true);
@@ -111,6 +118,7 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
                     log.info("Listener '{}' watches bucket '{}'", getId(), options.bucket());
                     return;
                 } catch (NatsException e) {
+                    started.failure = e;
                     log.debug("Listener '{}' still cannot watch bucket '{}'", getId(), options.bucket(), e);
                 }
             }
@@ -187,11 +195,13 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
                 opened.await();
             }
             if (!running.isStopped() && getState() != ListenerState.STOPPING) {
+                running.callBegan = System.nanoTime();
                 call(new BucketMessage(entry, patternOf(entry.key())));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
+            running.callBegan = null;
             gate.unlock();
         }
     }
@@ -235,6 +245,24 @@ public final class KeyValueListenerContainer extends AbstractNatsListenerContain
             }
         }
         log.error("{}", failure.getMessage(), failure);
+    }
+
+    @Override
+    protected @Nullable String receiveFailure() {
+        Run running = run;
+        if (running == null) {
+            return null;
+        }
+        BucketWatch watch = running.watch;
+        NatsException failure = watch == null ? running.failure : watch.getInterruption();
+        return failure == null ? null : failure.getMessage();
+    }
+
+    @Override
+    protected Duration longestCall() {
+        Run running = run;
+        Long began = running == null ? null : running.callBegan;
+        return began == null ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - began);
     }
 
     @Override

@@ -75,7 +75,7 @@ class JetStreamListenerContainerTest {
         JetStreamListenerState state = container.getJetStreamState();
         assertThat(state.received()).isEqualTo(count);
         assertThat(state.acked()).isEqualTo(count);
-        assertThat(state.lag()).isZero();
+        await().until(() -> container.getJetStreamState().lag() == 0);
         assertThat(container.getSnapshot().processed()).isEqualTo(count);
         await().until(() -> container.getJetStreamState().inFlight() == 0);
     }
@@ -127,7 +127,7 @@ class JetStreamListenerContainerTest {
 
         // then
         assertThat(fixture.consumerInfo().getNumAckPending()).isEqualTo(3);
-        assertThat(container.getJetStreamState().lag()).isEqualTo(17);
+        await().until(() -> container.getJetStreamState().lag() == 20);
         release.countDown();
         awaitHandled(numbers(20));
     }

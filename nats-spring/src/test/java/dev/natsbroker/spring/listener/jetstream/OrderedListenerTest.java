@@ -104,4 +104,24 @@ class OrderedListenerTest {
         await().untilAsserted(
                         () -> assertThat(seen).isEqualTo(isFollowed ? List.of("0", "1", "2") : List.of("0", "1")));
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"running", "paused", "stopped"})
+    void shouldReadAStreamThatWasCreatedAgainFromItsBeginning(String meanwhile) throws Exception {
+        fixture.createStream().publishNumbers(2);
+        JetStreamListenerContainer listener = start(DeliverPolicy.All);
+        await().until(() -> seen.size() == 2);
+        if (meanwhile.equals("paused")) {
+            listener.pause();
+        } else if (meanwhile.equals("stopped")) {
+            listener.stop();
+        }
+
+        fixture.management().deleteStream(fixture.stream());
+        fixture.createStream().publishNumbers(3);
+        listener.resume();
+        listener.start();
+
+        await().untilAsserted(() -> assertThat(seen).containsExactly("0", "1", "0", "1", "2"));
+    }
 }

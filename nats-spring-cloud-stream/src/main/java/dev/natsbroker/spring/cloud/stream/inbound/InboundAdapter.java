@@ -120,13 +120,23 @@ final class InboundAdapter extends MessageProducerSupport implements Pausable {
             return;
         }
         String obstacle = guard.obstacle();
-        if (problems.set(id, obstacle) && obstacle != null) {
+        if (problems.set(id, obstacle == null ? problemOfListeners() : obstacle) && obstacle != null) {
             log.error("Binding '{}' takes no messages: {}", id, obstacle);
         }
         if (isPausedByGuard != (obstacle != null)) {
             isPausedByGuard = obstacle != null;
             applyPause();
         }
+    }
+
+    private @Nullable String problemOfListeners() {
+        for (NatsListenerContainer container : containers) {
+            String problem = container.getProblem();
+            if (problem != null) {
+                return problem;
+            }
+        }
+        return null;
     }
 
     private void applyPause() {
