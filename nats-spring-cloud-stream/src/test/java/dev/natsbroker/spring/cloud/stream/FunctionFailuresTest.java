@@ -296,4 +296,17 @@ class FunctionFailuresTest {
 
         awaitDown("is in several streams");
     }
+
+    @Test
+    void shouldBeDownWhileItsListenerCannotConsume() throws Exception {
+        create(out);
+        start("plain");
+        await().until(() -> consumer().getNumWaiting() > 0);
+
+        streams.deleteStream(in);
+        awaitDown("does not exist");
+
+        create(in);
+        await().until(() -> health().getStatus().equals(Status.UP));
+    }
 }
