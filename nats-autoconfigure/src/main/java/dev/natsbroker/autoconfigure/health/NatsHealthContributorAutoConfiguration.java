@@ -1,13 +1,13 @@
 package dev.natsbroker.autoconfigure.health;
 
-import org.springframework.beans.factory.annotation.Autowired;
-import org.springframework.beans.factory.ObjectProvider;
-import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.autoconfigure.client.NatsAutoConfiguration;
+import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsConnections;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -32,7 +32,11 @@ public final class NatsHealthContributorAutoConfiguration
 
     @Autowired
     NatsHealthContributorAutoConfiguration(ObjectProvider<NatsListenerEndpointRegistry> registries) {
-        super(connection -> new NatsHealthIndicator(connection, () -> registries.stream().flatMap(registry -> registry.getContainers().stream()).toList()));
+        super(connection -> new NatsHealthIndicator(
+                connection,
+                () -> registries.stream()
+                        .flatMap(registry -> registry.getContainers().stream())
+                        .toList()));
     }
 
     @Bean

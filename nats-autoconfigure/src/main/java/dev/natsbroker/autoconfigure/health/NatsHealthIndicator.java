@@ -1,19 +1,19 @@
 package dev.natsbroker.autoconfigure.health;
 
-import java.util.function.Supplier;
-import java.util.TreeMap;
-import java.util.Map;
-import java.util.List;
-import java.util.Collection;
-import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.RoundTrips;
 import dev.natsbroker.spring.support.Secrets;
 import io.nats.client.Connection;
 import io.nats.client.Connection.Status;
 import io.nats.client.api.ServerInfo;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
@@ -34,7 +34,8 @@ public final class NatsHealthIndicator extends AbstractHealthIndicator {
     }
 
     /** Creates an indicator for this factory's connection and those of the listeners that use it. */
-    public NatsHealthIndicator(NatsConnectionFactory connectionFactory, Supplier<Collection<NatsListenerContainer>> listeners) {
+    public NatsHealthIndicator(
+            NatsConnectionFactory connectionFactory, Supplier<Collection<NatsListenerContainer>> listeners) {
         super("NATS health check failed");
         this.connectionFactory = connectionFactory;
         this.listeners = listeners;

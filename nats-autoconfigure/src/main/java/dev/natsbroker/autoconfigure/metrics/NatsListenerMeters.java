@@ -1,9 +1,5 @@
 package dev.natsbroker.autoconfigure.metrics;
 
-import java.util.function.ToDoubleFunction;
-import io.micrometer.core.instrument.TimeGauge;
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
 import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
 import dev.natsbroker.spring.listener.ListenerSnapshot;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
@@ -13,7 +9,11 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.search.Search;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 
@@ -63,7 +63,11 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
 
     private void bindJetStream(JetStreamListenerContainer listener, Tags tags) {
         removeOfPredecessor("nats.listener.lag.age", tags);
-        TimeGauge.builder("nats.listener.lag.age", listener, TimeUnit.MILLISECONDS, each -> lagAge(measured(each).getSnapshot()))
+        TimeGauge.builder(
+                        "nats.listener.lag.age",
+                        listener,
+                        TimeUnit.MILLISECONDS,
+                        each -> lagAge(measured(each).getSnapshot()))
                 .description("Age of the oldest message pending for the listener")
                 .tags(tags)
                 .register(registry);
@@ -89,7 +93,8 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
             Tags tags,
             ToLongFunction<JetStreamListenerState> value) {
         removeOfPredecessor(name, tags);
-        FunctionCounter.builder(name, listener, each -> value.applyAsLong(measured(each).getJetStreamState()))
+        FunctionCounter.builder(
+                        name, listener, each -> value.applyAsLong(measured(each).getJetStreamState()))
                 .baseUnit("messages")
                 .description(description)
                 .tags(tags)
@@ -121,7 +126,8 @@ final class NatsListenerMeters implements SmartInitializingSingleton {
             Tags tags,
             ToLongFunction<ListenerSnapshot> value) {
         removeOfPredecessor(name, tags);
-        FunctionCounter.builder(name, listener, each -> value.applyAsLong(measured(each).getSnapshot()))
+        FunctionCounter.builder(
+                        name, listener, each -> value.applyAsLong(measured(each).getSnapshot()))
                 .baseUnit("messages")
                 .description(description)
                 .tags(tags)

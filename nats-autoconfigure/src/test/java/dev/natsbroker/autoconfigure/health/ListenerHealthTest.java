@@ -59,7 +59,7 @@ class ListenerHealthTest {
     static class Hanging {
         final CountDownLatch release = new CountDownLatch(1);
 
-        @Subscribe(id = "core", subject = "hang")
+        @Subscribe(id = "core", value = "hang")
         void core(String text) throws InterruptedException {
             release.await();
         }
@@ -76,10 +76,10 @@ class ListenerHealthTest {
     }
 
     static class Secret {
-        @Subscribe(id = "alone", subject = "secret.a")
+        @Subscribe(id = "alone", value = "secret.a")
         void alone(String text) {}
 
-        @Subscribe(id = "grouped", subject = "secret.b", queue = "workers")
+        @Subscribe(id = "grouped", value = "secret.b", queue = "workers")
         void grouped(String text) {}
     }
 
@@ -89,7 +89,8 @@ class ListenerHealthTest {
     }
 
     private static void awaitDown(ApplicationContext context, String... reasons) {
-        await().untilAsserted(() -> assertThat(String.valueOf(health(context).getDetails().get("listeners")))
+        await().untilAsserted(() -> assertThat(
+                        String.valueOf(health(context).getDetails().get("listeners")))
                 .contains(reasons));
         assertThat(health(context).getStatus()).isEqualTo(Status.DOWN);
     }
@@ -99,7 +100,11 @@ class ListenerHealthTest {
     }
 
     private static double gauge(ApplicationContext context, String name) {
-        return context.getBean(MeterRegistry.class).get(name).tag("listener", "billing").gauge().value();
+        return context.getBean(MeterRegistry.class)
+                .get(name)
+                .tag("listener", "billing")
+                .gauge()
+                .value();
     }
 
     @Test
@@ -112,13 +117,18 @@ class ListenerHealthTest {
             context.getBean(NatsConnectionFactory.class)
                     .getConnection()
                     .jetStreamManagement()
-                    .addStream(StreamConfiguration.builder().name("LATE").subjects("late").build());
-            context.getBean(KeyValueOperations.class).createOrUpdate(KeyValueConfiguration.builder("late").build());
+                    .addStream(StreamConfiguration.builder()
+                            .name("LATE")
+                            .subjects("late")
+                            .build());
+            context.getBean(KeyValueOperations.class)
+                    .createOrUpdate(KeyValueConfiguration.builder("late").build());
             awaitUp(context);
 
             context.getBean(NatsListenerEndpointRegistry.class).pause("billing");
             context.getBean(JetStreamOperations.class).publish("late", "tea");
-            await().until(() -> gauge(context, "nats.listener.lag") == 1 && gauge(context, "nats.listener.lag.age") > 0);
+            await().until(() ->
+                    gauge(context, "nats.listener.lag") == 1 && gauge(context, "nats.listener.lag.age") > 0);
             awaitUp(context);
         });
     }
@@ -127,12 +137,19 @@ class ListenerHealthTest {
     void shouldBeDownWhileAMethodHangs() {
         contextRunner
                 .withBean(Hanging.class)
-                .withPropertyValues("nats.listener.hang-threshold=1ms", "nats.jetstream.key-value-buckets.hang.history=1")
+                .withPropertyValues(
+                        "nats.listener.hang-threshold=1ms", "nats.jetstream.key-value-buckets.hang.history=1")
                 .run(context -> {
                     context.getBean(NatsOperations.class).publish("hang", "tea");
-                    context.getBean(KeyValueOperations.class).bucket("hang", String.class).put("a", "tea");
+                    context.getBean(KeyValueOperations.class)
+                            .bucket("hang", String.class)
+                            .put("a", "tea");
 
-                    awaitDown(context, "core=Its handler has not", "kv=Its handler has not", "Endpoint 'quote': Its handler has not");
+                    awaitDown(
+                            context,
+                            "core=Its handler has not",
+                            "kv=Its handler has not",
+                            "Endpoint 'quote': Its handler has not");
 
                     context.getBean(Hanging.class).release.countDown();
                     awaitUp(context);
@@ -160,7 +177,11 @@ class ListenerHealthTest {
                         context.getBean(NatsListenerEndpointRegistry.class)
                                 .register(pulling, context.getBean(NatsListenerContainerFactory.class));
 
-                        awaitDown(context, "alone=The server denies", "grouped=The server denies", "pulling=Its pull requests get no response");
+                        awaitDown(
+                                context,
+                                "alone=The server denies",
+                                "grouped=The server denies",
+                                "pulling=Its pull requests get no response");
                     });
         } finally {
             ClientFixture.stop(secured);

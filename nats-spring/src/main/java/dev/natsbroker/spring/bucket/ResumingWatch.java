@@ -1,27 +1,26 @@
 package dev.natsbroker.spring.bucket;
 
-import java.util.function.Function;
-import java.util.function.Consumer;
-import java.io.IOException;
-import io.nats.client.api.StreamInfo;
-import io.nats.client.api.DeliverPolicy;
-import io.nats.client.api.ConsumerInfo;
-import io.nats.client.api.ConsumerConfiguration;
-import io.nats.client.Message;
-import io.nats.client.JetStreamManagement;
-import io.nats.client.JetStreamApiException;
-import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.core.StreamPosition;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.Message;
 import io.nats.client.Options;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.ConsumerInfo;
+import io.nats.client.api.DeliverPolicy;
+import io.nats.client.api.StreamInfo;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**

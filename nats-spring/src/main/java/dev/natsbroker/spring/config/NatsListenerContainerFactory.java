@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.config;
 
-import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
 import dev.natsbroker.spring.core.NatsConnections;
+import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
 import dev.natsbroker.spring.listener.NatsListenerErrorHandler;
@@ -67,7 +67,9 @@ public final class NatsListenerContainerFactory implements BeanFactoryAware {
     /** A handler may run as long as its timeout allows. */
     private Duration hangThresholdOf(NatsListenerEndpoint endpoint) {
         Duration allowed = endpoint instanceof AbstractNatsListenerEndpoint known ? known.timeout(this) : null;
-        return allowed == null || hangThreshold.isZero() || allowed.compareTo(hangThreshold) < 0 ? hangThreshold : allowed;
+        return allowed == null || hangThreshold.isZero() || allowed.compareTo(hangThreshold) < 0
+                ? hangThreshold
+                : allowed;
     }
 
     /** Creates a listener method factory that uses this factory's converters, validator and argument resolvers. */

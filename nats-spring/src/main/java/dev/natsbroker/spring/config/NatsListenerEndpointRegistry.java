@@ -1,9 +1,9 @@
 package dev.natsbroker.spring.config;
 
-import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
 import dev.natsbroker.spring.event.NatsListenerEvent;
 import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
 import dev.natsbroker.spring.listener.NatsListenerContainer;
+import dev.natsbroker.spring.listener.jetstream.JetStreamListenerContainer;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

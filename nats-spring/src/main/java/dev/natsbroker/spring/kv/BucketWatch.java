@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.kv;
 
-import org.jspecify.annotations.Nullable;
 import dev.natsbroker.spring.NatsException;
+import org.jspecify.annotations.Nullable;
 
 /** A watch that runs until it is closed. It survives lost connections: missed changes are delivered after the reconnect. */
 public interface BucketWatch extends AutoCloseable {

@@ -1,21 +1,17 @@
 package dev.natsbroker.spring.kv;
 
-import io.nats.client.support.NatsKeyValueUtil;
-import io.nats.client.api.StreamInfo;
-import io.nats.client.api.Mirror;
-import io.nats.client.api.KeyValueOperation;
-import io.nats.client.api.DeliverPolicy;
-import io.nats.client.api.ConsumerConfiguration;
-import io.nats.client.Message;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.ResumingWatch;
 import io.nats.client.Connection;
-import io.nats.client.JetStreamApiException;
+import io.nats.client.Message;
+import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.DeliverPolicy;
 import io.nats.client.api.KeyValueEntry;
+import io.nats.client.api.KeyValueOperation;
 import io.nats.client.api.KeyValueWatchOption;
-import io.nats.client.api.KeyValueWatcher;
-import io.nats.client.impl.NatsKeyValueWatchSubscription;
-import java.io.IOException;
+import io.nats.client.api.Mirror;
+import io.nats.client.api.StreamInfo;
+import io.nats.client.support.NatsKeyValueUtil;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -57,7 +53,8 @@ final class KeyWatch<T> extends ResumingWatch implements BucketWatch {
     }
 
     private ConsumerConfiguration.Builder selection(StreamInfo stream) {
-        String prefix = NatsKeyValueUtil.toKeyPrefix(bucketInSubjects(stream.getConfiguration().getMirror()));
+        String prefix = NatsKeyValueUtil.toKeyPrefix(
+                bucketInSubjects(stream.getConfiguration().getMirror()));
         boolean history = options.contains(KeyValueWatchOption.INCLUDE_HISTORY);
         return ConsumerConfiguration.builder()
                 .filterSubjects(filters.stream().map(filter -> prefix + filter).toList())
@@ -67,7 +64,9 @@ final class KeyWatch<T> extends ResumingWatch implements BucketWatch {
 
     /** The mirror of a bucket in another domain keeps the subjects of its origin. */
     private String bucketInSubjects(@Nullable Mirror mirror) {
-        return mirror == null || mirror.getExternal() == null ? bucketName : NatsKeyValueUtil.trimPrefix(mirror.getName());
+        return mirror == null || mirror.getExternal() == null
+                ? bucketName
+                : NatsKeyValueUtil.trimPrefix(mirror.getName());
     }
 
     @Override

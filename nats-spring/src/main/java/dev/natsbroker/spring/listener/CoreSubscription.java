@@ -1,13 +1,12 @@
 package dev.natsbroker.spring.listener;
 
-import java.util.Objects;
-import java.util.List;
 import dev.natsbroker.spring.core.SubscriptionPermission;
 import dev.natsbroker.spring.listener.method.SubjectPattern;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Message;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +39,9 @@ final class CoreSubscription {
         this.listenerId = listenerId;
         this.connection = connection;
         this.options = options;
-        this.permissions = options.subjects().stream().map(pattern -> SubscriptionPermission.of(connection, pattern.subject(), options.queue())).toList();
+        this.permissions = options.subjects().stream()
+                .map(pattern -> SubscriptionPermission.of(connection, pattern.subject(), options.queue()))
+                .toList();
         this.dispatcher = connection.createDispatcher();
         dispatcher.setPendingLimits(options.pendingMessagesMax(), options.pendingBytesMax());
     }

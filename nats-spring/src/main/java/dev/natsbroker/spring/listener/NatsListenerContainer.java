@@ -1,9 +1,9 @@
 package dev.natsbroker.spring.listener;
 
-import org.jspecify.annotations.Nullable;
-import java.time.Duration;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 
 /**

@@ -57,7 +57,9 @@ final class ChunkInputStream extends InputStream {
     private IterableConsumer openConsumer() throws IOException, JetStreamApiException {
         String chunks = NatsObjectStoreUtil.toChunkPrefix(target.bucket()) + info.getNuid();
         long fitting = BYTES_AHEAD / Math.max(1, info.getSize() / info.getChunks());
-        ConsumeOptions ahead = ConsumeOptions.builder().batchSize((int) Math.max(2, Math.min(CHUNKS_AHEAD, fitting))).build();
+        ConsumeOptions ahead = ConsumeOptions.builder()
+                .batchSize((int) Math.max(2, Math.min(CHUNKS_AHEAD, fitting)))
+                .build();
         return target.connection()
                 .getStreamContext(target.stream(), target.options())
                 .createOrderedConsumer(new OrderedConsumerConfiguration().filterSubject(chunks))

@@ -170,7 +170,8 @@ final class PullLoop {
         if (known == null) {
             Connection connection = connections.getConnection();
             known = connection.getStreamContext(stream).getConsumerContext(consumer);
-            long allowed = known.getCachedConsumerInfo().getConsumerConfiguration().getMaxBytes();
+            long allowed =
+                    known.getCachedConsumerInfo().getConsumerConfiguration().getMaxBytes();
             limitsBytes = connection.getMaxPayload() <= BYTES_MAX / 2 && (allowed <= 0 || allowed >= BYTES_MAX);
             context = known;
         }

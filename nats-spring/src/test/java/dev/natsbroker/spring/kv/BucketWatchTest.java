@@ -5,7 +5,6 @@ import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Tag;
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.DefaultNatsConnectionFactory;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.util.backoff.FixedBackOff;
@@ -275,7 +275,8 @@ class BucketWatchTest {
             bucket.put("b", "new");
 
             // then
-            await().untilAsserted(() -> assertThat(all.seen).containsExactly("PUT a=old", "current", "PUT a=new", "PUT b=new"));
+            await().untilAsserted(() ->
+                    assertThat(all.seen).containsExactly("PUT a=old", "current", "PUT a=new", "PUT b=new"));
             await().untilAsserted(() -> assertThat(updates.seen).containsExactly("current", "PUT a=new", "PUT b=new"));
             await().until(() -> one.getInterruption() == null && two.getInterruption() == null);
         }

@@ -90,7 +90,8 @@ class ObjectWatchTest {
         bucket("replaced").put("old", new byte[3]);
         DefaultNatsConnectionFactory factory =
                 new DefaultNatsConnectionFactory("other", nats::options, BrokerFixture.SETTINGS);
-        try (ObjectWatch watch = new ObjectStoreTemplate(factory).bucket("replaced").watch(info -> all.add(text(info)))) {
+        try (ObjectWatch watch =
+                new ObjectStoreTemplate(factory).bucket("replaced").watch(info -> all.add(text(info)))) {
             await().until(() -> all.contains("old"));
 
             // when

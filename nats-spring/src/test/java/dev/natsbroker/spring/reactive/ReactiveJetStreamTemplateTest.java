@@ -213,18 +213,26 @@ class ReactiveJetStreamTemplateTest {
     @Test
     void shouldKeepTheConnectionWithABacklogOfLargeMessages() throws Exception {
         // given
-        management.addStream(StreamConfiguration.builder().name("SCANS").subjects("scans").storageType(StorageType.Memory).build());
+        management.addStream(StreamConfiguration.builder()
+                .name("SCANS")
+                .subjects("scans")
+                .storageType(StorageType.Memory)
+                .build());
         for (int i = 0; i < 30; i++) {
             management.jetStream().publish("scans", new byte[900_000]);
         }
         for (int i = 0; i < 4; i++) {
-            management.addOrUpdateConsumer("SCANS", ConsumerConfiguration.builder().durable("c" + i).build());
+            management.addOrUpdateConsumer(
+                    "SCANS", ConsumerConfiguration.builder().durable("c" + i).build());
         }
         NatsConnectionFactory connections = nats.connectionFactory();
         ReactiveJetStreamTemplate own = new ReactiveJetStreamTemplate(connections, new PayloadConverters());
 
         // when
-        Long received = Flux.range(0, 4).flatMap(i -> own.consume("SCANS", "c" + i, byte[].class).take(30)).count().block(LIMIT);
+        Long received = Flux.range(0, 4)
+                .flatMap(i -> own.consume("SCANS", "c" + i, byte[].class).take(30))
+                .count()
+                .block(LIMIT);
 
         // then
         assertThat(received).isEqualTo(120);

@@ -13,6 +13,7 @@ import dev.natsbroker.test.PublishedMessage;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.NUID;
+import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.DiscardPolicy;
 import io.nats.client.api.StorageType;
@@ -303,10 +304,16 @@ class FunctionFailuresTest {
         start("plain");
         await().until(() -> consumer().getNumWaiting() > 0);
 
-        streams.deleteStream(in);
-        awaitDown("does not exist");
+        streams.createConsumer(
+                in, ConsumerConfiguration.builder().durable("other").build());
+        streams.updateStream(
+                StreamConfiguration.builder(streams.getStreamInfo(in).getConfiguration())
+                        .maxConsumers(1)
+                        .build());
+        streams.deleteConsumer(in, in + "-app");
+        awaitDown("maximum consumers");
 
-        create(in);
+        streams.deleteConsumer(in, "other");
         await().until(() -> health().getStatus().equals(Status.UP));
     }
 }

@@ -125,7 +125,7 @@ final class ConsumerProvisioner extends ConsumerProvisioning<ConsumerSettings> {
         ConsumerFields.apply(wanted, ackPolicy, builder);
         ResultIds.mark(builder);
         if (wanted.mode() == DeliveryMode.PUSH) {
-            builder.deliverSubject(connection.createInbox());
+            builder.deliverSubject(connection.createInbox()).flowControl(PushSource.HEARTBEAT);
         }
         return deadLetters == null
                 ? jetStream.createConsumer(wanted.stream(), builder.build())

@@ -1,11 +1,11 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import java.util.Comparator;
-import java.time.Instant;
 import dev.natsbroker.spring.core.StreamPosition;
 import io.nats.client.Message;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -14,7 +14,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -130,7 +129,8 @@ final class Handling implements Worker.WorkerListener {
         Delivery first = lost.get(0);
         if (ordered) {
             // the next start begins with them; the first may be of a stream that was replaced since
-            lost.forEach(delivery -> position.rewindTo(delivery.message().metaData().streamSequence()));
+            lost.forEach(
+                    delivery -> position.rewindTo(delivery.message().metaData().streamSequence()));
         }
         log.warn(
                 "Listener '{}' was stopped before it could handle {} messages, which cannot be returned to the server: "
@@ -202,7 +202,10 @@ final class Handling implements Worker.WorkerListener {
 
     /** The longest time for which a worker has been at one delivery. */
     Duration longestDelivery() {
-        return watches.stream().map(WorkerWatch::busy).max(Comparator.naturalOrder()).orElseThrow();
+        return watches.stream()
+                .map(WorkerWatch::busy)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     /** When the oldest of the messages that are queued or in progress was stored; {@link Instant#MAX} if there is none. */

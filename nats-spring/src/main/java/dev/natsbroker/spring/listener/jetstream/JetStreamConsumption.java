@@ -1,8 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import java.time.Instant;
-import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.RoundTrips;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
@@ -12,6 +11,7 @@ import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.StreamInfo;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -19,7 +19,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +127,13 @@ final class JetStreamConsumption implements Recovery.Target {
             Connection connection, ConsumerSettings consumer, ListenerSettings settings, StreamDefinitions streams) {
         AckPolicy ackPolicy = isAcknowledged(consumer, settings) ? AckPolicy.Explicit : AckPolicy.None;
         return new ConsumerProvisioner(
-                connection, consumer, ackPolicy, streams, settings.jetStreamOptions(), settings.deadLetterSubject(), BatchLimits.maxAckPendingFor(settings));
+                connection,
+                consumer,
+                ackPolicy,
+                streams,
+                settings.jetStreamOptions(),
+                settings.deadLetterSubject(),
+                BatchLimits.maxAckPendingFor(settings));
     }
 
     private String name() {

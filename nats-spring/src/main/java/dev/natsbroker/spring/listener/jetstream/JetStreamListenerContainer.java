@@ -1,19 +1,18 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import java.util.concurrent.CompletableFuture;
-import java.time.Instant;
-import io.nats.client.api.ConsumerInfo;
-import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
+import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.listener.AbstractNatsListenerContainer;
 import dev.natsbroker.spring.listener.ListenerObservation;
 import io.nats.client.Connection;
+import io.nats.client.api.ConsumerInfo;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
@@ -85,7 +84,8 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
         this.consumer = consumer;
         this.settings = settings;
         this.handlers = handlers;
-        this.lag = new LagProbe(connectionFactory, settings.jetStreamOptions().getPrefix(), consumer.stream(), new Measured());
+        this.lag = new LagProbe(
+                connectionFactory, settings.jetStreamOptions().getPrefix(), consumer.stream(), new Measured());
         this.executor = new SimpleAsyncTaskExecutor("nats-js-" + settings.id() + "-");
     }
 

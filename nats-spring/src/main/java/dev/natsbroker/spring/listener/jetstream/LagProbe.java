@@ -54,7 +54,8 @@ final class LagProbe {
         volatile boolean unanswered;
 
         boolean isCurrent() {
-            return System.nanoTime() - beganNanos < (unanswered || !age.isDone() ? REUSE_UNANSWERED_NANOS : REUSE_NANOS);
+            return System.nanoTime() - beganNanos
+                    < (unanswered || !age.isDone() ? REUSE_UNANSWERED_NANOS : REUSE_NANOS);
         }
     }
 

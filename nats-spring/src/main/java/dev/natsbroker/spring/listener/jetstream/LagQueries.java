@@ -1,6 +1,5 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import java.util.concurrent.TimeUnit;
 import dev.natsbroker.spring.core.StreamPosition;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
@@ -18,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -44,10 +44,14 @@ record LagQueries(Connection connection, String prefix, String stream, long dead
                     .inactiveThreshold(PROBE_INACTIVE_THRESHOLD)
                     .build();
             String filter = probe.getFilterSubject() == null ? "" : "." + probe.getFilterSubject();
-            return ask("CONSUMER.CREATE." + stream + "." + name + filter, new ConsumerCreateRequest(stream, probe).serialize())
+            return ask(
+                            "CONSUMER.CREATE." + stream + "." + name + filter,
+                            new ConsumerCreateRequest(stream, probe).serialize())
                     .thenApply(created -> {
                         connection.publish(
-                                prefix + "CONSUMER.DELETE." + stream + "." + name, connection.createInbox(), new byte[0]);
+                                prefix + "CONSUMER.DELETE." + stream + "." + name,
+                                connection.createInbox(),
+                                new byte[0]);
                         return accepted(new ConsumerInfo(created));
                     });
         });
@@ -89,7 +93,10 @@ record LagQueries(Connection connection, String prefix, String stream, long dead
         }
         try {
             // jnats expires a request only at its next cleanup, seconds later
-            return connection.requestWithTimeout(prefix + subject, request, Duration.ofNanos(left)).copy().orTimeout(left, TimeUnit.NANOSECONDS);
+            return connection
+                    .requestWithTimeout(prefix + subject, request, Duration.ofNanos(left))
+                    .copy()
+                    .orTimeout(left, TimeUnit.NANOSECONDS);
         } catch (IllegalStateException e) {
             return CompletableFuture.failedFuture(e);
         }

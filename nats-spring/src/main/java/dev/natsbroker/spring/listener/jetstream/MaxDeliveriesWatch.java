@@ -1,8 +1,5 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import io.nats.client.api.StreamInfo;
-import org.jspecify.annotations.Nullable;
-import java.time.ZonedDateTime;
 import dev.natsbroker.spring.NatsException;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
@@ -11,6 +8,7 @@ import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.api.MessageInfo;
 import io.nats.client.api.RetentionPolicy;
+import io.nats.client.api.StreamInfo;
 import io.nats.client.support.JsonParseException;
 import io.nats.client.support.JsonParser;
 import io.nats.client.support.JsonValue;
@@ -18,8 +16,10 @@ import io.nats.client.support.JsonValueUtils;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.ZonedDateTime;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -135,7 +135,8 @@ final class MaxDeliveriesWatch {
     }
 
     /** The message can no longer be acknowledged, and a work queue would retain it forever. */
-    private void removeFromWorkQueue(JetStreamManagement jsm, StreamInfo info, long sequence) throws IOException, JetStreamApiException {
+    private void removeFromWorkQueue(JetStreamManagement jsm, StreamInfo info, long sequence)
+            throws IOException, JetStreamApiException {
         if (info.getConfiguration().getRetentionPolicy() == RetentionPolicy.WorkQueue) {
             jsm.deleteMessage(stream, sequence, false);
         }

@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import org.jspecify.annotations.Nullable;
 import io.nats.client.Message;
+import org.jspecify.annotations.Nullable;
 
 /** Supplies the messages of a container between {@link #open} and {@link #close}. Single-use. */
 interface MessageSource {

@@ -1,11 +1,11 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import io.nats.client.JetStreamManagement;
 import dev.natsbroker.spring.NatsException;
-import dev.natsbroker.spring.core.StreamPosition;
 import dev.natsbroker.spring.core.JetStreamFailures;
+import dev.natsbroker.spring.core.StreamPosition;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.Message;
 import io.nats.client.NUID;
 import io.nats.client.api.AckPolicy;
@@ -16,8 +16,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,10 +88,12 @@ final class OrderedSource implements MessageSource {
         try {
             JetStreamManagement jetStream = connection.jetStreamManagement(settings.jetStreamOptions());
             long from = position.next();
-            ConsumerInfo created = jetStream.createConsumer(consumer.stream(), configuration(consumer, name, from).build());
+            ConsumerInfo created = jetStream.createConsumer(
+                    consumer.stream(), configuration(consumer, name, from).build());
             if (from > 1 && position.follow(jetStream.getStreamInfo(consumer.stream()))) {
                 deleteConsumer();
-                throw new NatsException("Stream '" + consumer.stream() + "' was replaced while its consumer was created");
+                throw new NatsException(
+                        "Stream '" + consumer.stream() + "' was replaced while its consumer was created");
             }
             return created;
         } catch (JetStreamApiException e) {

@@ -270,7 +270,9 @@ final class PullSource implements MessageSource {
         try {
             int outstanding = window.messages();
             int room = capacity.free() - outstanding;
-            if (open && room >= (outstanding == 0 ? 1 : capacity.threshold()) && System.nanoTime() - notBeforeNanos >= 0) {
+            if (open
+                    && room >= (outstanding == 0 ? 1 : capacity.threshold())
+                    && System.nanoTime() - notBeforeNanos >= 0) {
                 pull(room);
             } else if (outstanding == 0) {
                 endTurn();
@@ -286,12 +288,11 @@ final class PullSource implements MessageSource {
 
     private void pull(int room) {
         Kind kind = window.kind();
-        long maxBytes =
-                switch (kind) {
-                    case SHARE -> Math.min(bytesMax, budget.share());
-                    case TURN -> Math.min(bytesMax, ConnectionBudget.TURN_BYTES);
-                    case SINGLE -> 0;
-                };
+        long maxBytes = switch (kind) {
+            case SHARE -> Math.min(bytesMax, budget.share());
+            case TURN -> Math.min(bytesMax, ConnectionBudget.TURN_BYTES);
+            case SINGLE -> 0;
+        };
         if (!window.admits(maxBytes) || (kind != Kind.SHARE && !hasTurn())) {
             return;
         }

@@ -12,8 +12,11 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Receives from a push consumer, whose max ack pending limits the flow. Thread-safe. */
+/** Receives from a push consumer, whose max ack pending limits the messages in transit, and whose flow control their bytes. Thread-safe. */
 final class PushSource implements MessageSource {
+    /** Flow control needs heartbeats, which repeat a request that was lost. */
+    static final Duration HEARTBEAT = Duration.ofSeconds(5);
+
     private final Connection connection;
     private final ConsumerConfiguration consumer;
     private final Sink sink;
@@ -28,7 +31,8 @@ final class PushSource implements MessageSource {
         this.connection = connection;
         this.consumer = consumer.getConsumerConfiguration();
         this.sink = sink;
-        this.permission = SubscriptionPermission.of(connection, Objects.requireNonNull(this.consumer.getDeliverSubject()), this.consumer.getDeliverGroup());
+        this.permission = SubscriptionPermission.of(
+                connection, Objects.requireNonNull(this.consumer.getDeliverSubject()), this.consumer.getDeliverGroup());
         this.inbound = new Inbound(connection, this::onMessage);
     }
 

@@ -41,7 +41,13 @@ class ConsumerProvisionerTest {
     private static ConsumerProvisioner provisioner(
             Connection connection, ConsumerSettings.Builder settings, StreamDefinitions streams) {
         return new ConsumerProvisioner(
-                connection, settings.build(), AckPolicy.Explicit, streams, JetStreamOptions.defaultOptions(), null, null);
+                connection,
+                settings.build(),
+                AckPolicy.Explicit,
+                streams,
+                JetStreamOptions.defaultOptions(),
+                null,
+                null);
     }
 
     private ConsumerInfo provision(ConsumerSettings.Builder settings) {

@@ -1,28 +1,19 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import static dev.natsbroker.spring.Wait.LIMIT;
 import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.BrokerFixture;
-import dev.natsbroker.spring.core.NatsConnectionFactory;
-import dev.natsbroker.spring.listener.ListenerSnapshot;
 import dev.natsbroker.spring.topology.Provision;
-import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.DeliverPolicy;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a listener says about itself when it does not keep up or cannot consume. */
 class ProblemAndLagTest {
@@ -115,7 +106,8 @@ class ProblemAndLagTest {
                 .isLessThan(Duration.between(before, Instant.now()).plusMillis(1)));
 
         release.countDown();
-        await().until(() -> listener.getJetStreamState().received() == 5 && listener.getJetStreamState().inFlight() == 0);
+        await().until(() -> listener.getJetStreamState().received() == 5
+                && listener.getJetStreamState().inFlight() == 0);
         listener.stop();
         fixture.publishNumbers(3);
         awaitLag(listener, 3);

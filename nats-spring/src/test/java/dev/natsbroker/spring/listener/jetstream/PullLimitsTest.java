@@ -1,28 +1,21 @@
 package dev.natsbroker.spring.listener.jetstream;
 
-import static dev.natsbroker.spring.Wait.LIMIT;
 import static dev.natsbroker.spring.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.BrokerFixture;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
-import dev.natsbroker.spring.listener.ListenerSnapshot;
-import dev.natsbroker.spring.topology.Provision;
 import io.nats.client.api.ConsumerConfiguration;
-import io.nats.client.api.DeliverPolicy;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A listener asks for no more than its connection and its consumer allow, and still gets all messages and full batches. */
 class PullLimitsTest {
@@ -50,11 +43,13 @@ class PullLimitsTest {
     }
 
     private JetStreamListenerContainer start() {
-        return fixture.start(fixture.consumerSettings(), fixture.settings(), (message, ack) -> handled.incrementAndGet());
+        return fixture.start(
+                fixture.consumerSettings(), fixture.settings(), (message, ack) -> handled.incrementAndGet());
     }
 
     private void startBatch(ConsumerSettings.Builder consumer, ListenerSettings.Builder settings) {
-        fixture.startBatch(consumer, settings.batchWait(Duration.ofHours(1)), (messages, ack) -> batches.add(messages.size()));
+        fixture.startBatch(
+                consumer, settings.batchWait(Duration.ofHours(1)), (messages, ack) -> batches.add(messages.size()));
     }
 
     @Test
@@ -75,15 +70,33 @@ class PullLimitsTest {
     }
 
     @Test
+    void shouldKeepTheConnectionWhenABacklogOfLargeMessagesIsPushed() throws Exception {
+        fixture.createStream();
+        NatsConnectionFactory connections = nats.connectionFactory();
+        publish(120, 900_000);
+
+        fixture.container(
+                        connections,
+                        fixture.consumerSettings().mode(DeliveryMode.PUSH),
+                        fixture.settings(),
+                        (message, ack) -> {})
+                .start();
+
+        fixture.awaitAllAcknowledged(120);
+        assertThat(connections.getConnection().getStatistics().getReconnects()).isZero();
+    }
+
+    @Test
     void shouldHoldFewerLargeMessagesThanItsPrefetch() throws Exception {
         fixture.createStream();
         publish(70, 900_000);
         AtomicInteger mostHeld = new AtomicInteger();
         CountDownLatch release = new CountDownLatch(1);
-        JetStreamListenerContainer listener = fixture.start(fixture.consumerSettings(), fixture.settings(), (message, ack) -> {
-            release.await();
-            mostHeld.accumulateAndGet((int) fixture.consumerInfo().getNumAckPending(), Math::max);
-        });
+        JetStreamListenerContainer listener =
+                fixture.start(fixture.consumerSettings(), fixture.settings(), (message, ack) -> {
+                    release.await();
+                    mostHeld.accumulateAndGet((int) fixture.consumerInfo().getNumAckPending(), Math::max);
+                });
 
         await().until(() -> listener.getJetStreamState().inFlight() >= 30);
         release.countDown();
@@ -140,7 +153,9 @@ class PullLimitsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(value = DeliveryMode.class, names = {"PULL", "ORDERED"})
+    @EnumSource(
+            value = DeliveryMode.class,
+            names = {"PULL", "ORDERED"})
     void shouldFillBatchesThatAreLargerThanTheDefaultLimits(DeliveryMode mode) throws Exception {
         fixture.createStream().publishNumbers(4_000);
 
@@ -164,11 +179,16 @@ class PullLimitsTest {
         fixture.createStream();
         create(existing());
 
-        assertThatThrownBy(() -> startBatch(fixture.consumerSettings(), fixture.settings().batchSize(2_000).prefetch(500)))
+        assertThatThrownBy(() -> startBatch(
+                        fixture.consumerSettings(),
+                        fixture.settings().batchSize(2_000).prefetch(500)))
                 .hasMessageContaining("batchSize 2000, but its prefetch is 500");
-        assertThatThrownBy(() -> startBatch(fixture.consumerSettings().maxAckPending(10), fixture.settings().batchSize(20)))
+        assertThatThrownBy(() -> startBatch(
+                        fixture.consumerSettings().maxAckPending(10),
+                        fixture.settings().batchSize(20)))
                 .hasMessageContaining("batchSize 20, but its maxAckPending is 10");
-        assertThatThrownBy(() -> startBatch(fixture.consumerSettings(), fixture.settings().batchSize(2_000)))
+        assertThatThrownBy(() -> startBatch(
+                        fixture.consumerSettings(), fixture.settings().batchSize(2_000)))
                 .hasMessageContainingAll("batchSize 2000, but max_ack_pending of consumer", "is 1000");
     }
 }
