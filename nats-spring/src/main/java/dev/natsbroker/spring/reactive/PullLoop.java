@@ -13,6 +13,7 @@ import io.nats.client.FetchConsumer;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamStatusCheckedException;
 import io.nats.client.Message;
+import io.nats.client.api.ConsumerInfo;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -170,8 +171,8 @@ final class PullLoop {
         if (known == null) {
             Connection connection = connections.getConnection();
             known = connection.getStreamContext(stream).getConsumerContext(consumer);
-            long allowed =
-                    known.getCachedConsumerInfo().getConsumerConfiguration().getMaxBytes();
+            ConsumerInfo info = known.getCachedConsumerInfo();
+            long allowed = info == null ? 0 : info.getConsumerConfiguration().getMaxBytes();
             limitsBytes = connection.getMaxPayload() <= BYTES_MAX / 2 && (allowed <= 0 || allowed >= BYTES_MAX);
             context = known;
         }

@@ -15,6 +15,7 @@ import io.nats.client.api.StreamInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -83,7 +84,7 @@ record LagQueries(Connection connection, String prefix, String stream, long dead
         MessageInfo message = new MessageInfo(response, stream, false);
         return message.getApiErrorCode() == NO_MESSAGE
                 ? Instant.MAX
-                : accepted(message).getTime().toInstant();
+                : Objects.requireNonNull(accepted(message).getTime()).toInstant();
     }
 
     private CompletableFuture<Message> ask(String subject, byte[] request) {
