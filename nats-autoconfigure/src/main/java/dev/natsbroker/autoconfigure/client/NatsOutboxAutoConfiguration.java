@@ -11,6 +11,7 @@ import dev.natsbroker.spring.outbox.JdbcOutbox;
 import dev.natsbroker.spring.outbox.OutboxDatabase;
 import dev.natsbroker.spring.outbox.OutboxRelay;
 import dev.natsbroker.spring.outbox.RelaySettings;
+import dev.natsbroker.spring.outbox.TraceScope;
 import dev.natsbroker.spring.transaction.Inbox;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.Objects;
@@ -102,13 +103,14 @@ public final class NatsOutboxAutoConfiguration {
         }
 
         @Bean
-        OutboxRelay natsOutboxRelay(JdbcOutbox outbox, NatsProperties properties) {
+        OutboxRelay natsOutboxRelay(JdbcOutbox outbox, NatsProperties properties, ObjectProvider<TraceScope> traces) {
             return new OutboxRelay(
                     outbox,
                     new RelaySettings(
                             properties.getOutbox().getPollInterval(),
                             properties.getOutbox().getLease(),
-                            properties.getJetstream().getPublishTimeout()));
+                            properties.getJetstream().getPublishTimeout()),
+                    traces.getIfUnique(() -> TraceScope.NONE));
         }
 
         @Bean

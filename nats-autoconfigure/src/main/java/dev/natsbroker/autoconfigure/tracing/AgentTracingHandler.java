@@ -2,6 +2,7 @@ package dev.natsbroker.autoconfigure.tracing;
 
 import dev.natsbroker.spring.observation.ProcessContext;
 import dev.natsbroker.spring.observation.SendContext;
+import dev.natsbroker.spring.outbox.TraceScope;
 import io.micrometer.observation.Observation;
 import io.micrometer.tracing.Tracer;
 import io.micrometer.tracing.handler.TracingObservationHandler;
@@ -14,13 +15,14 @@ import io.opentelemetry.context.propagation.TextMapPropagator;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the place of Micrometer's tracing handlers for NATS observations, whose spans OpenTelemetry's Java agent creates already. It only
  * carries the trace where the agent cannot follow it, such as to the threads of a listener. Thread-safe.
  */
-final class AgentTracingHandler implements TracingObservationHandler<Observation.Context> {
+final class AgentTracingHandler implements TracingObservationHandler<Observation.Context>, TraceScope {
     private static final ThreadLocal<Deque<Scope>> SCOPES = ThreadLocal.withInitial(ArrayDeque::new);
 
     private final TextMapPropagator propagator;
@@ -68,6 +70,14 @@ final class AgentTracingHandler implements TracingObservationHandler<Observation
         if (innermost != null) {
             innermost.close();
         }
+    }
+
+    @Override
+    public <T> T within(Headers headers, Supplier<T> sending) {
+        return propagator
+                .extract(Context.root(), headers, new HeaderGetter())
+                .wrapSupplier(sending)
+                .get();
     }
 
     @Override

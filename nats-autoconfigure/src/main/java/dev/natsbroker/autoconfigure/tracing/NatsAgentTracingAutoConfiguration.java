@@ -1,5 +1,6 @@
 package dev.natsbroker.autoconfigure.tracing;
 
+import dev.natsbroker.spring.outbox.TraceScope;
 import io.micrometer.tracing.handler.TracingObservationHandler;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -16,7 +17,7 @@ import org.springframework.util.ClassUtils;
 
 /** Leaves the spans of messages to OpenTelemetry's Java agent, if that instruments the NATS client. */
 @AutoConfiguration
-@ConditionalOnClass({TracingObservationHandler.class, GlobalOpenTelemetry.class})
+@ConditionalOnClass({TracingObservationHandler.class, GlobalOpenTelemetry.class, TraceScope.class})
 @Conditional(NatsAgentTracingAutoConfiguration.OnAgent.class)
 public final class NatsAgentTracingAutoConfiguration {
 

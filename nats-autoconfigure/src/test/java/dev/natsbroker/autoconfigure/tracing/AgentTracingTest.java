@@ -43,6 +43,17 @@ class AgentTracingTest {
     }
 
     @Test
+    void shouldSendARowOfTheOutboxInItsStoredTrace() {
+        String traceId = new AgentTracingHandler(W3CTraceContextPropagator.getInstance())
+                .within(
+                        new Headers().put("traceparent", PARENT),
+                        () -> Span.current().getSpanContext().getTraceId());
+
+        assertThat(PARENT).contains(traceId);
+        assertThat(Span.current().getSpanContext().isValid()).isFalse();
+    }
+
+    @Test
     void shouldLeaveTheSpansToMicrometerWithoutTheAgent() {
         new ApplicationContextRunner()
                 .withConfiguration(AutoConfigurations.of(NatsAgentTracingAutoConfiguration.class))

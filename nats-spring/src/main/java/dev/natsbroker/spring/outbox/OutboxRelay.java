@@ -23,12 +23,14 @@ public final class OutboxRelay implements SmartLifecycle {
 
     private final JdbcOutbox outbox;
     private final RelaySettings settings;
+    private final TraceScope traces;
     private volatile @Nullable Running running;
 
     /** Creates a relay that is not started. */
-    public OutboxRelay(JdbcOutbox outbox, RelaySettings settings) {
+    public OutboxRelay(JdbcOutbox outbox, RelaySettings settings, TraceScope traces) {
         this.outbox = outbox;
         this.settings = settings;
+        this.traces = traces;
     }
 
     @Override
@@ -41,7 +43,8 @@ public final class OutboxRelay implements SmartLifecycle {
                 new RelayLease(outbox.database(), settings.lease(), System::nanoTime),
                 outbox.connections(),
                 outbox.wakeup(),
-                settings);
+                settings,
+                traces);
         Thread thread = new Thread(loop, "nats-outbox-relay");
         thread.setDaemon(true);
         running = new Running(loop, thread);

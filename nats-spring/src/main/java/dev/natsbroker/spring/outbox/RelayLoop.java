@@ -21,6 +21,7 @@ final class RelayLoop implements Runnable {
     private final NatsConnectionFactory connections;
     private final Wakeup wakeup;
     private final RelaySettings settings;
+    private final TraceScope traces;
     private final Outcomes outcomes;
     private volatile boolean isStopped;
     private boolean isFailing;
@@ -30,12 +31,14 @@ final class RelayLoop implements Runnable {
             RelayLease lease,
             NatsConnectionFactory connections,
             Wakeup wakeup,
-            RelaySettings settings) {
+            RelaySettings settings,
+            TraceScope traces) {
         this.table = table;
         this.lease = lease;
         this.connections = connections;
         this.wakeup = wakeup;
         this.settings = settings;
+        this.traces = traces;
         this.outcomes = new Outcomes(table, wakeup);
     }
 
@@ -103,7 +106,7 @@ final class RelayLoop implements Runnable {
             }
             return false;
         }
-        RowPublisher publisher = new RowPublisher(connections.getConnection(), settings.publishTimeout());
+        RowPublisher publisher = new RowPublisher(connections.getConnection(), settings.publishTimeout(), traces);
         if (!lease.acquire()) {
             Thread.sleep(AFTER_REFUSAL.toMillis());
             return false;

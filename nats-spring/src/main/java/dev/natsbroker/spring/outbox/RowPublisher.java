@@ -31,8 +31,10 @@ final class RowPublisher {
 
     private final Connection connection;
     private final Duration timeout;
+    private final TraceScope traces;
 
-    RowPublisher(Connection connection, Duration timeout) {
+    RowPublisher(Connection connection, Duration timeout, TraceScope traces) {
+        this.traces = traces;
         this.connection = connection;
         this.timeout = timeout;
     }
@@ -42,8 +44,9 @@ final class RowPublisher {
         try {
             Headers headers = Columns.headers(row.headers());
             OutboundMessage.requireFits(connection, row.subject(), headers, row.payload());
-            return connection
-                    .requestWithTimeout(row.subject(), headers, row.payload(), timeout)
+            return traces.within(
+                            headers,
+                            () -> connection.requestWithTimeout(row.subject(), headers, row.payload(), timeout))
                     .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
                     .handle((reply, failure) -> failure == null ? answered(row, reply) : unanswered(row, failure));
         } catch (IllegalArgumentException | PayloadTooLargeException e) {

@@ -92,7 +92,7 @@ abstract class OutboxFixture {
     }
 
     OutboxRelay startRelay(JdbcOutbox of, RelaySettings settings) {
-        OutboxRelay relay = new OutboxRelay(of, settings);
+        OutboxRelay relay = new OutboxRelay(of, settings, TraceScope.NONE);
         relays.add(relay);
         relay.start();
         return relay;

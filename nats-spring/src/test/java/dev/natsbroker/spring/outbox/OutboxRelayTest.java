@@ -132,7 +132,7 @@ class OutboxRelayTest extends OutboxFixture {
         // when
         new Round(
                         table.load(List.of(1L, 2L)),
-                        new RowPublisher(connections.getConnection(), LIMIT),
+                        new RowPublisher(connections.getConnection(), LIMIT, TraceScope.NONE),
                         outcomes,
                         () -> checks.getAndIncrement() == 0)
                 .run();
