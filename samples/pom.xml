@@ -17,6 +17,7 @@
     <module>order-processing</module>
     <module>order-service</module>
     <module>exactly-once</module>
+    <module>outbox</module>
     <module>session-store</module>
     <module>file-sharing</module>
     <module>devices</module>

@@ -1,0 +1,5 @@
+/** The service that writes invoices. */
+@NullMarked
+package dev.natsbroker.samples.outbox.billing;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,1 @@
+CREATE TABLE orders (id INT PRIMARY KEY, amount INT NOT NULL, invoice INT);

@@ -1,0 +1,5 @@
+/** Tests of the sample. */
+@NullMarked
+package dev.natsbroker.samples.outbox;
+
+import org.jspecify.annotations.NullMarked;
