@@ -9,6 +9,7 @@
 #   nats-broker-bench/run.sh streams [STREAMS]        5000 streams on three servers: creation, idle cost, a restart
 #   nats-broker-bench/run.sh restarts                 a Spring application on three servers that restart, die and hang in turn
 #   nats-broker-bench/run.sh listeners [ROUNDS]       the overhead of Spring listeners over the plain client library
+#   nats-broker-bench/run.sh outbox [ROUNDS]          the rate and the latency of the outbox, on an installed PostgreSQL
 #   nats-broker-bench/run.sh jmh [PATTERN]            JMH benchmarks of decoder, subject index, encoder and stream files
 # The first four need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help.
 set -euo pipefail
@@ -71,6 +72,9 @@ case ${1:-} in
     for benchmark in ListenerOverhead JetStreamListenerThroughput ContextStart; do
       java -cp "$classpath" -Dapplication.classpath="$application" "dev.natsbroker.bench.spring.$benchmark" "${2:-7}"
     done ;;
+  outbox)
+    build_benchmarks
+    exec java -cp "$classpath" dev.natsbroker.bench.spring.OutboxThroughput "${2:-3}" ;;
   jmh)
     build_benchmarks
     exec java -cp "$classpath" org.openjdk.jmh.Main -wi 3 -i 5 -w 1 -r 1 -f 1 "${2:-.*Benchmark.*}" ;;
