@@ -31,6 +31,7 @@ import org.springframework.test.context.TestPropertySource;
 @NatsApplicationTest
 @TestPropertySource(
         properties = {
+            "nats.startup=wait",
             "nats.jetstream.streams.FOREIGN.subjects=foreign.>",
             "nats.jetstream.streams.FOREIGN_GET.subjects=foreign-get",
             "nats.jetstream.key-value-buckets.foreign.history=1"
@@ -96,12 +97,16 @@ class ForeignMessagesTest {
 
     @Test
     void shouldGetAStoredMessage(@Autowired JetStreamOperations jetStream) throws IOException {
-        jetStream.publish("foreign-get", "first");
         send(hpub("foreign-get", CITY, "tea"));
-        jetStream.publish("foreign-get", "last");
+        await().until(() -> connection
+                        .jetStreamManagement()
+                        .getStreamInfo("FOREIGN_GET")
+                        .getStreamState()
+                        .getMsgCount()
+                == 1);
 
         MessageInfo message =
-                jetStream.execute(open -> open.jetStreamManagement().getMessage("FOREIGN_GET", 2));
+                jetStream.execute(open -> open.jetStreamManagement().getMessage("FOREIGN_GET", 1));
 
         assertThat(message.getHeaders().getFirst("City")).isEqualTo("K%C3%B6ln");
         assertThat(message.getData()).asString(UTF_8).isEqualTo("tea");

@@ -29,6 +29,7 @@ class PublishOrderTest {
         return Applications.run(
                 server,
                 Application.class,
+                "nats.startup=wait",
                 "nats.drain-timeout=" + LIMIT,
                 "nats.jetstream.streams." + stream + ".subjects=" + stream + ".>");
     }

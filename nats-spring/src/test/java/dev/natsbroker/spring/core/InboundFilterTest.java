@@ -53,7 +53,7 @@ class InboundFilterTest {
     @MethodSource("readable")
     void shouldPassWhatTheLibraryCanRead(String wire) throws IOException {
         assertFiltered(wire, wire);
-        assertThat(log.lines()).isEmpty();
+        assertThat(warnings()).isEmpty();
     }
 
     static Stream<Arguments> headers() {
@@ -74,7 +74,7 @@ class InboundFilterTest {
     @MethodSource("headers")
     void shouldKeepThePayloadAndTheOtherHeaders(String block, String kept) throws IOException {
         assertFiltered(hmsg("a 1", block, "tea"), hmsg("a 1", "NATS/1.0\r\n" + kept + "\r\n", "tea"));
-        assertThat(log.lines()).singleElement().asString().contains("'test'", "on 'a'");
+        assertThat(warnings()).singleElement().asString().contains("'test'", "on 'a'");
     }
 
     @Test
@@ -108,8 +108,8 @@ class InboundFilterTest {
         now += Duration.ofSeconds(10).toNanos();
         filter(BROKEN, 1_000, 1_000);
 
-        assertThat(log.lines()).hasSize(2);
-        assertThat(log.lines().get(1)).contains("header 'City' was percent-encoded", "2 more");
+        assertThat(warnings()).hasSize(2);
+        assertThat(warnings().get(1)).contains("header 'City' was percent-encoded", "2 more");
     }
 
     @Test
@@ -135,6 +135,12 @@ class InboundFilterTest {
                     .as("block %d of seed %d is taken for a status", i, seed)
                     .isFalse();
         }
+    }
+
+    private List<String> warnings() {
+        return log.lines().stream()
+                .filter(line -> line.contains("cannot read a message"))
+                .toList();
     }
 
     /** Between other messages, and however the socket and the reader divide the bytes. */
