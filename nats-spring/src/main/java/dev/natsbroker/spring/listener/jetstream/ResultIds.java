@@ -15,7 +15,6 @@ import java.time.ZonedDateTime;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +26,13 @@ final class ResultIds {
     private static final String KEY = "spring.result_ids";
     private static final String BY_POSITION = "position";
     private static final int NO_MESSAGE = 10037;
+
+    /** Publishes one result. */
+    interface Publisher {
+        /** Returns the acknowledgement; null if no stream has the subject. */
+        @Nullable
+        PublishAck publish(String id);
+    }
 
     private final JetStreamOptions options;
     private volatile boolean isByPosition = true;
@@ -47,19 +53,15 @@ final class ResultIds {
                 consumer.getConsumerConfiguration().getMetadata().get(KEY));
     }
 
-    /**
-     * Publishes a result so that its stream stores it once.
-     *
-     * @param publish publishes it with an id; returns the acknowledgement, or null if no stream has its subject
-     */
-    void publishOnce(Message source, int target, Function<String, @Nullable PublishAck> publish) {
+    /** Publishes a result so that its stream stores it once. */
+    void publishOnce(Message source, int target, Publisher result) {
         if (!isByPosition) {
-            PublishAck ack = publish.apply(ListenerMessageIds.ofResultBySequence(source.metaData(), target));
+            PublishAck ack = result.publish(ListenerMessageIds.ofResultBySequence(source.metaData(), target));
             if (ack == null || !ack.isDuplicate() || !mayBeOfEarlierStream(ack, source)) {
                 return;
             }
         }
-        publish.apply(ListenerMessageIds.ofResult(source.metaData(), target));
+        result.publish(ListenerMessageIds.ofResult(source.metaData(), target));
     }
 
     /** Whether the result that has taken the id may come from a predecessor of the source's stream. In doubt, storing two is better than none. */
