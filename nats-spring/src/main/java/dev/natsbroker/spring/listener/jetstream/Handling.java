@@ -147,6 +147,13 @@ final class Handling implements Worker.WorkerListener {
      * @return false if the queue is full and the source can get the message again
      */
     boolean accept(Message message) {
+        if (!message.isJetStream()) {
+            log.warn(
+                    "Listener '{}' ignores a message on '{}' that its consumer has not delivered; publish to a subject of its stream",
+                    settings.id(),
+                    message.getSubject());
+            return true;
+        }
         if (room != null && !isRoom(room)) {
             return false;
         }
