@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.messaging.handler.annotation.SendTo;
 import reactor.core.publisher.Mono;
 
 class ListenerReplyTest {
@@ -50,6 +51,12 @@ class ListenerReplyTest {
             return null;
         }
 
+        @Subscribe("lookup.forwarded")
+        @SendTo("lookup.elsewhere")
+        String forwarded(String question) {
+            return question;
+        }
+
         @Subscribe("lookup.refused")
         String refused() {
             throw new ErrorReplyException(404, "no such order");
@@ -73,6 +80,15 @@ class ListenerReplyTest {
     void shouldReplyToARequestThatHasNoValue() {
         assertThat(template.request("lookup.null", "", String.class)).isEmpty();
         assertThat(template.request("lookup.empty", "", String.class)).isEmpty();
+    }
+
+    @Test
+    void shouldReplyToARequestWhoseIdResemblesThatOfAResult() {
+        assertThat(template.to("lookup.forwarded")
+                        .header("Nats-Msg-Id", "shop.order.42.1")
+                        .payload("tea")
+                        .request(String.class))
+                .isEqualTo("tea");
     }
 
     @Test

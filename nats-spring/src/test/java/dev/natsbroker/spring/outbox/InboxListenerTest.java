@@ -128,6 +128,8 @@ class InboxListenerTest extends OutboxFixture {
         publish("tea", "order-1");
         publish("fails once", null);
         publish("tea again", "order-1");
+        publish("milk", "shop.order.42.1");
+        publish("milk", "shop.order.42.1");
         run(Billing.class);
 
         // when: all is delivered again
@@ -135,11 +137,11 @@ class InboxListenerTest extends OutboxFixture {
         run(Billing.class);
 
         // then
-        assertThat(effects()).containsExactly("tea", "fails once");
+        assertThat(effects()).containsExactly("tea", "fails once", "milk");
         assertThat(stored("OUT")).isEmpty();
         startRelay(NEVER);
         awaitWaiting(0);
-        assertThat(stored("OUT")).containsExactly("invoice for tea", "invoice for fails once");
+        assertThat(stored("OUT")).containsExactly("invoice for tea", "invoice for fails once", "invoice for milk");
     }
 
     @Test

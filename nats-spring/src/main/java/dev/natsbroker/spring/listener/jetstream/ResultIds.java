@@ -54,14 +54,16 @@ final class ResultIds {
     }
 
     /** Publishes a result so that its stream stores it once. */
-    void publishOnce(Message source, int target, Publisher result) {
+    void publishOnce(Message source, Result result, Publisher publisher) {
         if (!isByPosition) {
-            PublishAck ack = result.publish(ListenerMessageIds.ofResultBySequence(source.metaData(), target));
+            ListenerMessageIds.addSourceTime(source.metaData(), result.headers());
+            PublishAck ack =
+                    publisher.publish(ListenerMessageIds.ofResultBySequence(source.metaData(), result.target()));
             if (ack == null || !ack.isDuplicate() || !mayBeOfEarlierStream(ack, source)) {
                 return;
             }
         }
-        result.publish(ListenerMessageIds.ofResult(source.metaData(), target));
+        publisher.publish(ListenerMessageIds.ofResult(source.metaData(), result.target()));
     }
 
     /** Whether the result that has taken the id may come from a predecessor of the source's stream. In doubt, storing two is better than none. */

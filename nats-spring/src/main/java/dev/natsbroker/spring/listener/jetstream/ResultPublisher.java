@@ -36,7 +36,7 @@ final class ResultPublisher {
     private void send(Message source, Result result) {
         ids.publishOnce(
                 source,
-                result.target(),
+                result,
                 id -> publisher.publish(
                         source.getConnection(), result.subject(), result.headers(), result.payload(), id));
     }
