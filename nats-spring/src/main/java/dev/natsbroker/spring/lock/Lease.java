@@ -2,6 +2,7 @@ package dev.natsbroker.spring.lock;
 
 import dev.natsbroker.spring.NatsException;
 import dev.natsbroker.spring.bucket.BucketNotFoundException;
+import dev.natsbroker.spring.core.NatsTimeoutException;
 import dev.natsbroker.spring.kv.RevisionMismatchException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
@@ -62,6 +63,10 @@ final class Lease {
     private void tryRenew() {
         long end = registry.nanoTime() + registry.getLease().toNanos();
         try {
+            if (isTakenOver()) {
+                lost = true;
+                return;
+            }
             revision = registry.bucket().update(name, holder, revision, registry.getLease());
             endNanos = end;
         } catch (RevisionMismatchException | BucketNotFoundException e) {
@@ -69,6 +74,20 @@ final class Lease {
             adopt(end);
         } catch (NatsException e) {
             log.warn("Cannot renew lock '{}'; trying again until its lease runs out: {}", name, e.getMessage());
+        }
+    }
+
+    /**
+     * Whether another holder's key has this lease's revision, as it may in a bucket that was created again. Any other answer proves nothing,
+     * since it may come from a replica that is behind.
+     */
+    private boolean isTakenOver() {
+        try {
+            var entry = registry.bucket().getEntry(name);
+            return entry != null && entry.revision() == revision && !holder.equals(entry.value());
+        } catch (NatsTimeoutException e) {
+            log.debug("Lock '{}' could not be read, so its revision alone guards the change", name, e);
+            return false;
         }
     }
 
@@ -106,6 +125,9 @@ final class Lease {
 
     private boolean delete() {
         try {
+            if (isTakenOver()) {
+                return false;
+            }
             registry.delete(name, revision);
             return true;
         } catch (RevisionMismatchException | BucketNotFoundException e) {

@@ -337,6 +337,33 @@ class NatsLockTest {
     }
 
     @Test
+    void shouldLeaveTheKeysOfOthersAloneInABucketThatWasCreatedAgain() {
+        // given
+        NatsLockRegistry mine = new NatsLockRegistry(
+                keyValue, "replaced", LEASE, (lock, token) -> lost.add(lock), nats.clock()::nanoTime);
+        NatsLockRegistry theirs =
+                new NatsLockRegistry(keyValue, "replaced", LEASE, (lock, token) -> {}, nats.clock()::nanoTime);
+        registries.addAll(List.of(mine, theirs));
+        NatsLock released = mine.obtain("released");
+        NatsLock renewed = mine.obtain("renewed");
+        released.lock();
+        renewed.lock();
+
+        // when the keys of others get the same revisions
+        keyValue.deleteBucket("replaced");
+        theirs.obtain("released").lock();
+        theirs.obtain("renewed").lock();
+
+        // then
+        assertThatThrownBy(released::unlock).isInstanceOf(LockLostException.class);
+        mine.renewHeld();
+        await().until(() -> lost.contains("renewed"));
+        KeyValueBucket<String> replaced = keyValue.bucket("replaced", String.class);
+        assertThat(replaced.get("released")).startsWith(theirs.getOwner());
+        assertThat(replaced.get("renewed")).startsWith(theirs.getOwner());
+    }
+
+    @Test
     void shouldRenewByItself() {
         // given
         NatsLockRegistry registry = new NatsLockRegistry(
