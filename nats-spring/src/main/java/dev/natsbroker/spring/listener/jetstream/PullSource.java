@@ -38,6 +38,11 @@ final class PullSource implements MessageSource {
     /** A rejected request is repeated sooner than this, so an older rejection is over. */
     private static final long REJECTION_LASTS = 3 * SECOND;
 
+    /** A request that is not valid: the consumer's leader answers it at once, even if its clock stands still, and delivers nothing. */
+    private static final byte[] PROBE = {'{'};
+
+    private static final long PROBE_LIMIT = 3 * SECOND;
+
     private static final Pattern LIMIT = Pattern.compile("Exceeded MaxRequest(Batch|MaxBytes) of (\\d{1,18})");
 
     private final Inbound inbound;
@@ -61,7 +66,10 @@ final class PullSource implements MessageSource {
     private volatile boolean cutShort;
 
     private volatile long heardNanos = System.nanoTime();
-    private volatile boolean unanswered;
+
+    /** When the first probe was sent since the server was last heard; null if there is none. */
+    private volatile @Nullable Long probedNanos;
+
     private volatile @Nullable Rejection rejection;
 
     private record Rejection(String reason, long nanos) {}
@@ -115,8 +123,8 @@ final class PullSource implements MessageSource {
 
     private void onMessage(Message message) {
         heardNanos = System.nanoTime();
-        if (unanswered) {
-            unanswered = false;
+        if (probedNanos != null) {
+            probedNanos = null;
         }
         Status status = message.getStatus();
         if (status == null) {
@@ -126,7 +134,7 @@ final class PullSource implements MessageSource {
             if (delivered >= 0) {
                 sink.delivered(delivered);
             }
-        } else {
+        } else if (!message.getSubject().equals(probeSubject())) {
             onRequestEnded(status, message);
         }
     }
@@ -333,10 +341,22 @@ final class PullSource implements MessageSource {
         if (window.messages() > 0
                 && nowNanos - heardNanos > 3 * heartbeat.toNanos()
                 && connection.getStatus() == Connection.Status.CONNECTED) {
-            unanswered = true;
             lost("no heartbeat came for " + heartbeat.multipliedBy(3));
+            probe(nowNanos);
         }
         pullIfRoom();
+    }
+
+    /** Finds out whether requests reach the consumer, which missing heartbeats alone do not tell. */
+    private void probe(long nowNanos) {
+        if (probedNanos == null) {
+            probedNanos = nowNanos;
+        }
+        connection.publish(subject, probeSubject(), PROBE);
+    }
+
+    private String probeSubject() {
+        return inbox + "probe";
     }
 
     @Override
@@ -348,7 +368,8 @@ final class PullSource implements MessageSource {
 
     @Override
     public @Nullable String problem() {
-        if (unanswered) {
+        Long probed = probedNanos;
+        if (probed != null && System.nanoTime() - probed > PROBE_LIMIT) {
             return "Its pull requests get no response; check that the consumer has a leader, and that the user may publish to "
                     + subject;
         }
