@@ -14,6 +14,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -81,8 +83,10 @@ final class Handling implements Worker.WorkerListener {
         this.position = parts.position();
         this.ordered = parts.consumer().mode() == DeliveryMode.ORDERED;
         this.ended = new CountDownLatch(settings.concurrency());
+        Lock filling = new ReentrantLock();
         for (int i = 0; i < settings.concurrency(); i++) {
-            workers.add(new Worker(settings, queue, end, handlers, failures, parts.observer(), counters.handled, this));
+            workers.add(new Worker(
+                    settings, queue, filling, end, handlers, failures, parts.observer(), counters.handled, this));
         }
         this.watches = workers.stream().map(WorkerWatch::new).toList();
     }

@@ -76,7 +76,7 @@ final class JetStreamConsumption implements Recovery.Target {
         this.connection = connection;
         this.handlers = handlers;
         boolean acknowledged = isAcknowledged(consumer, settings);
-        this.provisioner = provisioner(connection, consumer, settings, parts.streams());
+        this.provisioner = provisioner(connection, consumer, settings, parts.streams(), batches);
         DeadLetterPublisher publisher = settings.deadLetterSubject() == null
                 ? null
                 : new DeadLetterPublisher(
@@ -124,7 +124,11 @@ final class JetStreamConsumption implements Recovery.Target {
     }
 
     static ConsumerProvisioner provisioner(
-            Connection connection, ConsumerSettings consumer, ListenerSettings settings, StreamDefinitions streams) {
+            Connection connection,
+            ConsumerSettings consumer,
+            ListenerSettings settings,
+            StreamDefinitions streams,
+            boolean batches) {
         AckPolicy ackPolicy = isAcknowledged(consumer, settings) ? AckPolicy.Explicit : AckPolicy.None;
         return new ConsumerProvisioner(
                 connection,
@@ -133,7 +137,7 @@ final class JetStreamConsumption implements Recovery.Target {
                 streams,
                 settings.jetStreamOptions(),
                 settings.deadLetterSubject(),
-                BatchLimits.maxAckPendingFor(settings));
+                batches ? BatchLimits.maxAckPendingFor(settings) : null);
     }
 
     private String name() {

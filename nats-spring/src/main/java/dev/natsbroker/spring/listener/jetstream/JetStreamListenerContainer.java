@@ -122,8 +122,8 @@ public final class JetStreamListenerContainer extends AbstractNatsListenerContai
      * @throws NatsException if there is no connection, or the consumer does not match the settings and may not be created or updated
      */
     public void provision() {
-        ConsumerProvisioner provisioner =
-                JetStreamConsumption.provisioner(getConnectionFactory().getConnection(), consumer, settings, streams);
+        ConsumerProvisioner provisioner = JetStreamConsumption.provisioner(
+                getConnectionFactory().getConnection(), consumer, settings, streams, handlers.batch() != null);
         provisioner.stream();
         if (consumer.mode() != DeliveryMode.ORDERED) {
             provisioner.consumer();

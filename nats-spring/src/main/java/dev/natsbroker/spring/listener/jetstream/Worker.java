@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,6 +26,7 @@ final class Worker implements Runnable {
 
     private final ListenerSettings settings;
     private final BlockingQueue<Delivery> queue;
+    private final Lock filling;
     private final Delivery end;
     private final @Nullable JetStreamMessageHandler handler;
     private final @Nullable JetStreamBatchHandler batchHandler;
@@ -55,11 +57,13 @@ final class Worker implements Runnable {
     /**
      * Creates a worker with either a message handler or a batch handler.
      *
+     * @param filling held by the one worker of the queue that fills a batch
      * @param end the sentinel that terminates the worker
      */
     Worker(
             ListenerSettings settings,
             BlockingQueue<Delivery> queue,
+            Lock filling,
             Delivery end,
             Handlers handlers,
             Failures failures,
@@ -70,6 +74,7 @@ final class Worker implements Runnable {
         this.counters = counters;
         this.settings = settings;
         this.queue = queue;
+        this.filling = filling;
         this.end = end;
         this.handler = handlers.single();
         this.batchHandler = handlers.batch();
@@ -112,9 +117,10 @@ final class Worker implements Runnable {
         thread = Thread.currentThread();
         NatsListenerContainer before = CurrentHandler.enter(observer.container());
         try {
-            Delivery next = queue.take();
-            while (next != end) {
-                next = batchHandler == null ? handleOne(next) : handleBatch(next, batchHandler);
+            if (batchHandler == null) {
+                handleMessages();
+            } else {
+                handleBatches(batchHandler);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -123,6 +129,13 @@ final class Worker implements Runnable {
             CurrentHandler.leave(before);
             thread = null;
             listener.ended();
+        }
+    }
+
+    private void handleMessages() throws InterruptedException {
+        Delivery next = queue.take();
+        while (next != end) {
+            next = handleOne(next);
         }
     }
 
@@ -164,10 +177,22 @@ final class Worker implements Runnable {
         }
     }
 
-    private Delivery handleBatch(Delivery first, JetStreamBatchHandler batch) throws InterruptedException {
-        List<Delivery> deliveries = new ArrayList<>();
-        add(deliveries, first);
-        Delivery next = fill(deliveries);
+    private void handleBatches(JetStreamBatchHandler batch) throws InterruptedException {
+        boolean more = true;
+        while (more) {
+            List<Delivery> deliveries = new ArrayList<>();
+            // workers that filled their batches at the same time would share the messages of one
+            filling.lockInterruptibly();
+            try {
+                more = fill(deliveries);
+            } finally {
+                filling.unlock();
+            }
+            handleBatch(deliveries, batch);
+        }
+    }
+
+    private void handleBatch(List<Delivery> deliveries, JetStreamBatchHandler batch) {
         try {
             deliveries.removeIf(failures::giveUpAgain);
             if (!deliveries.isEmpty()) {
@@ -176,7 +201,6 @@ final class Worker implements Runnable {
         } finally {
             acknowledgeTogether();
         }
-        return next == null ? queue.take() : next;
     }
 
     private void call(List<Delivery> deliveries, JetStreamBatchHandler batch) {
@@ -207,22 +231,18 @@ final class Worker implements Runnable {
         }
     }
 
-    /** Adds deliveries until the batch is full or its wait has elapsed; returns the sentinel if it was dequeued, otherwise null. */
-    private @Nullable Delivery fill(List<Delivery> deliveries) throws InterruptedException {
+    /** Waits for a delivery, and adds more until the batch is full or its wait has elapsed; returns false if the sentinel was dequeued. */
+    private boolean fill(List<Delivery> deliveries) throws InterruptedException {
+        Delivery next = queue.take();
         long deadline = System.nanoTime() + settings.batchWait().toNanos();
-        while (deliveries.size() < settings.batchSize()) {
-            Delivery next = queue.poll(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
-            if (next == null || next == end) {
-                return next;
-            }
-            add(deliveries, next);
+        while (next != null && next != end) {
+            deliveries.add(next);
+            current.add(next);
+            next = deliveries.size() < settings.batchSize()
+                    ? queue.poll(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS)
+                    : null;
         }
-        return null;
-    }
-
-    private void add(List<Delivery> deliveries, Delivery delivery) {
-        deliveries.add(delivery);
-        current.add(delivery);
+        return next != end;
     }
 
     private void succeeded(Delivery delivery) {

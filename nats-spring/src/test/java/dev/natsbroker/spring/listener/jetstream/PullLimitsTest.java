@@ -165,6 +165,27 @@ class PullLimitsTest {
     }
 
     @Test
+    void shouldFillOneBatchAtATimeWhenItHasSeveralThreads() throws Exception {
+        fixture.createStream();
+        startBatch(fixture.consumerSettings(), fixture.settings().batchSize(200).concurrency(4));
+
+        fixture.publishNumbers(400);
+
+        await().untilAsserted(() -> assertThat(batches).containsExactly(200, 200));
+    }
+
+    @Test
+    void shouldLeaveMaxAckPendingToTheServerWhenItTakesNoBatches() throws Exception {
+        fixture.createStream();
+
+        fixture.start(
+                fixture.consumerSettings(), fixture.settings().prefetch(2_000).concurrency(20), (message, ack) -> {});
+
+        assertThat(fixture.consumerInfo().getConsumerConfiguration().getMaxAckPending())
+                .isEqualTo(1_000);
+    }
+
+    @Test
     void shouldFillABatchFromSeveralRequests() throws Exception {
         fixture.createStream().publishNumbers(600);
         create(existing().maxBatch(70).maxBytes(3_000));
