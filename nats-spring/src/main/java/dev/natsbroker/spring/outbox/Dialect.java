@@ -1,7 +1,7 @@
 package dev.natsbroker.spring.outbox;
 
 import dev.natsbroker.spring.NatsException;
-import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 
 /** The SQL that differs between databases. All times are the database's, so the clocks of the instances need not agree. */
@@ -58,20 +58,20 @@ enum Dialect {
         };
     }
 
-    /** The condition that the id is one of {@code count} parameters. */
-    static String whereIdIn(int count) {
-        return " WHERE id IN (" + String.join(",", Collections.nCopies(count, "?")) + ")";
+    /** The condition that the id is one of these literals or parameter markers. */
+    static String whereIdIn(List<String> ids) {
+        return " WHERE id IN (" + String.join(",", ids) + ")";
     }
 
     /**
-     * Deletes rows by {@code count} ids. For a list, MariaDB may scan the table despite any hint, and then waits for the rows of open transactions
+     * Deletes rows by their ids. For a list, MariaDB may scan the table despite any hint, and then waits for the rows of open transactions
      * and locks the gaps between them; the join makes it look up each id.
      */
-    String deleteByIds(String table, int count) {
+    String deleteByIds(String table, List<String> ids) {
         return this == MYSQL
-                ? "DELETE t FROM (SELECT ? AS id" + " UNION ALL SELECT ?".repeat(count - 1) + ") ids STRAIGHT_JOIN "
+                ? "DELETE t FROM (SELECT " + String.join(" AS id UNION ALL SELECT ", ids) + " AS id) ids STRAIGHT_JOIN "
                         + table + " t FORCE INDEX (PRIMARY) ON t.id = ids.id"
-                : "DELETE FROM " + table + whereIdIn(count);
+                : "DELETE FROM " + table + whereIdIn(ids);
     }
 
     /** The end of an insert that may meet a duplicate. Only in PostgreSQL does the error abort the transaction. */

@@ -3,6 +3,7 @@ package dev.natsbroker.spring.outbox;
 import dev.natsbroker.spring.transaction.Inbox;
 import io.nats.client.Message;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +74,10 @@ public final class JdbcInbox implements Inbox {
                         + " ORDER BY created_at LIMIT " + PRUNE_BATCH,
                 (row, number) -> row.getBytes(1),
                 -retention.toMillis()));
-        database.delete("nats_inbox", ids);
+        if (!ids.isEmpty()) {
+            String delete = dialect.deleteByIds("nats_inbox", Collections.nCopies(ids.size(), "?"));
+            database.autoCommit(jdbc -> jdbc.update(delete, ids.toArray()));
+        }
         return ids.size() == PRUNE_BATCH;
     }
 

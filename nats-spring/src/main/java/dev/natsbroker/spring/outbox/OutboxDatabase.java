@@ -28,8 +28,6 @@ public final class OutboxDatabase {
     /** Instances that start together can collide once at each statement of the script. */
     private static final int SCRIPT_ATTEMPTS = 6;
 
-    private static final int MAX_IDS = 500;
-
     private final DataSource dataSource;
     private final PlatformTransactionManager transactionManager;
     private final JdbcTemplate joining;
@@ -171,13 +169,6 @@ public final class OutboxDatabase {
             return jdbc.update(insert + dialect.unlessDuplicate(), values) == 1;
         } catch (DuplicateKeyException e) {
             return false;
-        }
-    }
-
-    void delete(String table, List<?> ids) {
-        for (int from = 0; from < ids.size(); from += MAX_IDS) {
-            List<?> some = ids.subList(from, Math.min(ids.size(), from + MAX_IDS));
-            autoCommit(jdbc -> jdbc.update(dialect.deleteByIds(table, some.size()), some.toArray()));
         }
     }
 }

@@ -6,7 +6,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 
-/** The statements on {@code nats_outbox}. Thread-safe. */
+/**
+ * The statements on {@code nats_outbox}. Thread-safe.
+ *
+ * <p>The relay's statements have their numbers as literals. PostgreSQL would keep the plan of a prepared one from when the table was nearly
+ * empty, and then read the whole of a backlog for each batch.
+ */
 final class OutboxTable {
     private final OutboxDatabase database;
     private final Dialect dialect;
@@ -38,28 +43,32 @@ final class OutboxTable {
     List<Entry> entries(long firstKeyHash, int limit) {
         return database.autoCommit(jdbc -> jdbc.query(
                 "SELECT id, key_hash, bytes, parked_at IS NOT NULL OR retry_at > " + dialect.now()
-                        + " FROM nats_outbox WHERE key_hash >= ? ORDER BY key_hash, id LIMIT " + limit,
-                (row, number) -> new Entry(row.getLong(1), row.getLong(2), row.getInt(3), row.getBoolean(4)),
-                firstKeyHash));
+                        + " FROM nats_outbox WHERE key_hash >= " + firstKeyHash + " ORDER BY key_hash, id LIMIT "
+                        + limit,
+                (row, number) -> new Entry(row.getLong(1), row.getLong(2), row.getInt(3), row.getBoolean(4))));
     }
 
     /** Those of the rows that still exist, the oldest first. */
     List<OutboxRow> load(List<Long> ids) {
         return database.autoCommit(jdbc -> jdbc.query(
                 "SELECT id, key_hash, subject, headers, payload, attempts FROM nats_outbox"
-                        + Dialect.whereIdIn(ids.size()) + " ORDER BY id",
+                        + Dialect.whereIdIn(ids.stream().map(Object::toString).toList()) + " ORDER BY id",
                 (row, number) -> new OutboxRow(
                         row.getLong(1),
                         row.getLong(2),
                         row.getString(3),
                         row.getString(4),
                         row.getBytes(5),
-                        row.getInt(6)),
-                ids.toArray()));
+                        row.getInt(6))));
     }
 
     void delete(List<Outcome.Stored> stored) {
-        database.delete("nats_outbox", stored.stream().map(Outcome::id).toList());
+        List<String> ids = stored.stream().map(row -> Long.toString(row.id())).toList();
+        for (int from = 0; from < ids.size(); from += Batch.MAX_ROWS) {
+            String delete =
+                    dialect.deleteByIds("nats_outbox", ids.subList(from, Math.min(ids.size(), from + Batch.MAX_ROWS)));
+            database.autoCommit(jdbc -> jdbc.update(delete));
+        }
     }
 
     void hold(List<Outcome.Pending> pending) {
