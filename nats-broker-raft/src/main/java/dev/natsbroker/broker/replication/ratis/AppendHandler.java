@@ -39,6 +39,7 @@ final class AppendHandler {
 
     /** Whether Ratis can handle {@code request} without persisting a vote, truncating the log or ending an election, all of which block. */
     boolean isQuick(AppendEntries request) {
+        // A record's own equals is slow until it is optimized, and this runs once for each commit.
         LogPosition last = store.logIndex().last();
         return request.term() == ratis.info().getCurrentTerm()
                 && ratis.info().isFollower()
