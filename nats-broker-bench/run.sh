@@ -10,6 +10,7 @@
 #   nats-broker-bench/run.sh restarts                 a Spring application on three servers that restart, die and hang in turn
 #   nats-broker-bench/run.sh listeners [ROUNDS]       the overhead of Spring listeners over the plain client library
 #   nats-broker-bench/run.sh outbox [ROUNDS]          the rate and the latency of the outbox, on an installed PostgreSQL
+#   nats-broker-bench/run.sh log-app ADDRESS REPLICAS a Spring application that writes and reads a log, for commands on standard input
 #   nats-broker-bench/run.sh jmh [PATTERN]            JMH benchmarks of decoder, subject index, encoder and stream files
 # The first four need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help.
 set -euo pipefail
@@ -75,6 +76,10 @@ case ${1:-} in
   outbox)
     build_benchmarks
     exec java -cp "$classpath" dev.natsbroker.bench.spring.OutboxThroughput "${2:-3}" ;;
+  log-app)
+    [[ $# -ge 3 ]] || usage
+    build_benchmarks
+    exec java -cp "$classpath" dev.natsbroker.bench.spring.LogApp "${@:2}" ;;
   jmh)
     build_benchmarks
     exec java -cp "$classpath" org.openjdk.jmh.Main -wi 3 -i 5 -w 1 -r 1 -f 1 "${2:-.*Benchmark.*}" ;;

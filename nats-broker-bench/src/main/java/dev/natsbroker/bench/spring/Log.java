@@ -1,0 +1,54 @@
+package dev.natsbroker.bench.spring;
+
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Random;
+
+/** An ordered log, as an application uses it in the comparison with Kafka. Each method returns when the servers have acknowledged its work. */
+interface Log {
+    void create(String name) throws Exception;
+
+    /** Writes without waiting for acknowledgements, as far as the client allows. */
+    void write(String name, int count, byte[] payload) throws Exception;
+
+    /** Waits for each acknowledgement before the next message. */
+    void writeOneByOne(String name, int count, byte[] payload) throws Exception;
+
+    /** Reads from the start, in batches. */
+    void read(String name, int count) throws Exception;
+
+    /** Reads from the start, with one call for each message. */
+    void readEach(String name, int count) throws Exception;
+
+    void delete(String name) throws Exception;
+
+    /** Runs the commands on standard input, one on each line, and prints {@code done} after each. */
+    default void serve() throws Exception {
+        BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String line = commands.readLine(); line != null; line = commands.readLine()) {
+            run(line.split(" ", -1));
+            System.out.println("done");
+        }
+    }
+
+    private void run(String[] words) throws Exception {
+        switch (words[0]) {
+            case "create" -> create(words[1]);
+            case "write" -> write(words[1], Integer.parseInt(words[2]), payload(words[3]));
+            case "one" -> writeOneByOne(words[1], Integer.parseInt(words[2]), payload(words[3]));
+            case "read" -> read(words[1], Integer.parseInt(words[2]));
+            case "each" -> readEach(words[1], Integer.parseInt(words[2]));
+            case "delete" -> delete(words[1]);
+            default ->
+                throw new IllegalArgumentException(
+                        "The command is '" + words[0] + "', but must be create, write, one, read, each or delete");
+        }
+    }
+
+    private static byte[] payload(String size) {
+        byte[] payload = new byte[Integer.parseInt(size)];
+        new Random(1).nextBytes(payload);
+        return payload;
+    }
+}

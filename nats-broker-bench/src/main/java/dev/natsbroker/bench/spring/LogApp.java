@@ -1,0 +1,151 @@
+package dev.natsbroker.bench.spring;
+
+import dev.natsbroker.spring.annotation.JetStreamListener;
+import dev.natsbroker.spring.config.NatsListenerEndpointRegistry;
+import dev.natsbroker.spring.core.JetStreamOperations;
+import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.api.PublishAck;
+import io.nats.client.api.StreamConfiguration;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.Banner;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/**
+ * A Spring Boot application that writes and reads a {@link Log} with the starter's ordinary API. Its arguments are the address of a server,
+ * the number of replicas, and any properties.
+ */
+@EnableAutoConfiguration
+public final class LogApp implements Log {
+    private static final String STREAM = "LOG";
+    private static final String BATCHES = "batches";
+    private static final String EACH = "each";
+    private static final String PREFETCH = "10000";
+    private static final int CREATE_ATTEMPTS = 60;
+
+    private final JetStreamOperations jetStream;
+    private final NatsListenerEndpointRegistry listeners;
+    private final int replicas;
+    private volatile CountDownLatch unread = new CountDownLatch(0);
+
+    LogApp(JetStreamOperations jetStream, NatsListenerEndpointRegistry listeners, @Value("${replicas}") int replicas) {
+        this.jetStream = jetStream;
+        this.listeners = listeners;
+        this.replicas = replicas;
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        try (ConfigurableApplicationContext context = new SpringApplicationBuilder(LogApp.class)
+                .bannerMode(Banner.Mode.OFF)
+                .properties("nats.servers=nats://" + arguments[0], "replicas=" + arguments[1], "logging.level.root=warn")
+                .run(Arrays.copyOfRange(arguments, 2, arguments.length))) {
+            context.getBean(LogApp.class).serve();
+        }
+    }
+
+    /** There is one log at a time, since an annotation names the stream; the name of the log is its subject. */
+    @Override
+    public void create(String name) throws Exception {
+        StreamConfiguration stream = StreamConfiguration.builder()
+                .name(STREAM)
+                .subjects(name)
+                .replicas(replicas)
+                .allowBatched(true)
+                .build();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                management().addStream(stream);
+                return;
+            } catch (IOException | JetStreamApiException e) {
+                if (attempt == CREATE_ATTEMPTS) {
+                    throw e;
+                }
+                Thread.sleep(1000); // a new cluster has no leader yet
+            }
+        }
+    }
+
+    @Override
+    public void write(String name, int count, byte[] payload) {
+        Queue<CompletableFuture<PublishAck>> open = new ArrayDeque<>();
+        for (int i = 0; i < count; i++) {
+            open.add(jetStream.publishAsync(name, payload));
+            while (!open.isEmpty() && open.element().isDone()) {
+                open.remove().join();
+            }
+        }
+        open.forEach(CompletableFuture::join);
+    }
+
+    @Override
+    public void writeOneByOne(String name, int count, byte[] payload) {
+        for (int i = 0; i < count; i++) {
+            jetStream.publishAsync(name, payload).join();
+        }
+    }
+
+    @Override
+    public void read(String name, int count) throws Exception {
+        consume(BATCHES, count);
+    }
+
+    @Override
+    public void readEach(String name, int count) throws Exception {
+        consume(EACH, count);
+    }
+
+    @JetStreamListener(
+            id = BATCHES,
+            stream = STREAM,
+            consumer = BATCHES,
+            batch = true,
+            batchSize = "500",
+            prefetch = PREFETCH,
+            maxAckPending = PREFETCH,
+            autoStartup = "false")
+    void onBatch(List<byte[]> payloads) {
+        payloads.forEach(this::onMessage);
+    }
+
+    @JetStreamListener(
+            id = EACH,
+            stream = STREAM,
+            consumer = EACH,
+            prefetch = PREFETCH,
+            maxAckPending = PREFETCH,
+            autoStartup = "false")
+    void onMessage(byte[] payload) {
+        if (payload.length > 0) {
+            unread.countDown();
+        }
+    }
+
+    private void consume(String listener, int count) throws Exception {
+        unread = new CountDownLatch(count);
+        listeners.start(listener);
+        unread.await();
+        while (management().getConsumerInfo(STREAM, listener).getAckFloor().getStreamSequence() < count) {
+            Thread.sleep(1);
+        }
+        listeners.stop(listener);
+    }
+
+    @Override
+    public void delete(String name) throws Exception {
+        management().deleteStream(STREAM);
+    }
+
+    private JetStreamManagement management() {
+        return jetStream.execute(Connection::jetStreamManagement);
+    }
+}
