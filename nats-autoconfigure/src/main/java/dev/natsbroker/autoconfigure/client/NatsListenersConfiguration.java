@@ -59,7 +59,10 @@ class NatsListenersConfiguration {
         ObservationRegistry observations = registry.getIfUnique();
         if (observations != null) {
             factory.setObservation(MicrometerListenerObservation.of(
-                    observations, convention.getIfUnique(), sendConvention.getIfUnique()));
+                    observations,
+                    convention.getIfUnique(),
+                    sendConvention.getIfUnique(),
+                    properties.getObservation().sampling()));
         }
         applyJetStream(properties, topology, factory.getJetStream());
         if (Threading.VIRTUAL.isActive(environment)) {

@@ -46,6 +46,10 @@ public class NatsProperties extends NatsConnectionProperties {
     @NestedConfigurationProperty
     private final OutboxProperties outbox = new OutboxProperties();
 
+    /** Observations of templates and listeners. */
+    @NestedConfigurationProperty
+    private final ObservationProperties observation = new ObservationProperties();
+
     /** JetStream settings. */
     private final JetStream jetstream = new JetStream();
 
@@ -103,6 +107,10 @@ public class NatsProperties extends NatsConnectionProperties {
 
     public OutboxProperties getOutbox() {
         return outbox;
+    }
+
+    public ObservationProperties getObservation() {
+        return observation;
     }
 
     public JetStream getJetstream() {

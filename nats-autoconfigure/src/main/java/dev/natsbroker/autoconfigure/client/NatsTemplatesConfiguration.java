@@ -34,11 +34,13 @@ class NatsTemplatesConfiguration {
             PayloadConverters converters,
             ObjectProvider<ObservationRegistry> registry,
             ObjectProvider<SendObservationConvention> convention,
+            NatsProperties properties,
             Environment environment) {
         return new TemplateAssembly(
                 converters,
                 registry.getIfUnique(() -> ObservationRegistry.NOOP),
                 convention.getIfUnique(),
+                properties.getObservation().sampling(),
                 Threading.VIRTUAL.isActive(environment)
                         ? new VirtualThreadTaskExecutor("nats-reply-")
                         : new ReplyThreads());

@@ -3,6 +3,7 @@ package dev.natsbroker.autoconfigure.client;
 import dev.natsbroker.spring.core.JetStreamTemplate;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsTemplate;
+import dev.natsbroker.spring.observation.ObservationSampling;
 import dev.natsbroker.spring.observation.SendObservationConvention;
 import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
@@ -15,16 +16,19 @@ final class TemplateAssembly {
     private final PayloadConverters converters;
     private final ObservationRegistry registry;
     private final @Nullable SendObservationConvention convention;
+    private final ObservationSampling sampling;
     private final Executor replyThreads;
 
     TemplateAssembly(
             PayloadConverters converters,
             ObservationRegistry registry,
             @Nullable SendObservationConvention convention,
+            ObservationSampling sampling,
             Executor replyThreads) {
         this.converters = converters;
         this.registry = registry;
         this.convention = convention;
+        this.sampling = sampling;
         this.replyThreads = replyThreads;
     }
 
@@ -52,6 +56,6 @@ final class TemplateAssembly {
     }
 
     private SendObservations observations(NatsConnectionFactory connectionFactory) {
-        return new SendObservations(registry, convention, connectionFactory.getName());
+        return new SendObservations(registry, convention, connectionFactory.getName(), sampling);
     }
 }

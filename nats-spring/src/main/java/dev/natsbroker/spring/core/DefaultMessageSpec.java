@@ -175,7 +175,7 @@ final class DefaultMessageSpec implements MessageSpec {
     }
 
     private <T> T observe(NatsObservation kind, OutboundMessage message, Function<OutboundMessage, T> action) {
-        if (observations.isNoop()) {
+        if (!observations.selectsMessage()) {
             return action.apply(message);
         }
         OutboundMessage traced = withOwnHeaders(message);
@@ -186,7 +186,7 @@ final class DefaultMessageSpec implements MessageSpec {
 
     private <T> CompletableFuture<T> observeAsync(
             OutboundMessage message, Function<OutboundMessage, CompletableFuture<T>> action) {
-        if (observations.isNoop()) {
+        if (!observations.selectsMessage()) {
             return action.apply(message);
         }
         OutboundMessage traced = withOwnHeaders(message);

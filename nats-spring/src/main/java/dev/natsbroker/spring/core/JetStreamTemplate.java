@@ -152,7 +152,7 @@ public class JetStreamTemplate implements JetStreamOperations {
         @Override
         public PublishAck send(DefaultStreamMessageSpec spec) {
             OutboundMessage message = spec.message();
-            if (observations.isNoop()) {
+            if (!observations.selectsMessage()) {
                 return publish(spec, message.headers(), message.body());
             }
             Headers traced = ownHeaders(message);
@@ -167,7 +167,7 @@ public class JetStreamTemplate implements JetStreamOperations {
         @Override
         public CompletableFuture<PublishAck> sendAsync(DefaultStreamMessageSpec spec) {
             OutboundMessage message = spec.message();
-            if (observations.isNoop()) {
+            if (!observations.selectsMessage()) {
                 return publishAsync(spec, message.headers(), message.body());
             }
             Headers traced = ownHeaders(message);

@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener;
 
 import dev.natsbroker.spring.observation.DefaultProcessObservationConvention;
 import dev.natsbroker.spring.observation.NatsObservation;
+import dev.natsbroker.spring.observation.ObservationSampling;
 import dev.natsbroker.spring.observation.ProcessContext;
 import dev.natsbroker.spring.observation.ProcessObservationConvention;
 import dev.natsbroker.spring.observation.SendObservationConvention;
@@ -19,14 +20,17 @@ public final class MicrometerListenerObservation implements ListenerObservation 
     private final ObservationRegistry registry;
     private final @Nullable ProcessObservationConvention convention;
     private final @Nullable SendObservationConvention sendConvention;
+    private final ObservationSampling sampling;
 
     private MicrometerListenerObservation(
             ObservationRegistry registry,
             @Nullable ProcessObservationConvention convention,
-            @Nullable SendObservationConvention sendConvention) {
+            @Nullable SendObservationConvention sendConvention,
+            ObservationSampling sampling) {
         this.registry = registry;
         this.convention = convention;
         this.sendConvention = sendConvention;
+        this.sampling = sampling;
     }
 
     /** Creates an observation for {@code registry}, with the default convention if {@code convention} is null; a no-op if the registry is a no-op. */
@@ -40,13 +44,25 @@ public final class MicrometerListenerObservation implements ListenerObservation 
             ObservationRegistry registry,
             @Nullable ProcessObservationConvention convention,
             @Nullable SendObservationConvention sendConvention) {
+        return of(registry, convention, sendConvention, ObservationSampling.ALL);
+    }
+
+    /** The same, for the messages that {@code sampling} selects. */
+    public static ListenerObservation of(
+            ObservationRegistry registry,
+            @Nullable ProcessObservationConvention convention,
+            @Nullable SendObservationConvention sendConvention,
+            ObservationSampling sampling) {
         return registry.isNoop()
                 ? ListenerObservation.NONE
-                : new MicrometerListenerObservation(registry, convention, sendConvention);
+                : new MicrometerListenerObservation(registry, convention, sendConvention, sampling);
     }
 
     @Override
     public Processing start(NatsListenerContainer container, String source, Message message) {
+        if (!sampling.selects(message)) {
+            return Processing.NONE;
+        }
         Observation observation = NatsObservation.PROCESS.observation(
                 convention,
                 DEFAULTS,
@@ -62,7 +78,7 @@ public final class MicrometerListenerObservation implements ListenerObservation 
             new SendObservations(registry, sendConvention, processing.getConnection())
                     .of(NatsObservation.PUBLISH, subject, template, headers)
                     .observe(send);
-        } else { // the application has switched off the observation of this listener
+        } else { // the message is not sampled, or the application has switched off the observation of this listener
             send.run();
         }
     }

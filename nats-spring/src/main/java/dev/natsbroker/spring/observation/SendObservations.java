@@ -17,10 +17,21 @@ public final class SendObservations {
     private final ObservationRegistry registry;
     private final @Nullable SendObservationConvention convention;
     private final String connection;
+    private final ObservationSampling sampling;
 
     /** Creates observations in {@code registry}, with the default convention if {@code convention} is null. */
     public SendObservations(
             ObservationRegistry registry, @Nullable SendObservationConvention convention, String connection) {
+        this(registry, convention, connection, ObservationSampling.ALL);
+    }
+
+    /** The same, for the messages that {@code sampling} selects. */
+    public SendObservations(
+            ObservationRegistry registry,
+            @Nullable SendObservationConvention convention,
+            String connection,
+            ObservationSampling sampling) {
+        this.sampling = sampling;
         this.registry = registry;
         this.convention = convention;
         this.connection = connection;
@@ -29,6 +40,11 @@ public final class SendObservations {
     /** Whether observations are disabled, in which case callers need not create headers for tracing. */
     public boolean isNoop() {
         return registry.isNoop();
+    }
+
+    /** Decides whether to observe a message that the calling thread sends now. Each call decides anew. */
+    public boolean selectsMessage() {
+        return !isNoop() && sampling.selectsSend(registry);
     }
 
     /**
