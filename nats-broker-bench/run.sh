@@ -10,9 +10,11 @@
 #   nats-broker-bench/run.sh restarts                 a Spring application on three servers that restart, die and hang in turn
 #   nats-broker-bench/run.sh listeners [ROUNDS]       the overhead of Spring listeners over the plain client library
 #   nats-broker-bench/run.sh outbox [ROUNDS]          the rate and the latency of the outbox, on an installed PostgreSQL
-#   nats-broker-bench/run.sh log-app ADDRESS REPLICAS a Spring application that writes and reads a log, for commands on standard input
+#   nats-broker-bench/run.sh kafka [ROUNDS]           a Spring application that writes and reads one log, compared with Apache Kafka
+#   nats-broker-bench/run.sh log-app ADDRESS REPLICAS that application alone, for commands on standard input
 #   nats-broker-bench/run.sh jmh [PATTERN]            JMH benchmarks of decoder, subject index, encoder and stream files
 # The first four need Linux, Python 3.8 or later and a C compiler, and take --only NAME,NAME, --scale FACTOR and --help.
+# kafka needs Linux and Python, and takes these too.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 server=$root/nats-server
@@ -21,7 +23,7 @@ programs=$root/nats-broker-bench/src/main/python
 usage() { sed -n '2,/^set /s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 
 build() {
-  [[ $builds == no ]] || (cd "$root" && mvn -q -B -ntp -am -DskipTests "$@" >&2)
+  [[ $builds == no ]] || (cd "$root" && mvn -q -B -ntp -am -DskipTests "$@" </dev/null >&2)
 }
 
 build_server() {
@@ -29,11 +31,19 @@ build_server() {
   [[ $builds == no ]] || "$server" --make-cache
 }
 
-# Sets jar and classpath. A jar, since class archives do not support directories.
+# Sets jar and classpath, with the libraries of a Maven scope. A jar, since class archives do not support directories.
 build_benchmarks() {
-  build -pl nats-broker-bench package dependency:build-classpath -Dmdep.outputFile=target/classpath -DincludeScope=runtime
+  local scope=${1:-runtime} file=target/classpath${1:+-$1}
+  build -pl nats-broker-bench package dependency:build-classpath -Dmdep.outputFile="$file" -DincludeScope="$scope"
   jar=$(ls -t "$root"/nats-broker-bench/target/nats-broker-bench-*.jar | head -n 1)
-  classpath=$jar:$(cat "$root/nats-broker-bench/target/classpath")
+  classpath=$jar:$(cat "$root/nats-broker-bench/$file")
+}
+
+# Prints the Java for both sides of the comparison with Kafka: that of JAVA_HOME, or else the newest one installed.
+newest_java() {
+  local release
+  release=$(grep -sH '^JAVA_VERSION=' "${JAVA_HOME:-/nonexistent}/release" || grep -sH '^JAVA_VERSION=' /usr/lib/jvm/*/release | sort -t'"' -k2 -V | tail -n 1) || true
+  if [[ -n $release ]]; then echo "${release%%/release:*}/bin/java"; else echo java; fi
 }
 
 builds=yes
@@ -76,10 +86,14 @@ case ${1:-} in
   outbox)
     build_benchmarks
     exec java -cp "$classpath" dev.natsbroker.bench.spring.OutboxThroughput "${2:-3}" ;;
+  kafka)
+    build_benchmarks test
+    build_server
+    exec python3 -B "$programs/kafka.py" "$server" "$(newest_java)" "$classpath" "${@:2}" ;;
   log-app)
     [[ $# -ge 3 ]] || usage
-    build_benchmarks
-    exec java -cp "$classpath" dev.natsbroker.bench.spring.LogApp "${@:2}" ;;
+    build_benchmarks test
+    exec "$(newest_java)" -cp "$classpath" dev.natsbroker.bench.spring.LogApp "${@:2}" ;;
   jmh)
     build_benchmarks
     exec java -cp "$classpath" org.openjdk.jmh.Main -wi 3 -i 5 -w 1 -r 1 -f 1 "${2:-.*Benchmark.*}" ;;

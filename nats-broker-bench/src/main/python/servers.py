@@ -41,6 +41,11 @@ def page(port, path):
         return {}
 
 
+def cpu_seconds(process):
+    fields = Path(f"/proc/{process.pid}/stat").read_text().rsplit(")", 1)[1].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
 class Server:
     """One process. A launcher must exec the server, since its pid is measured."""
 
@@ -76,8 +81,7 @@ class Server:
             self.process.wait()
 
     def cpu_seconds(self):
-        fields = Path(f"/proc/{self.process.pid}/stat").read_text().rsplit(")", 1)[1].split()
-        return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+        return cpu_seconds(self.process)
 
     def resident_mib(self):
         lines = Path(f"/proc/{self.process.pid}/status").read_text().splitlines()

@@ -47,7 +47,11 @@ public final class LogApp implements Log {
     public static void main(String[] arguments) throws Exception {
         try (ConfigurableApplicationContext context = new SpringApplicationBuilder(LogApp.class)
                 .bannerMode(Banner.Mode.OFF)
-                .properties("nats.servers=nats://" + arguments[0], "replicas=" + arguments[1], "logging.level.root=warn")
+                .properties(
+                        "nats.servers=nats://" + arguments[0],
+                        "replicas=" + arguments[1],
+                        "nats.observation.probability=0.01",
+                        "logging.level.root=warn")
                 .run(Arrays.copyOfRange(arguments, 2, arguments.length))) {
             context.getBean(LogApp.class).serve();
         }

@@ -1,0 +1,109 @@
+package dev.natsbroker.bench.spring;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** A {@link Log} on a topic with one partition, with Kafka's own client and its defaults. Its arguments are those of {@link LogApp}. */
+public final class KafkaLog implements Log {
+    private static final String SERVERS = "bootstrap.servers";
+
+    private final String address;
+    private final short replicas;
+    private final Admin admin;
+    private final KafkaProducer<byte[], byte[]> batching;
+
+    /** By default a lone record waits 5 ms for others. */
+    private final KafkaProducer<byte[], byte[]> immediate;
+
+    private KafkaLog(String address, short replicas) {
+        this.address = address;
+        this.replicas = replicas;
+        this.admin = Admin.create(Map.of(SERVERS, address));
+        this.batching = producer(Map.of(SERVERS, address));
+        this.immediate = producer(Map.of(SERVERS, address, "linger.ms", "0"));
+    }
+
+    public static void main(String[] arguments) throws Exception {
+        new KafkaLog(arguments[0], Short.parseShort(arguments[1])).serve();
+    }
+
+    private static KafkaProducer<byte[], byte[]> producer(Map<String, Object> settings) {
+        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    @Override
+    public void create(String name) throws Exception {
+        admin.createTopics(List.of(new NewTopic(name, 1, replicas))).all().get();
+        Thread.sleep(1000); // the leader learns of the topic after the response
+        batching.partitionsFor(name);
+        immediate.partitionsFor(name);
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback gets the outcome
+    public void write(String name, int count, byte[] payload) throws Exception {
+        AtomicReference<Exception> firstFailure = new AtomicReference<>();
+        for (int i = 0; i < count; i++) {
+            batching.send(new ProducerRecord<>(name, payload), (metadata, failure) -> {
+                if (failure != null) {
+                    firstFailure.compareAndSet(null, failure);
+                }
+            });
+        }
+        batching.flush();
+        Exception failure = firstFailure.get();
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    @Override
+    public void writeOneByOne(String name, int count, byte[] payload) throws Exception {
+        for (int i = 0; i < count; i++) {
+            immediate.send(new ProducerRecord<>(name, payload)).get();
+        }
+    }
+
+    @Override
+    public void read(String name, int count) {
+        consume(name, "batches", count);
+    }
+
+    /** Kafka's consumer has no other way than {@link #read}: it commits a position, not each record. */
+    @Override
+    public void readEach(String name, int count) {
+        consume(name, "each", count);
+    }
+
+    private void consume(String topic, String reader, int count) {
+        Map<String, Object> settings =
+                Map.of(SERVERS, address, "group.id", topic + reader, "auto.offset.reset", "earliest");
+        try (KafkaConsumer<byte[], byte[]> consumer =
+                new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            consumer.assign(List.of(new TopicPartition(topic, 0)));
+            int unread = count;
+            while (unread > 0) {
+                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(Duration.ofSeconds(1))) {
+                    unread -= record.value().length > 0 ? 1 : 0;
+                }
+            }
+            consumer.commitSync();
+        }
+    }
+
+    @Override
+    public void delete(String name) throws Exception {
+        admin.deleteTopics(List.of(name)).all().get();
+    }
+}

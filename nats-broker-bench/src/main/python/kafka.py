@@ -1,0 +1,153 @@
+"""Compares a Spring application on this server with an application on Apache Kafka. Each writes one ordered log, and reads it.
+
+The sides run one after the other, each with two rounds that are not measured; the results are medians. `server` and `app` are the CPU time per
+message in ns, of all servers and of the application. Kafka's defaults do not sync; `kafka-sync` syncs before each acknowledgement, as ours does.
+Kafka comes from Maven Central, in the version of its client on the class path.
+"""
+import argparse
+import os
+import re
+import socket
+import statistics
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+from compare import start_cluster, start_single
+from servers import HOST, Failure, Workspace, add_selection, cpu_seconds, free_ports, selected, wait_until
+
+SIDES = ["kafka", "kafka-sync", "ours"]
+WARM_UP = 2
+MESSAGES = 1_000_000
+BYTES = 256_000_000
+SINGLE_MESSAGES = 2_000
+APPLICATIONS = "dev.natsbroker.bench.spring."
+COLUMNS = "{:<12}{:<8}{:>12}{:>12}{:>12}"
+POM = """<project><modelVersion>4.0.0</modelVersion><groupId>bench</groupId><artifactId>kafka</artifactId><version>1</version><dependencies>
+<dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>{version}</version></dependency>
+</dependencies></project>"""
+BROKER = """
+process.roles=broker,controller
+node.id={number}
+controller.quorum.voters={voters}
+controller.listener.names=CONTROLLER
+listeners=PLAINTEXT://{host}:{port},CONTROLLER://{host}:{controller}
+advertised.listeners=PLAINTEXT://{host}:{port}
+log.dirs={store}
+min.insync.replicas={quorum}
+offsets.topic.replication.factor={replicas}
+offsets.topic.num.partitions=1
+"""
+
+
+def kafka_libraries(classpath):
+    version = re.search(r"kafka-clients-([^/:]+)\.jar", classpath)[1]
+    folder = Path(os.environ.get("XDG_CACHE_HOME", Path.home() / ".cache")) / "nats-broker" / f"kafka-{version}"
+    if not (folder / "lib").exists():
+        folder.mkdir(parents=True, exist_ok=True)
+        (folder / "pom.xml").write_text(POM.format(version=version))
+        subprocess.run(["mvn", "-q", "-B", "dependency:copy-dependencies", "-DoutputDirectory=download"], cwd=folder, check=True, stdout=sys.stderr)
+        (folder / "download").rename(folder / "lib")
+    return f"{folder}/lib/*"
+
+
+def start(workspace, command, **pipes):
+    """Starts a process that ends with the workspace; what it logs is shown if the measurement fails."""
+    with open(workspace.folder / "processes.log", "a") as log:
+        process = subprocess.Popen(command, text=True, **{"stdout": log, "stderr": log, **pipes})
+    workspace.callback(process.wait)
+    workspace.callback(process.kill)
+    return process
+
+
+def failure(workspace, what):
+    return Failure(f"{what}:\n{(workspace.folder / 'processes.log').read_text()[-3000:]}")
+
+
+def start_kafka(workspace, options, libraries, syncs):
+    """Returns the processes, and the port of the first."""
+    ports = free_ports(2 * options.replicas)
+    clients, controllers = ports[:options.replicas], ports[options.replicas:]
+    voters = ",".join(f"{number}@{HOST}:{port}" for number, port in enumerate(controllers))
+    brokers = []
+    for number, (port, controller) in enumerate(zip(clients, controllers)):
+        store, settings = Path(workspace.new_folder()), workspace.folder / f"{number}.properties"
+        (store / "meta.properties").write_text(f"version=1\nnode.id={number}\ncluster.id=bmF0cy1icm9rZXItYmVuYw\n")
+        settings.write_text(BROKER.format(number=number, voters=voters, host=HOST, port=port, controller=controller, store=store,
+                                          quorum=options.replicas // 2 + 1, replicas=options.replicas)
+                            + ("log.flush.interval.messages=1\n" if syncs else ""))
+        brokers.append(start(workspace, [options.java, "-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-cp", libraries, "kafka.Kafka", settings]))
+
+    def listens(port):
+        if any(broker.poll() is not None for broker in brokers):
+            raise failure(workspace, "a Kafka broker has ended")
+        with socket.socket() as probe:
+            return probe.connect_ex((HOST, port)) == 0
+
+    wait_until("Kafka's brokers", lambda: all(map(listens, clients)), pause=0.1)
+    return brokers, clients[0]
+
+
+def start_side(workspace, side, options):
+    """Returns the processes of the servers, and that of the application."""
+    if side == "ours":
+        servers = (start_single if options.replicas == 1 else start_cluster)(workspace, options.ours, side, "")
+        processes, port = [server.process for server in servers], servers[0].port
+        classpath, application, properties = options.classpath, "LogApp", [f"--{each}" for each in options.property]
+    else:
+        libraries = kafka_libraries(options.classpath)
+        processes, port = start_kafka(workspace, options, libraries, syncs=side == "kafka-sync")
+        classpath, application, properties = f"{options.classpath.split(':')[0]}:{libraries}", "KafkaLog", []
+    command = [options.java, "-cp", classpath, APPLICATIONS + application, f"{HOST}:{port}", str(options.replicas), *properties]
+    return processes, start(workspace, command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+
+
+def measure(workspace, side, options):
+    """The medians of each step: messages a second, and ns per message of the servers and of the application."""
+    servers, application = start_side(workspace, side, options)
+
+    def clocks():
+        return time.monotonic(), sum(map(cpu_seconds, servers)), cpu_seconds(application)
+
+    def run(step, log, count=1):
+        before = clocks()
+        print(step, log, count, options.size, file=application.stdin, flush=True)
+        if "done\n" not in iter(application.stdout.readline, ""):
+            raise failure(workspace, f"the application of {side} has ended in the step {step}")
+        seconds, of_servers, of_application = (end - begin for begin, end in zip(before, clocks()))
+        return count / seconds, of_servers * 1e9 / count, of_application * 1e9 / count
+
+    many = max(1, int(options.scale * min(MESSAGES, BYTES // options.size)))
+    counts = {"write": many, "read": many, "each": many, "one": max(1, int(options.scale * SINGLE_MESSAGES))}
+    rounds = []
+    for log in (f"L{number}" for number in range(WARM_UP + options.rounds)):
+        run("create", log)
+        rounds.append({step: run(step, log, count) for step, count in counts.items()})
+        run("delete", log)
+    return {step: map(statistics.median, zip(*[each[step] for each in rounds[WARM_UP:]])) for step in counts}
+
+
+def main():
+    parser = argparse.ArgumentParser(prog="run.sh kafka", description=__doc__)
+    parser.add_argument("rounds", type=int, nargs="?", default=3)
+    parser.add_argument("--replicas", type=int, choices=[1, 3], default=1)
+    parser.add_argument("--size", type=int, default=128, metavar="BYTES", help="of a message")
+    parser.add_argument("--property", action="append", default=[], metavar="NAME=VALUE", help="of the Spring application")
+    add_selection(parser)
+    ours, java, classpath, *arguments = sys.argv[1:]
+    options = parser.parse_args(arguments, argparse.Namespace(ours=ours, java=java, classpath=classpath))
+    sides = selected(parser, options, SIDES)
+
+    print(COLUMNS.format("side", "step", "messages/s", "server", "app"))
+    for side in sides:
+        with Workspace() as workspace:
+            for step, figures in measure(workspace, side, options).items():
+                print(COLUMNS.format(side, step, *(f"{figure:,.0f}" for figure in figures)), flush=True)
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except (Failure, OSError, subprocess.CalledProcessError) as problem:
+        sys.exit(f"kafka: {problem}")
