@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamInterceptor;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.PackWriter;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.transport.ChannelInterceptor;
 import java.util.ArrayList;
@@ -209,6 +210,11 @@ final class FaultPoints {
         @Override
         public int publish(OutboundMessage message) {
             return lostAcks.isEmpty() || !isLost(account, message) ? publisher.publish(message) : 1;
+        }
+
+        @Override
+        public @Nullable PackWriter openPack(byte[] subject, byte[] ackPrefix, long bytesMax) {
+            return publisher.openPack(subject, ackPrefix, bytesMax);
         }
 
         @Override

@@ -248,9 +248,14 @@ public final class PeerConnection extends LinkHandler implements Inbound.Reader,
 
     /** Counts a message from the other server with {@code bytes} of headers and payload. */
     public void countReceived(int bytes) {
-        inMessages++;
+        countReceived(1, bytes);
+    }
+
+    /** Counts the messages of a pack, with {@code bytes} of headers and payload in all. */
+    public void countReceived(int messages, int bytes) {
+        inMessages += messages;
         inBytes += bytes;
-        loop.counters().received(1, bytes);
+        loop.counters().received(messages, bytes);
     }
 
     // ---- writing ----

@@ -20,6 +20,9 @@ public final class PeerHandshake {
     /** The INFO field of a server that implements {@code verified_sender}; any other passes on what its clients claim. */
     public static final String VERIFIES_SENDERS = "verifies_senders";
 
+    /** The INFO field of a server that takes packs over a route, and lets none in from elsewhere. */
+    public static final String TAKES_PACKS = "takes_packs";
+
     /** The lowest protocol level that supports message tracing. */
     private static final int TRACING_LEVEL = 3;
 

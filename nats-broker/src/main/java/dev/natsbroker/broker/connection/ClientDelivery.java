@@ -4,11 +4,12 @@ import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.PackSink;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.TracedConnection;
 
 /** Writes messages to a NATS client. Called on the publishers' threads. */
-final class ClientDelivery implements ClientSink {
+final class ClientDelivery implements ClientSink, PackSink {
 
     private final ClientConnection connection;
     private final ClientSession session;
@@ -50,6 +51,34 @@ final class ClientDelivery implements ClientSink {
             link.loop().run(() -> session.subscriptionDone(subscription));
         }
         return true;
+    }
+
+    @Override
+    public int packBytesMax(Message address, Subscription subscription, DeliveryBatch batch) {
+        boolean actsOnEachMessage = subscription.deliveredMax() > 0
+                || login.checksEachDelivery()
+                || !session.receivesHeaders()
+                || session.isTraced();
+        if (actsOnEachMessage || subscription.isClosed() || connection.isClosing()) {
+            return 0;
+        }
+        return Math.min(session.maxPayload(), link.packSpace(batch));
+    }
+
+    @Override
+    public void deliverPack(Message message, int count, int bodyBytes, Subscription subscription, DeliveryBatch batch) {
+        Staging target = link.staging(batch);
+        link.begin(target, batch);
+        try {
+            ClientMessages.append(target, message, subscription.sid(), true);
+        } catch (OutOfMemoryError e) {
+            link.outOfMemory();
+            return;
+        }
+        target.countAs(message, count, bodyBytes);
+        if (subscription.countAccepted(count)) {
+            link.loop().run(() -> session.subscriptionDone(subscription));
+        }
     }
 
     @Override

@@ -39,7 +39,7 @@ final class ClientSession implements ClientProtocol, ClientOperations {
     private final DecoderState decoderState = new DecoderState();
     private ClientSettings settings;
     private volatile ConnectOptions options = ConnectOptions.DEFAULTS;
-    private int maxPayload;
+    private volatile int maxPayload;
     private boolean headers;
     private boolean verbose = true;
     private boolean connected;
@@ -379,6 +379,10 @@ final class ClientSession implements ClientProtocol, ClientOperations {
 
     boolean receivesHeaders() {
         return headers;
+    }
+
+    boolean isTraced() {
+        return trace.isOn();
     }
 
     void traceDelivery(Message message, Subscription subscription) {

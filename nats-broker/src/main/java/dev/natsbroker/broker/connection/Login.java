@@ -15,6 +15,7 @@ import dev.natsbroker.broker.auth.UserIdentity;
 import dev.natsbroker.broker.auth.UserLimits;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.TlsInfo;
+import dev.natsbroker.broker.message.BulkAck;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.message.Subscription;
@@ -319,15 +320,26 @@ public final class Login implements Authentication.Peer {
         int length = message.subjectLength();
         Permissions granted = permissions;
         return !ReservedSubjects.isReserved(subject, offset, length, account)
-                && (granted == null || mayPublish(granted, subject, offset, length));
+                && (granted == null || mayPublish(granted, subject, offset, length) || usePermit(message));
     }
 
     private boolean mayPublish(Permissions granted, byte[] subject, int offset, int length) {
         PublishPermissionCache cache = publishCache;
-        boolean allowed =
-                cache != null ? cache.mayPublish(subject, offset, length) : granted.mayPublish(subject, offset, length);
+        return cache != null ? cache.mayPublish(subject, offset, length) : granted.mayPublish(subject, offset, length);
+    }
+
+    /** The permit to answer one delivery does not cover the acknowledgement of others. */
+    private boolean usePermit(Message message) {
         ResponsePermits permits = responsePermits;
-        return allowed || (permits != null && permits.use(subject, offset, length));
+        return permits != null
+                && !BulkAck.isOne(message)
+                && permits.use(message.subjectBuffer(), message.subjectOffset(), message.subjectLength());
+    }
+
+    /** Whether its permissions look at the subject or the reply subject of each delivery. Called on publishers' threads. */
+    boolean checksEachDelivery() {
+        Permissions granted = permissions;
+        return granted != null && (granted.hasSubscribeDeny() || granted.responses() != null);
     }
 
     /** Whether {@code message} may be delivered. Called on publishers' threads. */

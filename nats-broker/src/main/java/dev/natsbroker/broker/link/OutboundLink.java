@@ -87,6 +87,13 @@ public final class OutboundLink implements BatchedOutput {
         return backlog.hasSpace(target.bytes(), batch);
     }
 
+    /** The size of the largest pack that leaves the peer far from being a slow consumer; a slow peer stalls the publisher as usual. */
+    public int packSpace(DeliveryBatch batch) {
+        Staging target = staging(batch);
+        long space = Math.min(spaceBytes() - target.bytes(), Integer.MAX_VALUE);
+        return space > 0 && hasSpace(target, batch) ? (int) space : 0;
+    }
+
     /** Must be called before writing to {@code target}. */
     public void begin(Staging target, DeliveryBatch batch) {
         if (target.isEmpty()) {

@@ -79,6 +79,12 @@ public final class Staging {
         return chunk;
     }
 
+    /** Counts the {@code message} that was just added as the {@code count} messages, with {@code bodyBytes} in all, that it carries. */
+    public void countAs(Message message, int count, int bodyBytes) {
+        messages += count - 1;
+        messageBytes += bodyBytes - message.bodyLength();
+    }
+
     /** Puts the tail of {@code message} into its {@code chunk}. */
     public void putTail(Chunk chunk, Message message) {
         if (message.bodyLength() < Gaps.BYTES_MIN) {

@@ -77,6 +77,16 @@ public final class OutboundMessage {
         return this;
     }
 
+    /** Sets the reply subject to an ack subject: a consumer's prefix, and the numbers of the delivery. */
+    public OutboundMessage ackReply(byte[] prefix, int offset, int size, DeliveryNumbers numbers) {
+        put(prefix, offset, size);
+        ensure(DeliveryNumbers.LENGTH_MAX + 1);
+        length = numbers.write(bytes, length);
+        replyLength = length - replyOffset;
+        bytes[length++] = ' ';
+        return this;
+    }
+
     /** Begins the body: {@code headers} bytes of a header block (0: none) and {@code payload} bytes follow by {@link #put}. */
     public OutboundMessage openBody(int headers, int payload) {
         headersLength = headers;

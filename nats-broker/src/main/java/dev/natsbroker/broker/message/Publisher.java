@@ -18,6 +18,16 @@ public interface Publisher {
      */
     default void showToClients(byte[] subject, Supplier<OutboundMessage> message) {}
 
+    /**
+     * Opens a pack to {@code subject}; returns null if the messages have to be published singly. The pack is sent before anything else that
+     * this thread publishes, and the caller sends it at the latest before it returns to its thread.
+     *
+     * @param ackPrefix the consumer's ack subject up to its numbers
+     */
+    default @Nullable PackWriter openPack(byte[] subject, byte[] ackPrefix, long bytesMax) {
+        return null;
+    }
+
     /** Whether {@code subject} has a subscriber. */
     boolean hasInterest(byte[] subject, int offset, int length);
 

@@ -140,6 +140,13 @@ public final class Subscription {
         return number;
     }
 
+    /** Counts deliveries that were accepted while there was no limit; returns whether they reach a limit that was set since. */
+    public boolean countAccepted(int count) {
+        long total = (long) DELIVERED.getAndAdd(this, (long) count) + count;
+        long max = deliveredMax;
+        return max > 0 && total >= max;
+    }
+
     /** The handle with which the index removes it. */
     public @Nullable Object indexEntry() {
         return indexEntry;

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.protocol;
 
+import dev.natsbroker.broker.message.PackFormat;
 import dev.natsbroker.broker.message.QueueNames;
 import dev.natsbroker.broker.subject.Subjects;
 
@@ -118,7 +119,11 @@ public final class PeerDecoder extends OperationDecoder<PeerOperations> {
         int end = first + length;
         while (true) {
             message.show(line, bytes);
-            peer.onMessage(message);
+            if (PackFormat.isPack(message.message())) {
+                peer.onPack(message);
+            } else {
+                peer.onMessage(message);
+            }
             boolean isRepeated = !message.hasReply() // dispatching a message rearranges its line
                     && to - end >= length
                     && Subjects.equal(bytes, first, bytes, end, lineLength)

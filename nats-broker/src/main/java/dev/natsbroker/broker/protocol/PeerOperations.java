@@ -27,4 +27,7 @@ public interface PeerOperations extends ConnectionOperations {
 
     /** RMSG, HMSG or LMSG; valid during the call. */
     void onMessage(PeerMessage message);
+
+    /** A pack. It is dropped unless the peer may send packs, because its contents would bypass the checks of single messages. */
+    default void onPack(PeerMessage pack) {}
 }

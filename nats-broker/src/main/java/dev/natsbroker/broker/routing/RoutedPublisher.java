@@ -6,6 +6,7 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.PackWriter;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.message.Subscription;
@@ -37,9 +38,15 @@ public final class RoutedPublisher implements Publisher {
 
     @Override
     public int publish(OutboundMessage message) {
+        router.packs().sendOpen();
         Message view = message.view();
         boolean losesSender = matchCache.account().verifiesSenderOf(view) && isUnderOtherSubject(view);
         return router.publish(losesSender ? SenderHeader.removeFrom(view) : view, matchCache, MessageSource.SYSTEM);
+    }
+
+    @Override
+    public @Nullable PackWriter openPack(byte[] subject, byte[] ackPrefix, long bytesMax) {
+        return router.packs().open(subject, ackPrefix, bytesMax, matchCache);
     }
 
     /** Republishing and Direct Get show a stored message under a subject that its sender has not chosen. */

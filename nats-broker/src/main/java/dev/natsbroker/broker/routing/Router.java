@@ -30,6 +30,7 @@ public final class Router {
     private final RemoteDelivery remote;
     private final Tracing tracing;
     private final UnroutedMessages unrouted;
+    private final PackRouting packs;
     private final AccountHops hops = new AccountHops();
     private final OutboundMessage withSender = new OutboundMessage();
     private final ReadTime time = new ReadTime();
@@ -47,11 +48,17 @@ public final class Router {
         this.random = random;
         this.remote = new RemoteDelivery(this, batch, random);
         this.tracing = new Tracing(this, random);
+        this.packs = new PackRouting(batch);
     }
 
     /** Starts the traces of this thread's messages. */
     public Tracing tracing() {
         return tracing;
+    }
+
+    /** Routes this thread's packs. */
+    public PackRouting packs() {
+        return packs;
     }
 
     /** The deliveries that are staged but not yet flushed. */

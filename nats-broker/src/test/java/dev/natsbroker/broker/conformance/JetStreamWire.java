@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,7 @@ public final class JetStreamWire implements AutoCloseable {
 
     private final RawClient client;
     private final Map<Integer, Queue<Message>> kept = new HashMap<>();
+    private final List<Integer> packs = new ArrayList<>();
     private int lastSid;
     /** A client of protocol 1 gets one more INFO after its first PONG. */
     private boolean awaitsInfo;
@@ -227,6 +229,11 @@ public final class JetStreamWire implements AutoCloseable {
         return !kept.getOrDefault(sid, new ArrayDeque<>()).isEmpty();
     }
 
+    /** The number of messages in each pack that has come; {@link #next} returns them one by one. */
+    List<Integer> packs() {
+        return packs;
+    }
+
     /** Waits until the server has read all that was sent: it may serve another connection first. */
     private void flush() {
         client.send("PING\r\n");
@@ -251,6 +258,13 @@ public final class JetStreamWire implements AutoCloseable {
         String reply = words.length == 3 + sizes + 1 ? words[3] : "";
         int headers = hasHeaders ? Integer.parseInt(words[words.length - 2]) : 0;
         byte[] bytes = client.receive(Integer.parseInt(words[words.length - 1]) + 2);
+        if (Packs.isPack(reply)) {
+            List<Message> messages = Packs.read(reply, bytes);
+            assertThat(headers).isZero();
+            packs.add(messages.size());
+            kept.get(Integer.parseInt(words[2])).addAll(messages);
+            return;
+        }
         String block = new String(bytes, 0, headers, StandardCharsets.UTF_8);
         String payload = new String(bytes, headers, bytes.length - 2 - headers, StandardCharsets.UTF_8);
         kept.get(Integer.parseInt(words[2])).add(new Message(words[1], reply, block, payload));

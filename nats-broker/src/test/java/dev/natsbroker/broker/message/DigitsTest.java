@@ -28,6 +28,16 @@ class DigitsTest {
     }
 
     @Test
+    void shouldWriteTheNumbersAroundEachPowerOfTwoAndTen() {
+        for (int exponent = 0; exponent < 63; exponent++) {
+            for (long power : new long[] {1L << exponent, (long) Math.pow(10, exponent % 19)}) {
+                shouldWriteAndReadNumbers(power - 1);
+                shouldWriteAndReadNumbers(power);
+            }
+        }
+    }
+
+    @Test
     void shouldReadLeadingZeros() {
         assertThat(Digits.parse(new byte[] {'0', '0', '7'}, 0, 3)).isEqualTo(7);
     }

@@ -16,7 +16,6 @@ import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.protocol.PeerGrammar;
 import dev.natsbroker.broker.protocol.PeerInterest;
 import dev.natsbroker.broker.protocol.PeerMessage;
-import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -282,15 +281,25 @@ final class Route implements PeerSession {
     @Override
     public void onMessage(PeerMessage message) {
         connection.countReceived(message.size());
-        RouteLink account = latest;
-        if (account == null || (grammar == PeerGrammar.ROUTE && !message.isOfAccount(account.name()))) {
-            account = find(message.account());
-            latest = account;
-        }
+        RouteLink account = linkOf(message);
         if (account != null) {
-            Router router = connection.loop().router();
-            account.receive(message, router);
+            account.receive(message, connection.loop().router());
         }
+    }
+
+    @Override
+    public void onPack(PeerMessage pack) {
+        RouteLink account = linkOf(pack);
+        if (account != null) {
+            account.receivePack(pack.message(), connection.loop().router());
+        }
+    }
+
+    private @Nullable RouteLink linkOf(PeerMessage message) {
+        if (latest == null || (grammar == PeerGrammar.ROUTE && !message.isOfAccount(latest.name()))) {
+            latest = find(message.account());
+        }
+        return latest;
     }
 
     /** The link of the account {@code name}, which is null on a dedicated route; returns null if the account does not exist here. */

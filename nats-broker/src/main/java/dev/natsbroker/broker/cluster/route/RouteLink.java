@@ -17,7 +17,10 @@ import dev.natsbroker.broker.message.DeliveryBatch;
 import dev.natsbroker.broker.message.DeliveryDenial;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSource;
+import dev.natsbroker.broker.message.PackReader;
+import dev.natsbroker.broker.message.PackSink;
 import dev.natsbroker.broker.message.QueueNames;
+import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.message.TracedConnection;
 import dev.natsbroker.broker.protocol.PeerMessage;
 import dev.natsbroker.broker.routing.MatchCache;
@@ -31,7 +34,9 @@ import org.jspecify.annotations.Nullable;
  * One account on one route: forwards messages to remote subscribers, delivers inbound messages to local receivers, and announces local
  * interest. Owned by the route's event loop, except for {@link #forward}.
  */
-final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
+final class RouteLink implements LinkedSink, PackSink, InterestAnnouncer.Writer {
+    private static final QueueNames NO_QUEUES = new QueueNames();
+
     private final Route route;
     private final OutboundLink link;
     private final Account account;
@@ -46,6 +51,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
     private final boolean supportsQueueRetry;
     private final boolean leavesMappedGroups;
     private final boolean verifiesSenders;
+    private final boolean takesPacks;
     private final MatchCache receivers;
     private volatile @Nullable OfLeaf lastLeaf;
     private @Nullable InterestListener listener;
@@ -65,6 +71,7 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         this.supportsQueueRetry = said != null && QueueRetry.isKnownTo(said);
         this.leavesMappedGroups = said != null && said.is(RouteChecks.IMPORT_GROUP_FIELD);
         this.verifiesSenders = said != null && said.is(PeerHandshake.VERIFIES_SENDERS);
+        this.takesPacks = said != null && said.is(PeerHandshake.TAKES_PACKS);
         this.receivers = link.loop().router().cacheOf(account);
     }
 
@@ -157,6 +164,27 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         }
     }
 
+    /** The remote server unpacks what its receivers do not accept whole. */
+    @Override
+    public int packBytesMax(Message address, Subscription subscription, DeliveryBatch batch) {
+        boolean accepts = takesPacks && route.takesHeaders() && !route.isClosing() && !route.withholds(address);
+        return accepts ? link.packSpace(batch) : 0;
+    }
+
+    @Override
+    public void deliverPack(Message message, int count, int bodyBytes, Subscription subscription, DeliveryBatch batch) {
+        Staging target = link.staging(batch);
+        link.begin(target, batch);
+        try {
+            messages.append(target, message, NO_QUEUES);
+        } catch (OutOfMemoryError e) {
+            link.outOfMemory();
+            return;
+        }
+        target.countAs(message, count, bodyBytes);
+        account.traffic().countSent(ConnectionKind.ROUTE, count, bodyBytes, batch);
+    }
+
     /** The encoder for messages from a leaf node; cached for its next message. */
     private PeerMessages messagesFrom(byte[] origin) {
         OfLeaf latest = lastLeaf;
@@ -187,10 +215,35 @@ final class RouteLink implements LinkedSink, InterestAnnouncer.Writer {
         if (GatewayReplies.isReply(shown)) {
             GatewayReplies.arrive(shown);
         }
-        if (Tracing.isAskedFor(shown, receivers)) {
-            router.tracing().publish(shown, receivers, source, traced());
+        publish(shown, router);
+    }
+
+    /** Delivers a pack whole, or else as the messages that the remote server would have sent in its place. */
+    void receivePack(Message pack, Router router) {
+        PackReader packed = takesPacks ? router.packs().read(pack) : null;
+        if (packed == null) {
+            return;
+        }
+        route.connection().countReceived(packed.count(), packed.bodyBytes());
+        account.traffic().countReceived(ConnectionKind.ROUTE, packed.count(), packed.bodyBytes(), router.batch());
+        source.origin(null);
+        source.forGroupsOnly(false);
+        source.hidesReply(false);
+        if (GatewayReplies.isReply(pack)) {
+            GatewayReplies.arrive(pack);
+        }
+        if (!router.packs().deliverWhole(pack, receivers, source)) {
+            while (packed.next()) {
+                publish(packed.single(), router);
+            }
+        }
+    }
+
+    private void publish(Message message, Router router) {
+        if (Tracing.isAskedFor(message, receivers)) {
+            router.tracing().publish(message, receivers, source, traced());
         } else {
-            router.publish(shown, receivers, source);
+            router.publish(message, receivers, source);
         }
     }
 

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.json.GoJsonReader;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.message.BulkAck;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.text.GoDuration;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +42,8 @@ final class AckTracker {
     private final ConsumerAdvisories advisories;
     private final DoubleAcks answers;
     private final NextTaker requests;
-    private final AckReply reply;
+    private final AckReply reply = new AckReply();
+    private final AckRanges ranges = new AckRanges();
     private int samplePercent;
     private boolean hasAcked;
 
@@ -60,7 +62,6 @@ final class AckTracker {
         this.advisories = advisories;
         this.answers = answers;
         this.requests = requests;
-        this.reply = new AckReply(context.streamName, context.name, null);
         configured();
     }
 
@@ -99,6 +100,8 @@ final class AckTracker {
         boolean answer = true;
         if (length == 0 || equals(ACK, bytes, offset, length) || equals(OK, bytes, offset, length)) {
             answer = acknowledge(reply.streamSequence, reply.consumerSequence, true);
+        } else if (BulkAck.isOne(message)) {
+            answer = acknowledgeRanges(bytes, offset + BulkAck.RANGES_AT, length - BulkAck.RANGES_AT);
         } else if (startsWith(NEXT, bytes, offset, length)) {
             acknowledge(reply.streamSequence, reply.consumerSequence, true);
             int skipped = NEXT.length;
@@ -131,6 +134,38 @@ final class AckTracker {
         return true;
     }
 
+    /** Acknowledges ranges that end with the message of the ack subject; returns whether each single ack would be confirmed. */
+    private boolean acknowledgeRanges(byte[] text, int offset, int length) {
+        long last = ranges.open(text, offset, length);
+        if (last != reply.streamSequence) {
+            return false;
+        }
+        boolean answer = true;
+        // Under policy all, the last ack includes the others.
+        while (context.config().ackPolicy() == AckPolicy.EXPLICIT && ranges.next(text)) {
+            answer &= acknowledgeTracked(ranges.from, Math.min(ranges.to, last - 1));
+        }
+        boolean isLastConfirmed = acknowledge(last, reply.consumerSequence, true);
+        return answer && isLastConfirmed;
+    }
+
+    /** A sequence that is not tracked costs one lookup at most, because a short text can name many. */
+    private boolean acknowledgeTracked(long from, long to) {
+        boolean answer = true;
+        long end = Math.min(to, context.cursor.position() - 1);
+        long start = pending.exhaustedCount() > 0 ? from : Math.max(from, firstPending());
+        for (long sequence = start; sequence <= end; sequence++) {
+            if (pending.find(sequence) != PendingMessages.NONE) {
+                answer &= acknowledgeOne(sequence, true);
+            }
+        }
+        return answer;
+    }
+
+    private long firstPending() {
+        return pending.first() == PendingMessages.NONE ? Long.MAX_VALUE : pending.sequence(pending.first());
+    }
+
     private boolean acknowledgeOne(long sequence, boolean mayBeSampled) {
         int entry = pending.find(sequence);
         if (entry != PendingMessages.NONE) {
@@ -149,11 +184,12 @@ final class AckTracker {
 
     private void sample(int entry) {
         if (samplePercent > 0 && (samplePercent >= 100 || context.random.nextInt(100) <= samplePercent)) {
+            boolean isOfSubject = pending.sequence(entry) == reply.streamSequence;
             advisories.acknowledged(
-                    reply.consumerSequence,
+                    isOfSubject ? reply.consumerSequence : pending.consumerSequence(entry),
                     pending.sequence(entry),
                     context.pendingClock.now() - pending.time(entry),
-                    reply.deliveries);
+                    isOfSubject ? reply.deliveries : pending.deliveries(entry));
         }
     }
 

@@ -25,6 +25,11 @@ final class Delivery {
     /** The number of messages delivered before yielding to the lane's other work. */
     private static final int ROUND = 256;
 
+    /** This many small messages in a pack are as much work as a single message. */
+    private static final int PACKED_PER_SINGLE = 4;
+
+    private static final int SMALL_BYTES = 512;
+
     private final ConsumerContext context;
     private final ConsumerExtensions extensions;
     private final ConsumerState state;
@@ -41,6 +46,9 @@ final class Delivery {
     private final Runnable onPaced;
     private final StoredMessage message = new StoredMessage();
     private int entry;
+    /** What is left of the round, in small packed messages. */
+    private int budget;
+
     private long nowNanos;
     private long epochNanos;
     private long stalledUntilNanos;
@@ -108,13 +116,27 @@ final class Delivery {
 
     private End run(boolean isPush) {
         pendingCount.value();
-        for (int i = 0; i < ROUND; i++) {
-            End end = isPush ? pushOne() : pullOne();
-            if (end != null) {
-                return end;
-            }
+        budget = ROUND * PACKED_PER_SINGLE;
+        if (!isPush && extensions.order() == null) { // with order by key, the number of messages is not known
+            requests.divide(Math.min(deliverable(), budget));
         }
-        return End.YIELDED;
+        try {
+            End end = null;
+            while (end == null && budget > 0) {
+                end = isPush ? pushOne() : pullOne();
+            }
+            return end == null ? End.YIELDED : end;
+        } finally {
+            writer.sendPack();
+            requests.endTurns();
+        }
+    }
+
+    /** The number of messages that could be delivered now, or fewer. */
+    private long deliverable() {
+        long fresh = pendingCount.value() - (context.store.lastSequence() - context.stream.committed());
+        long max = context.maxAckPending();
+        return pending.queuedCount() + Math.max(0, max > 0 ? Math.min(fresh, max - context.ackPending()) : fresh);
     }
 
     private @Nullable End pullOne() {
@@ -137,7 +159,9 @@ final class Delivery {
             if (group.isPinning()) {
                 writer.addPin(group.pin());
             }
-            if (writer.send(request.reply, message)) {
+            boolean isPacked = writer.pack(request, message, size, request.messagesLeft > 1 && mayMoreFollow());
+            if (isPacked || writer.send(request.reply, message)) {
+                budget -= isPacked && size <= SMALL_BYTES ? 1 : PACKED_PER_SINGLE;
                 delivered();
                 requests.served(request, size, nowNanos);
                 afterDelivery();
@@ -164,6 +188,7 @@ final class Delivery {
             push.lost();
             return End.NO_RECEIVER;
         }
+        budget -= PACKED_PER_SINGLE;
         long counted = writer.size(target, message);
         delivered();
         push.sent(counted, nowNanos);
@@ -241,6 +266,10 @@ final class Delivery {
     /** The number of messages, including the current one. */
     private long available() {
         return entry != PendingMessages.NONE ? pendingCount.value() + 1 : Math.max(1, pendingCount.value());
+    }
+
+    private boolean mayMoreFollow() {
+        return pendingCount.value() + pending.queuedCount() + pending.deferredCount() > 1;
     }
 
     private boolean isTooEarly(long size) {

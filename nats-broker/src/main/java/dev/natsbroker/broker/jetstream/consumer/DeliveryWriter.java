@@ -1,12 +1,15 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.message.DeliveryNumbers;
 import dev.natsbroker.broker.message.HeaderGuard;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.PackWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Formats stored messages for delivery: with their original subject, the ack subject as reply, and possibly extra headers or no payload. Owned
+ * Formats stored messages for delivery, singly or in packs: with their original subject, the ack subject as reply, and possibly extra headers or no payload. Owned
  * by the lane.
  */
 final class DeliveryWriter {
@@ -18,26 +21,36 @@ final class DeliveryWriter {
     private static final HeaderGuard OF_BOTH = OF_SIZE.and("Nats-Pin-Id");
 
     private final ConsumerContext context;
-    private final AckReply ackReply;
+    private final byte[] ackPrefix;
+    private final DeliveryNumbers numbers = new DeliveryNumbers();
     private final AsciiBuffer added = new AsciiBuffer();
     /** Guards the names in {@link #added}. */
     private HeaderGuard guard = OF_SIZE;
 
+    /** Created for the first pack, because a stream may have many consumers that send none. */
+    private @Nullable Message stored;
+
+    /** The pack that was opened last in this round. */
+    private @Nullable PackWriter pack;
+
+    /** The request whose receiver has accepted no pack in this round. */
+    private @Nullable PullRequest refused;
+
     DeliveryWriter(ConsumerContext context, @Nullable String v2Scope) {
         this.context = context;
-        this.ackReply = new AckReply(context.streamName, context.name, v2Scope);
+        this.ackPrefix = AckReply.prefix(context.streamName, context.name, v2Scope);
     }
 
     /** Prepares the delivery of {@code message}; returns its size as clients count it for {@code max_bytes}. */
     long prepare(StoredMessage message, long deliveries, long pending) {
-        ackReply.write(
+        numbers.set(
                 deliveries, message.sequence(), context.state.deliveredConsumer() + 1, message.timeNanos(), pending);
         added.clear();
         guard = OF_SIZE;
         if (context.config().headersOnly()) {
             added.put(SIZE).put(message.payloadLength()).put(LINE_END);
         }
-        return (long) message.subjectLength() + ackReply.length() + headersLength(message) + payloadLength(message);
+        return message.subjectLength() + sizeAfterSubject(message);
     }
 
     /** Adds the pin id header for a pinned client. */
@@ -48,17 +61,75 @@ final class DeliveryWriter {
 
     /** The size as flow control counts it, for a delivery to {@code target}. */
     long size(byte[] target, StoredMessage message) {
-        return (long) target.length + ackReply.length() + headersLength(message) + payloadLength(message);
+        return target.length + sizeAfterSubject(message);
+    }
+
+    private long sizeAfterSubject(StoredMessage message) {
+        return (long) ackPrefix.length + numbers.length() + headersLength(message) + payloadLength(message);
+    }
+
+    /**
+     * Adds the prepared message to a pack for {@code request}, which counts as its delivery; returns false if it has to be sent singly.
+     *
+     * @param size what {@link #prepare} has returned
+     * @param mayOpen whether more messages may follow, so that a new pack is worthwhile
+     */
+    boolean pack(PullRequest request, StoredMessage message, long size, boolean mayOpen) {
+        long bytesMax = request.asked.packBytes;
+        if (bytesMax <= 0 || request == refused) {
+            return false;
+        }
+        int headers = headersLength(message);
+        int payload = payloadLength(message);
+        if (!PackWriter.isWorthPacking((long) message.subjectLength() + headers + payload, bytesMax)) {
+            return false;
+        }
+        Message delivery = added.length() == 0
+                ? viewOf(message)
+                : format(request.reply, message).view();
+        if (pack != null && pack.isOpenFor(request.reply) && pack.add(delivery, numbers, size)) {
+            return true;
+        }
+        if (!mayOpen) {
+            return false;
+        }
+        sendPack();
+        pack = context.host.publisher().openPack(request.reply, ackPrefix, bytesMax);
+        refused = pack == null ? request : null;
+        return pack != null && pack.add(delivery, numbers, size);
+    }
+
+    private Message viewOf(StoredMessage message) {
+        if (stored == null) {
+            stored = new Message();
+        }
+        stored.point(message.buffer(), message.subjectOffset(), message.subjectLength(), 0, 0);
+        stored.body(
+                message.headersOffset(), message.headersLength(), message.headersLength() + message.payloadLength());
+        return stored;
+    }
+
+    /** Sends the open pack; called at the latest when the round ends. */
+    void sendPack() {
+        refused = null;
+        if (pack != null) {
+            pack.send();
+            pack = null;
+        }
     }
 
     /** Sends the prepared message; returns whether any subscriber received it. */
     boolean send(byte[] target, StoredMessage message) {
+        return context.host.publisher().publish(format(target, message)) > 0;
+    }
+
+    private OutboundMessage format(byte[] target, StoredMessage message) {
         OutboundMessage out = context.host.outbound();
         byte[] bytes = message.buffer();
         int payload = payloadLength(message);
         out.to(target)
                 .shownAs(bytes, message.subjectOffset(), message.subjectLength())
-                .reply(ackReply.bytes(), 0, ackReply.length());
+                .ackReply(ackPrefix, 0, ackPrefix.length, numbers);
         if (added.length() == 0) {
             out.openBody(message.headersLength(), payload).put(bytes, message.headersOffset(), message.headersLength());
         } else {
@@ -67,8 +138,7 @@ final class DeliveryWriter {
                     .put(added.bytes(), 0, added.length())
                     .put(LINE_END);
         }
-        out.put(bytes, message.payloadOffset(), payload).close();
-        return context.host.publisher().publish(out) > 0;
+        return out.put(bytes, message.payloadOffset(), payload).close();
     }
 
     private int payloadLength(StoredMessage message) {

@@ -32,6 +32,7 @@ final class NextRequest {
             .optional("min_ack_pending", JsonType.INT64, r -> r.minAckPending, (r, value) -> r.minAckPending = value)
             .optional("id", JsonType.TEXT, r -> r.id, (r, value) -> r.id = value)
             .optional("priority", JsonType.INT, r -> r.priority, (r, value) -> r.priority = value)
+            .optional("pack_bytes", JsonType.INT, r -> r.packBytes, (r, value) -> r.packBytes = value)
             .build();
 
     long expiresNanos;
@@ -47,6 +48,8 @@ final class NextRequest {
     long minAckPending;
     String id = "";
     long priority;
+    /** The size of the largest pack that the client wants; 0 or less for none. */
+    long packBytes;
 
     private NextRequest() {}
 
@@ -90,6 +93,7 @@ final class NextRequest {
         minAckPending = 0;
         id = "";
         priority = 0;
+        packBytes = 0;
         GoJsonReader.read(json, GoJsonReader.Unknown.IGNORE, FIELDS, this);
     }
 
@@ -117,6 +121,7 @@ final class NextRequest {
         private static final int NO_WAIT = 7;
         private static final int GROUP = 8;
         private static final int ID = 9;
+        private static final int PACK_BYTES = 10;
         private static final byte[][] NAMES = {
             AsciiBuffer.of("expires"),
             AsciiBuffer.of("batch"),
@@ -127,7 +132,8 @@ final class NextRequest {
             AsciiBuffer.of("priority"),
             AsciiBuffer.of("no_wait"),
             AsciiBuffer.of("group"),
-            AsciiBuffer.of("id")
+            AsciiBuffer.of("id"),
+            AsciiBuffer.of("pack_bytes")
         };
         private static final byte[] TRUE = AsciiBuffer.of("true");
         private static final byte[] FALSE = AsciiBuffer.of("false");
@@ -235,6 +241,7 @@ final class NextRequest {
                 case MIN_PENDING -> into.minPending = value;
                 case MIN_ACK_PENDING -> into.minAckPending = value;
                 case PRIORITY -> into.priority = value;
+                case PACK_BYTES -> into.packBytes = value;
                 default -> {
                     return false;
                 }

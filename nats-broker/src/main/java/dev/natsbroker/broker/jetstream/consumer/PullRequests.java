@@ -19,7 +19,11 @@ final class PullRequests {
     private final PriorityGroup group;
     private final PendingCount pendingCount;
     private final RequestRing ring = new RequestRing();
+    private final Turns turns = new Turns();
     private final ResettableTimer alarm;
+    /** The request whose turn has begun, and is not over. */
+    private @Nullable PullRequest current;
+
     private long lastCheckNanos;
     private long lastActiveNanos;
     private boolean stalled;
@@ -195,17 +199,47 @@ final class PullRequests {
                 request.messagesLeft = 1;
             }
         }
+        if (current != null && current != request) {
+            turns.end(); // its request has ended, or was passed over
+        }
+        current = null;
         request.delivered++;
         request.messagesLeft--;
         if (request.messagesLeft <= 0) {
             ring.remove(request);
+            turns.end();
             if (request.bytesLeft > 0) {
                 statuses.sendWithRest(request.reply, "409 Batch Completed", request.messagesLeft, request.bytesLeft);
             }
             return;
         }
         request.heartbeatNanos = nowNanos + request.asked.heartbeatNanos;
+        if (turns.countMessage()) {
+            turns.end();
+            requeue(request);
+        } else {
+            current = request;
+        }
+    }
+
+    private void requeue(PullRequest request) {
         ring.requeue(request, context.config().priorityPolicy() == PriorityPolicy.PRIORITIZED);
+    }
+
+    /** Begins a round in which at least {@code messages} can be delivered. */
+    void divide(long messages) {
+        if (ring.size() > 1 && ring.allAskForPacks()) {
+            turns.divide(messages, ring.size());
+        }
+    }
+
+    /** Ends a round: the next one begins with another request. */
+    void endTurns() {
+        if (current != null && current == ring.head()) {
+            requeue(current);
+        }
+        current = null;
+        turns.clear();
     }
 
     /** Drops a request whose reply subject has no interest any more. */

@@ -8,6 +8,7 @@ final class RequestRing {
     private @Nullable PullRequest tail;
     private int size;
     private int oneShots;
+    private int askingForPacks;
 
     int size() {
         return size;
@@ -20,6 +21,10 @@ final class RequestRing {
     /** The number of requests with {@code no_wait}. */
     int oneShots() {
         return oneShots;
+    }
+
+    boolean allAskForPacks() {
+        return askingForPacks == size;
     }
 
     @Nullable
@@ -69,6 +74,7 @@ final class RequestRing {
         request.previous = null;
         size--;
         oneShots -= request.asked.noWait ? 1 : 0;
+        askingForPacks -= request.asked.packBytes > 0 ? 1 : 0;
     }
 
     private void insertBehind(@Nullable PullRequest before, PullRequest request) {
@@ -87,5 +93,6 @@ final class RequestRing {
         }
         size++;
         oneShots += request.asked.noWait ? 1 : 0;
+        askingForPacks += request.asked.packBytes > 0 ? 1 : 0;
     }
 }

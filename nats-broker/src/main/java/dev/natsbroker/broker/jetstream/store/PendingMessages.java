@@ -358,7 +358,7 @@ public final class PendingMessages {
     void clear() {
         if (sequences.length > KEPT_CAPACITY_MAX) {
             release();
-        } else {
+        } else if (size > 0) { // otherwise the removals have zeroed both
             Arrays.fill(slots, 0);
             Arrays.fill(deliveries, 0, limit, 0);
         }

@@ -149,6 +149,7 @@ public final class ClusterService implements RouteEvents, GatewayEvents, Servers
                 .withTraces()
                 .with("go", "java" + Runtime.version().feature())
                 .with(PeerHandshake.VERIFIES_SENDERS, true)
+                .with(PeerHandshake.TAKES_PACKS, true)
                 .withAlways("headers", !options.limits().noHeaderSupport())
                 .with("max_payload", options.limits().maxPayloadBytes());
     }

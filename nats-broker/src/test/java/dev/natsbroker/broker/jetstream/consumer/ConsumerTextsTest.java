@@ -3,7 +3,9 @@ package dev.natsbroker.broker.jetstream.consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.json.GoJsonException;
+import dev.natsbroker.broker.message.DeliveryNumbers;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -47,10 +49,13 @@ class ConsumerTextsTest {
 
     @Test
     void shouldReadAckSubjectsOfBothForms() {
-        AckReply reply = new AckReply("S", "C", null);
-        reply.write(2, 30, 400, 5, 6);
-        assertThat(new String(reply.bytes(), 0, reply.length(), StandardCharsets.US_ASCII))
-                .isEqualTo("$JS.ACK.S.C.2.30.400.5.6");
+        DeliveryNumbers numbers = new DeliveryNumbers();
+        numbers.set(2, 30, 400, 5, 6);
+        byte[] prefix = AckReply.prefix("S", "C", null);
+        byte[] written = Arrays.copyOf(prefix, prefix.length + numbers.length());
+        numbers.write(written, prefix.length);
+        assertThat(written).asString(StandardCharsets.US_ASCII).isEqualTo("$JS.ACK.S.C.2.30.400.5.6");
+        AckReply reply = new AckReply();
         assertThat(accepts(reply, "$JS.ACK.S.C.2.30.400.5.6")).isTrue();
         assertThat(reply.deliveries).isEqualTo(2);
         assertThat(reply.streamSequence).isEqualTo(30);
