@@ -135,13 +135,12 @@ final class FaultPoints {
         };
     }
 
-    private boolean isLost(Message ack) {
+    private @Nullable Message whatIsLeftOf(Message ack) {
+        Message left = ack;
         for (LostAcks each : lostAcks) {
-            if (each.takes(ack)) {
-                return true;
-            }
+            left = left == null ? null : each.filter(left);
         }
-        return false;
+        return left;
     }
 
     private boolean isLost(String account, OutboundMessage message) {
@@ -163,8 +162,9 @@ final class FaultPoints {
 
         @Override
         public void receive(Message message) {
-            if (lostAcks.isEmpty() || !isLost(message)) {
-                receiver.receive(message);
+            Message left = lostAcks.isEmpty() ? message : whatIsLeftOf(message);
+            if (left != null) {
+                receiver.receive(left);
             }
         }
 

@@ -314,7 +314,7 @@ public final class NatsFaults {
 
     /**
      * Drops the next {@code count} client acknowledgements for a consumer, so that the messages are redelivered. Naks and in-progress
-     * acknowledgements are neither counted nor dropped.
+     * acknowledgements are neither counted nor dropped. One that acknowledges many messages counts once for each.
      */
     public NatsFault loseAcks(String stream, String consumer, int count) {
         return lose(

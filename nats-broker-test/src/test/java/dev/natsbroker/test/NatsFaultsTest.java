@@ -23,6 +23,7 @@ import io.nats.client.Subscription;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -223,6 +224,37 @@ class NatsFaultsTest {
         assertThat(loss.hits()).isEqualTo(1);
         assertThat(again.metaData().deliveredCount()).isEqualTo(2);
         again.ackSync(LIMIT);
+    }
+
+    @Test
+    void shouldLoseSomeOfManyAcknowledgementsInOneMessage(NatsFaults faults) throws Exception {
+        // given
+        SlowMachine.management(nats)
+                .addStream(StreamConfiguration.builder()
+                        .name("TASKS")
+                        .subjects("tasks")
+                        .build());
+        ConsumerConfiguration worker = ConsumerConfiguration.builder()
+                .durable("worker")
+                .ackWait(Duration.ofHours(1))
+                .build();
+        JetStreamSubscription tasks = SlowMachine.jetStream(nats)
+                .subscribe(
+                        "tasks",
+                        PullSubscribeOptions.builder().configuration(worker).build());
+        for (int i = 0; i < 6; i++) {
+            SlowMachine.jetStream(nats).publish("tasks", NOTHING);
+        }
+        Message last = tasks.fetch(6, LIMIT).get(5);
+
+        // when
+        NatsFault loss = faults.loseAcks("TASKS", "worker", 2);
+        nats.publish(last.getReplyTo(), "+ACKS 1,3-6".getBytes(StandardCharsets.US_ASCII));
+        last.ackSync(LIMIT); // follows it to the consumer
+
+        // then
+        assertThat(loss.hits()).isEqualTo(2);
+        assertThat(tasks.getConsumerInfo().getNumAckPending()).as("1, 2 and 3").isEqualTo(3);
     }
 
     @Test

@@ -16,6 +16,10 @@ final class Ascii {
         return text.getBytes(ISO_8859_1);
     }
 
+    static String text(byte[] bytes, int from, int length) {
+        return new String(bytes, from, length, ISO_8859_1);
+    }
+
     static boolean isDigit(byte b) {
         return b >= '0' && b <= '9';
     }

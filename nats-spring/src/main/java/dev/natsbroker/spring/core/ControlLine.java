@@ -120,6 +120,10 @@ final class ControlLine {
         return payloadSize() > 0 || (hasReply() && Ascii.startsWith(bytes, sidEnd + 1, replyEnd, ACK_PREFIX));
     }
 
+    int subjectStart() {
+        return subjectStart;
+    }
+
     String subject() {
         return text(subjectStart, subjectEnd);
     }

@@ -44,10 +44,7 @@ final class InboundFilter {
     }
 
     static InboundFilter of(Source source, Options options) {
-        String name = options.getErrorListener() instanceof ConnectionErrors errors
-                ? errors.connectionName()
-                : String.valueOf(options.getConnectionName());
-        return new InboundFilter(source, new MessageRepair(name, options.getMaxControlLine(), System::nanoTime));
+        return new InboundFilter(source, MessageRepair.of(options));
     }
 
     /** Blocks until it has at least one byte; returns their number, or -1 at the end of the stream. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.spring.core;
 
+import io.nats.client.Options;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -8,7 +9,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Rewrites the beginning of a message that the client library cannot read, and logs what has changed. Owned by the reader thread. */
+/** Rewrites the beginning of a message that the client library cannot read, and logs what has changed. Used by one thread at a time. */
 final class MessageRepair {
     private static final Logger log = LoggerFactory.getLogger(DefaultNatsConnectionFactory.class);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
@@ -26,6 +27,13 @@ final class MessageRepair {
         this.maxControlLine = maxControlLine;
         this.nanoClock = nanoClock;
         this.nextLog = nanoClock.getAsLong();
+    }
+
+    static MessageRepair of(Options options) {
+        String name = options.getErrorListener() instanceof ConnectionErrors errors
+                ? errors.connectionName()
+                : String.valueOf(options.getConnectionName());
+        return new MessageRepair(name, options.getMaxControlLine(), System::nanoTime);
     }
 
     int maxControlLine() {

@@ -24,6 +24,7 @@ public interface Ack {
                 message,
                 new Delivery.DeliverySettings(true, confirmTimeout, () -> false),
                 new Counters(new ListenerCounters()),
+                null,
                 System.nanoTime());
     }
 

@@ -7,13 +7,13 @@ public enum AckMode {
 
     /**
      * The container acknowledges after the handler returns and waits for the server's confirmation (double ack), so the message is not
-     * redelivered even if the connection fails at that moment. Costs one round trip per message.
+     * redelivered even if the connection fails at that moment. Costs one round trip per message, or per batch of packed messages.
      */
     CONFIRMED,
 
     /**
      * The container acknowledges several messages together: after a batch handler returns or, for single messages, when none is queued or a
-     * batch is full. Each message is acknowledged individually, because "ack all" would include those awaiting a retry.
+     * batch is full. Messages that await a retry are not included.
      */
     BATCH,
 

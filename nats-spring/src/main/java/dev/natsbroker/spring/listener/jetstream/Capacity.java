@@ -33,8 +33,9 @@ final class Capacity {
         this.limit = prefetch;
     }
 
-    void noteSize(long bytes) {
-        averageBytes += (bytes - averageBytes) / AVERAGED;
+    /** Notes that so many messages have arrived, with so many bytes in all. */
+    void noteSizes(int messages, long bytes) {
+        averageBytes += (bytes / messages - averageBytes) * Math.min(messages, AVERAGED) / AVERAGED;
         int fitting = (int) Math.min(prefetch, Math.max(least, HELD_BYTES / Math.max(1, averageBytes)));
         if (fitting != limit) {
             limit = fitting;

@@ -1,17 +1,20 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.core.NatsTimeoutException;
-import dev.natsbroker.spring.listener.ListenerCounters;
 import io.nats.client.Message;
-import io.nats.client.impl.NatsMessage;
+import io.nats.client.impl.AckType;
 import io.nats.client.support.JsonValue;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,24 +29,24 @@ final class Delivery implements Ack {
     private final Message message;
     private final DeliverySettings settings;
     private final Counters counters;
+    private final @Nullable SharedAcks shared;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile boolean settled;
-    private volatile long signalledNanos;
 
-    Delivery(Message message, DeliverySettings settings, Counters counters, long nowNanos) {
+    /** The time of the delivery or the last progress signal, or when the delay of a nak ends. */
+    private volatile long ackWaitBeginsNanos;
+
+    /**
+     * Creates an unsettled delivery.
+     *
+     * @param floor null unless the consumer's ack policy is all
+     */
+    Delivery(Message message, DeliverySettings settings, Counters counters, @Nullable AckFloor floor, long nowNanos) {
         this.message = message;
         this.settings = settings;
         this.counters = counters;
-        this.signalledNanos = nowNanos;
-    }
-
-    /** Returns a sentinel that terminates a worker. */
-    static Delivery end() {
-        return new Delivery(
-                NatsMessage.builder().subject("end").build(),
-                new DeliverySettings(false, Duration.ZERO, () -> false),
-                new Counters(new ListenerCounters()),
-                0);
+        this.shared = floor == null && message instanceof PackedMessage packed ? packed.origin() : floor;
+        this.ackWaitBeginsNanos = nowNanos;
     }
 
     /**
@@ -61,30 +64,32 @@ final class Delivery implements Ack {
 
     /** How many times the server has delivered this message, including this delivery. */
     long deliveries() {
-        return message.metaData().deliveredCount();
+        return PackedMessage.deliveriesOf(message);
+    }
+
+    long sequence() {
+        return PackedMessage.streamSequenceOf(message);
+    }
+
+    long ackWaitBeginsNanos() {
+        return ackWaitBeginsNanos;
     }
 
     @Override
     public void ack() {
-        if (settled) {
-            return;
-        }
-        lock.lock();
-        try {
-            if (!settled) {
-                if (settings.acknowledged()) {
-                    message.ack();
-                    counters.acked.increment();
-                }
-                settled = true;
-            }
-        } finally {
-            lock.unlock();
+        if (shared instanceof AckFloor) {
+            ackTogether(List.of(this), false);
+        } else if (!settled) {
+            settle(counters.acked, message::ack);
         }
     }
 
     @Override
     public void ackSync() {
+        if (shared instanceof AckFloor) {
+            ackTogether(List.of(this), true);
+            return;
+        }
         lock.lock();
         try {
             if (settled) {
@@ -95,19 +100,104 @@ final class Delivery implements Ack {
                 counters.acked.increment();
             }
             settled = true;
-        } catch (TimeoutException e) {
-            throw new NatsTimeoutException(
-                    "The server has not confirmed the ack of " + this + " within " + settings.confirmTimeout()
-                            + "; the message may be delivered again",
-                    e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new NatsTimeoutException(
-                    "Interrupted before the server confirmed the ack of " + this
-                            + "; the message may be delivered again",
-                    e);
+        } catch (TimeoutException | InterruptedException e) {
+            throw unconfirmed(e);
         } finally {
             lock.unlock();
+        }
+    }
+
+    private NatsTimeoutException unconfirmed(Exception cause) {
+        String what = "The server has not confirmed the ack of " + this + " within " + settings.confirmTimeout();
+        if (cause instanceof InterruptedException) {
+            Thread.currentThread().interrupt();
+            what = "Interrupted before the server confirmed the ack of " + this;
+        }
+        return new NatsTimeoutException(what + "; the message may be delivered again", cause);
+    }
+
+    /** Whether one message can acknowledge this delivery and others. */
+    boolean sharesAcks() {
+        return shared != null && settings.acknowledged();
+    }
+
+    /** Acknowledges with as few messages as possible; those that a failure leaves unacknowledged stay unsettled. */
+    static void ackTogether(List<Delivery> deliveries, boolean confirmed) {
+        for (Delivery delivery : deliveries) {
+            if (!delivery.sharesAcks() && confirmed) {
+                delivery.ackSync();
+            } else if (!delivery.sharesAcks()) {
+                delivery.ack();
+            }
+        }
+        List<Delivery> claimed = new ArrayList<>(deliveries.size());
+        for (Delivery delivery : deliveries) {
+            if (delivery.sharesAcks() && delivery.claimAck()) {
+                claimed.add(delivery);
+            }
+        }
+        sendAcks(claimed, confirmed);
+    }
+
+    /** Settles a delivery that {@link #sharesAcks} as acknowledged; returns whether the caller must pass it to {@link #sendAcks}. */
+    boolean claimAck() {
+        lock.lock();
+        try {
+            if (settled) {
+                return false;
+            }
+            settled = true;
+            if (wasAnsweredByHandler()) {
+                counters.acked.increment();
+                return false;
+            }
+            noteAcknowledged(true);
+            return true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** An answer through the message itself stands. A floor must still learn that the message is finished, unless it comes again. */
+    private boolean wasAnsweredByHandler() {
+        AckType last = message.lastAck();
+        return shared instanceof AckFloor ? last == AckType.AckNak : last != null && last.terminal;
+    }
+
+    private void noteAcknowledged(boolean acknowledged) {
+        if (shared instanceof PackOrigin && message instanceof PackedMessage packed) {
+            packed.setAcknowledged(acknowledged);
+        }
+    }
+
+    /** Sends the acknowledgements of claimed deliveries; those that a failure leaves unacknowledged become unsettled again. */
+    @SuppressWarnings("ReferenceEquality") // a source has one object for each origin
+    static void sendAcks(List<Delivery> claimed, boolean confirmed) {
+        int from = 0;
+        try {
+            while (from < claimed.size()) {
+                Delivery first = claimed.get(from);
+                int to = from + 1;
+                while (to < claimed.size() && claimed.get(to).shared == first.shared) {
+                    to++;
+                }
+                first.sendAcksOf(claimed.subList(from, to), confirmed);
+                from = to;
+            }
+        } finally {
+            for (Delivery unsent : claimed.subList(from, claimed.size())) {
+                unsent.noteAcknowledged(false);
+                unsent.settled = false;
+            }
+        }
+    }
+
+    private void sendAcksOf(List<Delivery> alike, boolean confirmed) {
+        try {
+            Objects.requireNonNull(shared).acknowledge(alike, confirmed ? settings.confirmTimeout() : null);
+            counters.acked.add(alike.size());
+        } catch (TimeoutException | InterruptedException e) {
+            throw unconfirmed(e);
         }
     }
 
@@ -118,7 +208,10 @@ final class Delivery implements Ack {
 
     @Override
     public void nak(Duration delay) {
-        settle(counters.nacked, () -> message.nakWithDelay(delay));
+        settle(counters.nacked, () -> {
+            message.nakWithDelay(delay);
+            ackWaitBeginsNanos = System.nanoTime() + delay.toNanos();
+        });
     }
 
     @Override
@@ -133,7 +226,10 @@ final class Delivery implements Ack {
     /** Terminates the message, also if the server then stores a dead letter. */
     void sendTerm(String reason) {
         byte[] payload = ("+TERM " + reason.replaceAll("\\s+", " ")).getBytes(StandardCharsets.UTF_8);
-        settle(counters.terminated, () -> message.getConnection().publish(message.getReplyTo(), payload));
+        Runnable termination = () -> message.getConnection().publish(message.getReplyTo(), payload);
+        settle(
+                counters.terminated,
+                shared instanceof AckFloor floor ? () -> floor.terminate(this, termination) : termination);
     }
 
     private void settle(LongAdder counter, Runnable signal) {
@@ -158,7 +254,7 @@ final class Delivery implements Ack {
 
     /** Signals progress if the last signal is older than {@code intervalNanos}; skipped while the delivery is being settled. */
     void signalProgress(long nowNanos, long intervalNanos) {
-        if (nowNanos - signalledNanos >= intervalNanos && lock.tryLock()) {
+        if (nowNanos - ackWaitBeginsNanos >= intervalNanos && lock.tryLock()) {
             try {
                 signalProgress(nowNanos);
             } finally {
@@ -172,7 +268,7 @@ final class Delivery implements Ack {
         try {
             if (!settled && settings.acknowledged()) {
                 message.inProgress();
-                signalledNanos = nowNanos;
+                ackWaitBeginsNanos = nowNanos;
             }
         } finally {
             lock.unlock();

@@ -12,12 +12,12 @@ record DeliveryBatch(List<Delivery> deliveries) implements Ack {
 
     @Override
     public void ack() {
-        deliveries.forEach(Delivery::ack);
+        Delivery.ackTogether(deliveries, false);
     }
 
     @Override
     public void ackSync() {
-        deliveries.forEach(Delivery::ackSync);
+        Delivery.ackTogether(deliveries, true);
     }
 
     @Override

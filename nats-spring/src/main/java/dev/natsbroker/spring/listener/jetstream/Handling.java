@@ -2,6 +2,7 @@ package dev.natsbroker.spring.listener.jetstream;
 
 import dev.natsbroker.spring.core.StreamPosition;
 import io.nats.client.Message;
+import io.nats.client.api.AckPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -36,11 +36,10 @@ final class Handling implements Worker.WorkerListener {
     private final Failures failures;
     private final Runnable onReleased;
     private final Delivery.DeliverySettings deliverySettings;
-    private final LinkedBlockingQueue<Delivery> queue = new LinkedBlockingQueue<>();
+    private final DeliveryQueue queue = new DeliveryQueue();
     private final Queue<Delivery> parked = new ConcurrentLinkedQueue<>();
     private final List<Worker> workers = new ArrayList<>();
     private final List<WorkerWatch> watches;
-    private final Delivery end = Delivery.end();
     private final CountDownLatch ended;
 
     /** Without acknowledgements, this is the only bound on the queue. */
@@ -51,6 +50,12 @@ final class Handling implements Worker.WorkerListener {
 
     /** Where an ordered consumer resumes. */
     private final StreamPosition position;
+
+    /** Keeps {@link #hold} from coming between the look at the state and the queueing of a pack. */
+    private final Lock admission = new ReentrantLock();
+
+    /** Null unless the consumer's ack policy is all. */
+    private volatile @Nullable AckFloor floor;
 
     private volatile State state = State.CLOSED;
     private volatile boolean stopping;
@@ -85,14 +90,31 @@ final class Handling implements Worker.WorkerListener {
         this.ended = new CountDownLatch(settings.concurrency());
         Lock filling = new ReentrantLock();
         for (int i = 0; i < settings.concurrency(); i++) {
-            workers.add(new Worker(
-                    settings, queue, filling, end, handlers, failures, parts.observer(), counters.handled, this));
+            workers.add(new Worker(parts, queue, filling, handlers, failures, this));
         }
         this.watches = workers.stream().map(WorkerWatch::new).toList();
     }
 
     void start() {
         workers.forEach(executor::execute);
+    }
+
+    /** Adapts to the consumer, before its first message. */
+    void use(AckPolicy policy, Duration longestAckWait) {
+        if (policy != AckPolicy.All || !acknowledged) {
+            floor = null;
+            return;
+        }
+        AckFloor used = floor;
+        if (used == null) {
+            log.warn(
+                    "The consumer of listener '{}' has the ack policy all, so its acks include the unfinished messages of other instances"
+                            + " and earlier runs; use the policy explicit unless that is intended",
+                    settings.id());
+            used = new AckFloor();
+        }
+        used.begin(longestAckWait, System.nanoTime());
+        floor = used;
     }
 
     /** Starts passing messages to the handlers. */
@@ -102,10 +124,19 @@ final class Handling implements Worker.WorkerListener {
 
     /** Starts holding messages, including queued ones, unless they {@linkplain #mustStay must be handled here}. */
     void hold() {
-        state = State.HOLDING;
-        List<Delivery> waiting = new ArrayList<>();
-        queue.drainTo(waiting);
-        waiting.forEach(delivery -> (mustStay(delivery) ? queue : parked).add(delivery));
+        admission.lock();
+        try {
+            state = State.HOLDING;
+            park(queue.removeAll());
+        } finally {
+            admission.unlock();
+        }
+    }
+
+    private void park(List<Delivery> deliveries) {
+        List<Delivery> staying = new ArrayList<>();
+        deliveries.forEach(delivery -> (mustStay(delivery) ? staying : parked).add(delivery));
+        queue.addAll(staying);
     }
 
     /** Whether the message would not be redelivered: there are no acknowledgements, or this is its last delivery. */
@@ -133,8 +164,7 @@ final class Handling implements Worker.WorkerListener {
         Delivery first = lost.get(0);
         if (ordered) {
             // the next start begins with them; the first may be of a stream that was replaced since
-            lost.forEach(
-                    delivery -> position.rewindTo(delivery.message().metaData().streamSequence()));
+            lost.forEach(delivery -> position.rewindTo(delivery.sequence()));
         }
         log.warn(
                 "Listener '{}' was stopped before it could handle {} messages, which cannot be returned to the server: "
@@ -161,19 +191,52 @@ final class Handling implements Worker.WorkerListener {
         if (room != null && !isRoom(room)) {
             return false;
         }
-        Delivery delivery = new Delivery(message, deliverySettings, counters, System.nanoTime());
-        counters.received.increment();
-        if (state == State.CLOSED && acknowledged) {
-            delivery.giveBack();
+        admit(List.of(message));
+        return true;
+    }
+
+    /** Accepts the messages of a pack, like {@link #accept}. */
+    boolean acceptAll(List<Message> messages) {
+        if (room == null || (state == State.RECEIVING && room.tryAcquire(messages.size()))) {
+            admit(messages);
             return true;
         }
-        counters.inFlight.incrementAndGet();
-        if (state == State.HOLDING && !mustStay(delivery)) {
-            parked.add(delivery);
-        } else {
-            queue.add(delivery);
+        return messages.stream().allMatch(this::accept);
+    }
+
+    private void admit(List<Message> messages) {
+        List<Delivery> deliveries = deliveriesOf(messages);
+        counters.received.add(deliveries.size());
+        admission.lock();
+        try {
+            State now = state;
+            if (now == State.CLOSED && acknowledged) {
+                deliveries.forEach(Delivery::giveBack);
+                return;
+            }
+            counters.inFlight.addAndGet(deliveries.size());
+            if (now == State.HOLDING) {
+                park(deliveries);
+            } else {
+                queue.addAll(deliveries);
+            }
+        } finally {
+            admission.unlock();
         }
-        return true;
+    }
+
+    private List<Delivery> deliveriesOf(List<Message> messages) {
+        long now = System.nanoTime();
+        AckFloor used = floor;
+        List<Delivery> deliveries = new ArrayList<>(messages.size());
+        for (Message message : messages) {
+            Delivery delivery = new Delivery(message, deliverySettings, counters, used, now);
+            if (used != null) {
+                used.received(delivery, now);
+            }
+            deliveries.add(delivery);
+        }
+        return deliveries;
     }
 
     /** Waits for capacity while the container is receiving. When it stops, no more messages follow, and the server will not redeliver this one. */
@@ -222,10 +285,9 @@ final class Handling implements Worker.WorkerListener {
     /** When the oldest of the messages that are queued or in progress was stored; {@link Instant#MAX} if there is none. */
     Instant oldestHeld() {
         List<Delivery> candidates = new ArrayList<>();
-        queue.stream().findFirst().ifPresent(candidates::add);
+        queue.snapshot().stream().findFirst().ifPresent(candidates::add);
         workers.forEach(worker -> worker.forEachHeld(candidates::add));
         return candidates.stream()
-                .filter(delivery -> delivery != end)
                 .map(delivery -> delivery.message().metaData().timestamp().toInstant())
                 .min(Comparator.naturalOrder())
                 .orElse(Instant.MAX);
@@ -234,15 +296,13 @@ final class Handling implements Worker.WorkerListener {
     /** Signals progress for all held messages whose last signal is older than {@code interval}. */
     void signalProgress(long nowNanos, Duration interval) {
         long nanos = interval.toNanos();
-        queue.forEach(delivery -> signalProgress(delivery, nowNanos, nanos));
+        queue.snapshot().forEach(delivery -> signalProgress(delivery, nowNanos, nanos));
         workers.forEach(worker -> worker.forEachHeld(delivery -> signalProgress(delivery, nowNanos, nanos)));
     }
 
     private void signalProgress(Delivery delivery, long nowNanos, long intervalNanos) {
         try {
-            if (delivery != end) {
-                delivery.signalProgress(nowNanos, intervalNanos);
-            }
+            delivery.signalProgress(nowNanos, intervalNanos);
         } catch (IllegalStateException e) {
             log.debug("No progress signal for {}", delivery, e);
         }
@@ -272,7 +332,7 @@ final class Handling implements Worker.WorkerListener {
      * Interrupts the workers after {@code limit}.
      */
     void stop(Duration limit) {
-        workers.forEach(worker -> queue.add(end));
+        queue.end();
         try {
             if (!ended.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
                 log.warn(
@@ -290,11 +350,9 @@ final class Handling implements Worker.WorkerListener {
         giveBack();
     }
 
-    /** Leaves only the end markers in the queue, so that workers that ignored the interrupt also terminate when they return. */
+    /** Empties the queue, so that workers that ignored the interrupt also terminate when they return. */
     private void leaveNothing() {
-        queue.drainTo(parked);
-        parked.removeIf(delivery -> delivery == end);
-        workers.forEach(worker -> queue.add(end));
+        parked.addAll(queue.removeAll());
     }
 
     private void interrupt() throws InterruptedException {

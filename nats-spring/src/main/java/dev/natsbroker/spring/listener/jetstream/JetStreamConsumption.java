@@ -12,6 +12,9 @@ import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.StreamInfo;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -238,16 +241,15 @@ final class JetStreamConsumption implements Recovery.Target {
         serverDeadLetters.note(info);
         handlers.use(info);
         failures.setMaxDeliver(configuration.getMaxDeliver());
-        ackWait = shortestAckWait(configuration);
+        ackWait = Collections.min(ackWaits(configuration));
         deliverSubject = configuration.getDeliverSubject();
+        handling.use(configuration.getAckPolicy(), Collections.max(ackWaits(configuration)));
     }
 
-    private static Duration shortestAckWait(ConsumerConfiguration configuration) {
-        Duration shortest = configuration.getAckWait() == null ? Duration.ofSeconds(30) : configuration.getAckWait();
-        for (Duration each : configuration.getBackoff()) {
-            shortest = each.compareTo(shortest) < 0 ? each : shortest;
-        }
-        return shortest;
+    private static List<Duration> ackWaits(ConsumerConfiguration configuration) {
+        List<Duration> waits = new ArrayList<>(configuration.getBackoff());
+        waits.add(configuration.getAckWait() == null ? Duration.ofSeconds(30) : configuration.getAckWait());
+        return waits;
     }
 
     private MessageSource newSource(@Nullable ConsumerInfo info) {
@@ -405,6 +407,11 @@ final class JetStreamConsumption implements Recovery.Target {
         @Override
         public boolean accept(Message message) {
             return handling.accept(message);
+        }
+
+        @Override
+        public boolean acceptAll(List<Message> messages) {
+            return handling.acceptAll(messages);
         }
 
         @Override

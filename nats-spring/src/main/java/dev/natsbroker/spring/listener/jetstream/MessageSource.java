@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.listener.jetstream;
 
 import io.nats.client.Message;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Supplies the messages of a container between {@link #open} and {@link #close}. Single-use. */
@@ -28,6 +29,15 @@ interface MessageSource {
     interface Sink {
         /** Accepts a message, waiting for capacity if the queue is bounded; returns false if it was not accepted. Called by one thread at a time. */
         boolean accept(Message message);
+
+        /** Accepts the messages of a pack, like {@link #accept}; returns false if one was not accepted. */
+        default boolean acceptAll(List<Message> messages) {
+            boolean accepted = true;
+            for (Message message : messages) {
+                accepted &= accept(message);
+            }
+            return accepted;
+        }
 
         /** Reports the consumer's delivery count from a heartbeat. Called by one thread at a time, like {@link #accept}. */
         default void delivered(long count) {}

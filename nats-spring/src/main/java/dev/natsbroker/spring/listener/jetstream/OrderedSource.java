@@ -183,8 +183,8 @@ final class OrderedSource implements MessageSource {
         @Override
         public boolean accept(Message message) {
             deliveries++;
-            delivered(message.metaData().consumerSequence());
-            long sequence = message.metaData().streamSequence();
+            delivered(PackedMessage.consumerSequenceOf(message));
+            long sequence = PackedMessage.streamSequenceOf(message);
             if (!hasGap && !closed.get() && sequence >= position.next()) {
                 if (sink.accept(message)) {
                     position.advancePast(sequence);

@@ -9,6 +9,7 @@ import io.nats.client.api.ConsumerInfo;
 import io.nats.client.impl.Headers;
 import io.nats.client.support.NatsJetStreamConstants;
 import io.nats.client.support.Status;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -43,11 +44,15 @@ final class PullSource implements MessageSource {
 
     private static final long PROBE_LIMIT = 3 * SECOND;
 
+    /** Large enough that the cost of a message vanishes, and below the size at which a garbage collector treats an array specially. */
+    private static final int PACK_BYTES = 256 << 10;
+
     private static final Pattern LIMIT = Pattern.compile("Exceeded MaxRequest(Batch|MaxBytes) of (\\d{1,18})");
 
     private final Inbound inbound;
     private final Connection connection;
     private final ConnectionBudget budget;
+    private final PackReader packs;
     private final Capacity capacity;
     private final Sink sink;
     private final String subject;
@@ -77,6 +82,7 @@ final class PullSource implements MessageSource {
     PullSource(Connection connection, ConsumerInfo consumer, ListenerSettings settings, Capacity capacity, Sink sink) {
         this.connection = connection;
         this.budget = ConnectionBudget.of(connection);
+        this.packs = new PackReader(connection);
         this.capacity = capacity;
         this.sink = sink;
         this.subject = settings.jetStreamOptions().getPrefix() + "CONSUMER.MSG.NEXT." + consumer.getStreamName() + "."
@@ -127,8 +133,12 @@ final class PullSource implements MessageSource {
             probedNanos = null;
         }
         Status status = message.getStatus();
-        if (status == null) {
-            onDelivery(message);
+        if (status == null && PackReader.isPack(message)) {
+            onPack(message);
+        } else if (status == null) {
+            long size = message.consumeByteCount();
+            capacity.noteSizes(1, size);
+            onPassed(1, size, sink.accept(message));
         } else if (status.isHeartbeat()) {
             long delivered = number(message.getHeaders(), NatsJetStreamConstants.LAST_CONSUMER_HDR);
             if (delivered >= 0) {
@@ -139,16 +149,28 @@ final class PullSource implements MessageSource {
         }
     }
 
-    /** The message counts as outstanding until the container holds it, so that its place is never requested twice. */
-    private void onDelivery(Message message) {
-        long size = message.consumeByteCount();
-        capacity.noteSize(size);
-        if (!sink.accept(message)) {
+    private void onPack(Message message) {
+        PackReader.Pack pack;
+        try {
+            pack = packs.read(message);
+        } catch (IllegalArgumentException e) {
+            log.error("A pack from {} is malformed, and none of its messages is handled now", subject, e);
+            rejected("the server sent a malformed pack: " + e.getMessage());
+            return;
+        }
+        int count = pack.messages().size();
+        capacity.noteSizes(count, pack.chargedBytes());
+        onPassed(count, pack.chargedBytes(), sink.acceptAll(pack.messages()));
+    }
+
+    /** Messages count as outstanding until the container holds them, so that their places are never requested twice. */
+    private void onPassed(int count, long size, boolean accepted) {
+        if (!accepted) {
             pauseRequests(SECOND);
         }
         lock.lock();
         try {
-            if (window.received(size)) {
+            if (window.received(count, size)) {
                 endRound();
             }
         } finally {
@@ -316,7 +338,14 @@ final class PullSource implements MessageSource {
         } else {
             request.expiresIn(shorter(expires, TURN_EXPIRES));
         }
-        connection.publish(subject, replySubject(), request.build().serialize());
+        connection.publish(subject, replySubject(), askingForPacks(request.build()));
+    }
+
+    /** A server that has no packs ignores the field. */
+    private static byte[] askingForPacks(PullRequestOptions request) {
+        String json = request.toJson();
+        return (json.substring(0, json.length() - 1) + ",\"pack_bytes\":" + PACK_BYTES + "}")
+                .getBytes(StandardCharsets.US_ASCII);
     }
 
     private String replySubject() {

@@ -54,13 +54,13 @@ final class PullWindow {
         bytes += maxBytes == 0 ? Long.MAX_VALUE : maxBytes;
     }
 
-    /** Counts a message; returns whether that ends the round. */
-    boolean received(long size) {
+    /** Counts messages with {@code size} bytes in all; returns whether that ends the round. */
+    boolean received(int count, long size) {
         if (messages() == 0) {
             return false; // of a request that was written off
         }
         receivedBytes += size;
-        return unsent(1, size);
+        return unsent(count, size);
     }
 
     /** Counts what an ended request has left; returns whether that ends the round. */

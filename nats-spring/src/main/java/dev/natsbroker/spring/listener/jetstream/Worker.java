@@ -10,9 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,20 +23,23 @@ final class Worker implements Runnable {
     private static final int CONFIRMATIONS = 3;
 
     private final ListenerSettings settings;
-    private final BlockingQueue<Delivery> queue;
+    private final DeliveryQueue queue;
     private final Lock filling;
-    private final Delivery end;
     private final @Nullable JetStreamMessageHandler handler;
     private final @Nullable JetStreamBatchHandler batchHandler;
     private final Failures failures;
     private final ListenerObserver observer;
     private final ListenerCounters counters;
     private final WorkerListener listener;
+    private final GatheredAcks gathered;
+
+    /** Handled deliveries that are acknowledged when their batch ends. */
     private final List<Delivery> unacknowledged = new ArrayList<>();
 
-    /** Deliveries in progress or not yet acknowledged; added by the worker, read by the thread that signals progress. */
-    private final Queue<Delivery> current = new ConcurrentLinkedQueue<>();
+    /** The deliveries of the batch, as they were taken from the queue; added by the worker, read by the thread that signals progress. */
+    private final Queue<List<Delivery>> current = new ConcurrentLinkedQueue<>();
 
+    private int currentCount;
     private volatile @Nullable Delivery single;
     private volatile @Nullable Thread thread;
 
@@ -58,24 +59,20 @@ final class Worker implements Runnable {
      * Creates a worker with either a message handler or a batch handler.
      *
      * @param filling held by the one worker of the queue that fills a batch
-     * @param end the sentinel that terminates the worker
      */
     Worker(
-            ListenerSettings settings,
-            BlockingQueue<Delivery> queue,
+            JetStreamConsumption.Parts parts,
+            DeliveryQueue queue,
             Lock filling,
-            Delivery end,
             Handlers handlers,
             Failures failures,
-            ListenerObserver observer,
-            ListenerCounters counters,
             WorkerListener listener) {
-        this.observer = observer;
-        this.counters = counters;
-        this.settings = settings;
+        this.observer = parts.observer();
+        this.counters = parts.counters().handled;
+        this.settings = parts.settings();
+        this.gathered = new GatheredAcks(settings.id(), parts.scheduler());
         this.queue = queue;
         this.filling = filling;
-        this.end = end;
         this.handler = handlers.single();
         this.batchHandler = handlers.batch();
         this.failures = failures;
@@ -101,7 +98,7 @@ final class Worker implements Runnable {
         if (one != null) {
             action.accept(one);
         }
-        current.forEach(action);
+        current.forEach(taken -> taken.forEach(action));
     }
 
     /** Interrupts the handler. */
@@ -134,35 +131,45 @@ final class Worker implements Runnable {
 
     private void handleMessages() throws InterruptedException {
         Delivery next = queue.take();
-        while (next != end) {
-            next = handleOne(next);
+        while (next != null) {
+            Delivery waiting = settings.ackMode() == AckMode.BATCH ? handleForBatch(next) : handleOne(next);
+            next = waiting == null ? queue.take() : waiting;
         }
     }
 
-    private Delivery handleOne(Delivery delivery) throws InterruptedException {
-        if (settings.ackMode() == AckMode.BATCH) {
-            return handleForBatch(delivery);
-        }
+    /** Returns the next delivery if one is waiting, in which case the acknowledgement may wait a moment for that one's. */
+    private @Nullable Delivery handleOne(Delivery delivery) throws InterruptedException {
         single = delivery;
+        Delivery next = null;
         try {
             call(delivery);
+            next = queue.poll();
+            return next;
         } finally {
-            single = null;
+            if (next == null) {
+                gathered.send();
+                single = null;
+            } else {
+                gathered.sendSoon();
+            }
             listener.released(1);
         }
-        return queue.take();
     }
 
-    /** Acknowledges when a batch is full or the queue is empty. */
-    private Delivery handleForBatch(Delivery delivery) throws InterruptedException {
-        current.add(delivery);
+    /** Acknowledges when a batch is full or the queue is empty; until then, returns the next delivery. */
+    private @Nullable Delivery handleForBatch(Delivery delivery) throws InterruptedException {
+        hold(List.of(delivery));
         call(delivery);
-        Delivery next = current.size() >= settings.batchSize() ? null : queue.poll();
+        Delivery next = currentCount >= settings.batchSize() ? null : queue.poll();
         if (next == null) {
             acknowledgeTogether();
-            return queue.take();
         }
         return next;
+    }
+
+    private void hold(List<Delivery> taken) {
+        current.add(taken);
+        currentCount += taken.size();
     }
 
     private void call(Delivery delivery) {
@@ -178,18 +185,35 @@ final class Worker implements Runnable {
     }
 
     private void handleBatches(JetStreamBatchHandler batch) throws InterruptedException {
-        boolean more = true;
-        while (more) {
-            List<Delivery> deliveries = new ArrayList<>();
-            // workers that filled their batches at the same time would share the messages of one
-            filling.lockInterruptibly();
-            try {
-                more = fill(deliveries);
-            } finally {
-                filling.unlock();
-            }
+        for (List<Delivery> deliveries = nextBatch(); !deliveries.isEmpty(); deliveries = nextBatch()) {
             handleBatch(deliveries, batch);
         }
+    }
+
+    /** Returns an empty batch when the queue has ended. */
+    private List<Delivery> nextBatch() throws InterruptedException {
+        // workers that filled their batches at the same time would share the messages of one
+        filling.lockInterruptibly();
+        try {
+            Delivery first = queue.take();
+            return first == null ? List.of() : fill(first);
+        } finally {
+            filling.unlock();
+        }
+    }
+
+    /** Adds deliveries until the batch is full or its wait has elapsed. */
+    private List<Delivery> fill(Delivery first) throws InterruptedException {
+        long deadline = System.nanoTime() + settings.batchWait().toNanos();
+        List<Delivery> deliveries = new ArrayList<>();
+        List<Delivery> taken = List.of(first);
+        while (!taken.isEmpty()) {
+            hold(taken);
+            deliveries.addAll(taken);
+            int room = settings.batchSize() - deliveries.size();
+            taken = room == 0 ? List.of() : queue.take(room, deadline);
+        }
+        return deliveries;
     }
 
     private void handleBatch(List<Delivery> deliveries, JetStreamBatchHandler batch) {
@@ -231,26 +255,18 @@ final class Worker implements Runnable {
         }
     }
 
-    /** Waits for a delivery, and adds more until the batch is full or its wait has elapsed; returns false if the sentinel was dequeued. */
-    private boolean fill(List<Delivery> deliveries) throws InterruptedException {
-        Delivery next = queue.take();
-        long deadline = System.nanoTime() + settings.batchWait().toNanos();
-        while (next != null && next != end) {
-            deliveries.add(next);
-            current.add(next);
-            next = deliveries.size() < settings.batchSize()
-                    ? queue.poll(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS)
-                    : null;
-        }
-        return next != end;
-    }
-
     private void succeeded(Delivery delivery) {
         counters.countProcessed();
         failures.succeeded(delivery);
         switch (settings.ackMode()) {
             case AUTO, NONE -> acknowledge(delivery);
-            case CONFIRMED -> confirm(delivery);
+            case CONFIRMED -> {
+                if (batchHandler != null && delivery.sharesAcks()) {
+                    unacknowledged.add(delivery);
+                } else {
+                    confirm(delivery);
+                }
+            }
             case BATCH -> unacknowledged.add(delivery);
             case MANUAL -> {
                 if (!delivery.isSettled()) {
@@ -261,6 +277,11 @@ final class Worker implements Runnable {
     }
 
     private void acknowledge(Delivery delivery) {
+        if (delivery.sharesAcks()) {
+            gathered.add(delivery);
+            return;
+        }
+        gathered.send();
         try {
             delivery.ack();
         } catch (RuntimeException e) {
@@ -290,18 +311,38 @@ final class Worker implements Runnable {
         }
     }
 
+    private void confirmTogether(List<Delivery> deliveries) {
+        try {
+            Delivery.ackTogether(deliveries, true);
+        } catch (NatsTimeoutException | IllegalStateException e) {
+            log.warn(
+                    "Listener '{}' handled {} messages, but could not acknowledge them together; it tries each alone",
+                    settings.id(),
+                    deliveries.size(),
+                    e);
+            deliveries.forEach(this::confirm);
+        }
+    }
+
     /** Ends a batch. */
     private void acknowledgeTogether() {
-        unacknowledged.forEach(this::acknowledge);
+        if (settings.ackMode() == AckMode.CONFIRMED) {
+            confirmTogether(unacknowledged);
+        } else {
+            unacknowledged.forEach(this::acknowledge);
+        }
+        gathered.send();
         unacknowledged.clear();
-        int handled = current.size();
+        int handled = currentCount;
         current.clear();
+        currentCount = 0;
         if (handled > 0) {
             listener.released(handled);
         }
     }
 
     private void failed(Delivery delivery, Throwable failure) {
+        gathered.send(); // so that a nak or a dead letter does not overtake them
         counters.countFailed();
         if (listener.isStopping() && delivery.canGoBack()) {
             // interrupted code rarely throws an InterruptedException, and an interrupt is not the message's fault

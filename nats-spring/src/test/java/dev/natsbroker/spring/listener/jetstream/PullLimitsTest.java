@@ -140,8 +140,8 @@ class PullLimitsTest {
         assertThat(window.unsent(498, 200)).isFalse();
 
         assertThat(window.admits(1_000)).isFalse();
-        assertThat(window.received(400)).isFalse();
-        assertThat(window.received(400)).isTrue();
+        assertThat(window.received(1, 400)).isFalse();
+        assertThat(window.received(1, 400)).isTrue();
     }
 
     @Test
@@ -149,7 +149,7 @@ class PullLimitsTest {
         PullWindow window = new PullWindow();
         window.requested(500, 1_000);
 
-        assertThat(window.received(1_000)).isTrue();
+        assertThat(window.received(1, 1_000)).isTrue();
     }
 
     @ParameterizedTest

@@ -1,0 +1,110 @@
+package dev.natsbroker.spring.listener.jetstream;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The deliveries that wait for a worker. Unlike the JDK's blocking queues, it takes its lock once for a whole pack or batch. The source bounds
+ * its size. Thread-safe.
+ */
+final class DeliveryQueue {
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition notEmpty = lock.newCondition();
+    private final ArrayDeque<Delivery> deliveries = new ArrayDeque<>();
+    private boolean ended;
+
+    void addAll(Collection<Delivery> more) {
+        lock.lock();
+        try {
+            deliveries.addAll(more);
+            for (int i = 0; i < more.size() && lock.hasWaiters(notEmpty); i++) {
+                notEmpty.signal();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** From now on, nobody waits when the queue is empty. */
+    void end() {
+        lock.lock();
+        try {
+            ended = true;
+            notEmpty.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Removes the next delivery; null if there is none. */
+    @Nullable
+    Delivery poll() throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            return deliveries.poll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Waits for the next delivery; null if the queue is empty and has ended. */
+    @Nullable
+    Delivery take() throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            while (deliveries.isEmpty() && !ended) {
+                notEmpty.await();
+            }
+            return deliveries.poll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Waits until the deadline for a delivery, and removes up to {@code max}; none if the time is up or the queue has ended. */
+    List<Delivery> take(int max, long deadlineNanos) throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            long left = deadlineNanos - System.nanoTime();
+            while (deliveries.isEmpty() && !ended && left > 0) {
+                left = notEmpty.awaitNanos(left);
+            }
+            return remove(max);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    List<Delivery> removeAll() {
+        lock.lock();
+        try {
+            return remove(Integer.MAX_VALUE);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private List<Delivery> remove(int max) {
+        int count = Math.min(max, deliveries.size());
+        List<Delivery> removed = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            removed.add(deliveries.remove());
+        }
+        return removed;
+    }
+
+    /** The deliveries that wait now, oldest first. */
+    List<Delivery> snapshot() {
+        lock.lock();
+        try {
+            return new ArrayList<>(deliveries);
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package dev.natsbroker.spring.listener.jetstream;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.nats.client.Connection;
+import io.nats.client.Message;
+import io.nats.client.Subscription;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The consumer and subscription that packs came from. Acknowledges their messages as ranges of stream sequences: {@code +ACKS 7-500,502}.
+ *
+ * @param ackPrefix what precedes the numbers in an ack subject
+ * @param ackSuffix what follows them
+ */
+record PackOrigin(Connection connection, Subscription subscription, String sid, String ackPrefix, String ackSuffix)
+        implements SharedAcks {
+    /** With 19 digits in each number, this many ranges stay below the server's 4 KiB. */
+    private static final int RANGES_MAX = 100;
+
+    private static final int SEQUENCES_MAX = 65_536;
+    private static final Comparator<Delivery> BY_SEQUENCE = Comparator.comparingLong(Delivery::sequence);
+
+    String ackSubject(PackedMessage.Numbers of) {
+        return ackPrefix
+                + of.deliveries()
+                + '.'
+                + of.streamSequence()
+                + '.'
+                + of.consumerSequence()
+                + '.'
+                + of.timeNanos()
+                + '.'
+                + of.pending()
+                + ackSuffix;
+    }
+
+    @Override
+    public void acknowledge(List<Delivery> deliveries, @Nullable Duration confirmTimeout)
+            throws InterruptedException, TimeoutException {
+        List<Delivery> sorted = new ArrayList<>(deliveries);
+        sorted.sort(BY_SEQUENCE);
+        for (int next = 0; next < sorted.size(); ) {
+            StringBuilder text = new StringBuilder("+ACKS ");
+            next = appendRanges(sorted, next, text);
+            Message last = sorted.get(next - 1).message();
+            byte[] payload = text.toString().getBytes(US_ASCII);
+            if (confirmTimeout == null) {
+                connection.publish(last.getReplyTo(), payload);
+            } else {
+                confirm(last.getReplyTo(), payload, confirmTimeout);
+            }
+        }
+    }
+
+    /** Appends what fits into one acknowledgement; returns the index of the first delivery that is left. */
+    private static int appendRanges(List<Delivery> sorted, int from, StringBuilder text) {
+        int end = Math.min(sorted.size(), from + SEQUENCES_MAX);
+        int next = from;
+        for (int ranges = 0; ranges < RANGES_MAX && next < end; ranges++) {
+            long first = sorted.get(next).sequence();
+            long last = first;
+            // two deliveries of one message have the same sequence
+            while (next < end && sorted.get(next).sequence() <= last + 1) {
+                last = sorted.get(next++).sequence();
+            }
+            text.append(ranges == 0 ? "" : ",").append(first);
+            if (last > first) {
+                text.append('-').append(last);
+            }
+        }
+        return next;
+    }
+
+    void confirm(String ackSubject, byte[] payload, Duration timeout) throws InterruptedException, TimeoutException {
+        if (connection.request(ackSubject, payload, timeout) == null) {
+            throw new TimeoutException("No confirmation on " + ackSubject + " within " + timeout);
+        }
+    }
+}
