@@ -209,7 +209,14 @@ final class FaultPoints {
 
         @Override
         public int publish(OutboundMessage message) {
-            return lostAcks.isEmpty() || !isLost(account, message) ? publisher.publish(message) : 1;
+            if (lostAcks.isEmpty()) {
+                return publisher.publish(message);
+            }
+            int receivers = 0;
+            for (OutboundMessage single : AckRuns.split(message)) {
+                receivers = isLost(account, single) ? 1 : publisher.publish(single);
+            }
+            return receivers;
         }
 
         @Override

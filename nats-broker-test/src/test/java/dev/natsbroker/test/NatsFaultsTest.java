@@ -194,6 +194,31 @@ class NatsFaultsTest {
     }
 
     @Test
+    void shouldCountEachMessageOfAnAcknowledgementForMany(NatsFaults faults) throws Exception {
+        // given
+        SlowMachine.management(nats)
+                .addStream(StreamConfiguration.builder()
+                        .name("RUNS")
+                        .subjects("runs")
+                        .build());
+        Subscription replies = nats.subscribe("replies.*");
+        NatsFault loss = faults.losePublishAcks("RUNS", 2);
+
+        // when
+        for (int number = 1; number <= 100; number++) {
+            nats.publish("runs", "replies.$RUN" + number, NOTHING);
+        }
+
+        // then
+        for (int number = 3; number <= 100; number++) {
+            Message ack = replies.nextMessage(LIMIT);
+            assertThat(ack.getSubject()).isEqualTo("replies.$RUN" + number);
+            assertThat(ack.getData()).asString().isEqualTo("{\"stream\":\"RUNS\",\"seq\":" + number + '}');
+        }
+        assertThat(loss.hits()).isEqualTo(2);
+    }
+
+    @Test
     void shouldLoseAcknowledgementsForAConsumer(NatsFaults faults, NatsTestClock clock) throws Exception {
         // given
         SlowMachine.management(nats)

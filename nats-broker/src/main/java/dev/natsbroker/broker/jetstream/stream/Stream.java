@@ -197,6 +197,7 @@ public final class Stream {
         if (context.isClosed()) {
             return;
         }
+        commit.flush();
         purges.stop(deleted);
         context.close();
         subscriptions.closeDirect();

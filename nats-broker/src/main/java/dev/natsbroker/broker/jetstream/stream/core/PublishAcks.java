@@ -22,6 +22,7 @@ final class PublishAcks {
     private final StreamHost host;
     private final byte[] start;
     private final String errorEnd;
+    private final AckRuns runs = new AckRuns();
 
     PublishAcks(StreamHost host, String stream) {
         this.host = host;
@@ -34,6 +35,28 @@ final class PublishAcks {
 
     void stored(long sequence, byte[] reply, int offset, int length) {
         send(sequence, END, reply, offset, length);
+    }
+
+    /** As {@link #stored}, but holds the acknowledgement until {@link #flush} if the publisher takes {@linkplain AckRuns runs}; returns whether. */
+    boolean collect(long sequence, byte[] reply, int offset, int length) {
+        if (runs.add(sequence, reply, offset, length)) {
+            return true;
+        }
+        flush();
+        if (runs.start(sequence, reply, offset, length)) {
+            return true;
+        }
+        stored(sequence, reply, offset, length);
+        return false;
+    }
+
+    /** Sends what is held. Every other response does so first, and thus keeps its place. */
+    void flush() {
+        if (!runs.isEmpty()) {
+            OutboundMessage message = host.outbound();
+            runs.drainTo(message, start);
+            host.publisher().publish(message);
+        }
     }
 
     void duplicate(long sequence, byte[] reply, int offset, int length) {
@@ -66,12 +89,14 @@ final class PublishAcks {
 
     /** Sends an arbitrary message to a publisher's reply subject. */
     void send(byte[] headers, byte[] payload, byte[] reply, int offset, int length) {
+        flush();
         OutboundMessage message = host.outbound();
         message.to(reply, offset, length).body(headers, payload);
         host.publisher().publish(message);
     }
 
     private void send(long sequence, byte[] end, byte[] reply, int offset, int length) {
+        flush();
         OutboundMessage message = host.outbound();
         message.to(reply, offset, length)
                 .openBody(0, start.length + Digits.count(sequence) + end.length)

@@ -74,7 +74,7 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
             return;
         }
         if (async && waiting > 0) {
-            acks.stored(sequence, reply, offset, waiting);
+            settleIfFirst(acks.collect(sequence, reply, offset, waiting) && signal());
             waiting = 0;
         }
         queue.await(store.position(), this, sequence, reply, offset, waiting);
@@ -239,8 +239,13 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     public boolean durable(long sequence, byte[] reply, int offset, int length) {
         committed = sequence;
         if (length > 0) {
-            acks.stored(sequence, reply, offset, length);
+            acks.collect(sequence, reply, offset, length);
         }
+        return signal();
+    }
+
+    /** Returns whether {@link #settled} has yet to be requested in this batch. */
+    private boolean signal() {
         boolean first = !signalled;
         signalled = true;
         return first;
@@ -291,8 +296,14 @@ public final class StreamCommit implements CommitState, CommitQueue.Waiting {
     @Override
     public void settled() {
         signalled = false;
+        acks.flush();
         usage.flush();
         listeners.committed(committed);
+    }
+
+    /** Sends the acknowledgements that would wait for the end of the batch; called when the stream stops. */
+    public void flush() {
+        acks.flush();
     }
 
     private final class Duplicates implements CommitQueue.Waiting {

@@ -1,0 +1,135 @@
+package dev.natsbroker.broker.jetstream.stream.core;
+
+import dev.natsbroker.broker.message.Digits;
+import dev.natsbroker.broker.message.OutboundMessage;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * Collects the acknowledgements of one publisher, to send them as one. A publisher asks for that by numbering its messages in their reply
+ * subjects: {@code <prefix>.$RUN<number>}. The first message's acknowledgement then stands for all, by a further field:
+ *
+ * <pre>
+ *   {"stream":"S","seq":41,"runs":[7,41,3,11,50,2]}      messages 7 to 9 have sequences 41 to 43; 11 and 12 have 50 and 51
+ * </pre>
+ *
+ * Owned by the lane; nothing is allocated for a message.
+ */
+final class AckRuns {
+    static final int MESSAGES_MAX = 1024;
+
+    /** Keeps an acknowledgement about as small as a response of the API. */
+    static final int RUNS_MAX = 32;
+
+    private static final int NUMBER = 0;
+    private static final int SEQUENCE = 1;
+    private static final int COUNT = 2;
+    private static final int FIELDS = 3;
+    private static final byte[] MARKER = ascii(".$RUN");
+    private static final byte[] RUNS_START = ascii(",\"runs\":[");
+    private static final byte[] COMMA = ascii(",");
+    private static final byte[] RUNS_END = ascii("]}");
+    private static final byte[] END = ascii("}");
+
+    /** The reply subject of the first message. */
+    private byte[] reply = {};
+
+    private int replyLength;
+    private int prefixLength;
+    private long[] fields = {};
+    private int size;
+    private int messages;
+
+    boolean isEmpty() {
+        return messages == 0;
+    }
+
+    /** Starts with the given message; returns false if its publisher has not asked for runs. Must be {@linkplain #isEmpty empty}. */
+    boolean start(long sequence, byte[] subject, int offset, int length) {
+        int end = offset + length;
+        int digits = end;
+        while (digits > offset && subject[digits - 1] >= '0' && subject[digits - 1] <= '9') {
+            digits--;
+        }
+        int marker = digits - MARKER.length;
+        if (marker < offset || !Arrays.equals(subject, marker, digits, MARKER, 0, MARKER.length)) {
+            return false;
+        }
+        if (reply.length < length) {
+            reply = new byte[2 * length];
+            fields = new long[FIELDS * RUNS_MAX];
+        }
+        System.arraycopy(subject, offset, reply, 0, length);
+        replyLength = length;
+        prefixLength = digits - offset;
+        return append(sequence, subject, offset, length);
+    }
+
+    /** Adds a further message; returns false if it is of another publisher, or there is no room. */
+    boolean add(long sequence, byte[] subject, int offset, int length) {
+        return !isEmpty()
+                && messages < MESSAGES_MAX
+                && length > prefixLength
+                && Arrays.equals(subject, offset, offset + prefixLength, reply, 0, prefixLength)
+                && append(sequence, subject, offset, length);
+    }
+
+    private boolean append(long sequence, byte[] subject, int offset, int length) {
+        long number = Digits.parse(subject, offset + prefixLength, length - prefixLength);
+        if (number < 0) {
+            return false;
+        }
+        if (continuesLastRun(number, sequence)) {
+            fields[size - FIELDS + COUNT]++;
+        } else if (size < fields.length) {
+            fields[size + NUMBER] = number;
+            fields[size + SEQUENCE] = sequence;
+            fields[size + COUNT] = 1;
+            size += FIELDS;
+        } else {
+            return false;
+        }
+        messages++;
+        return true;
+    }
+
+    private boolean continuesLastRun(long number, long sequence) {
+        int last = size - FIELDS;
+        return last >= 0
+                && number == fields[last + NUMBER] + fields[last + COUNT]
+                && sequence == fields[last + SEQUENCE] + fields[last + COUNT];
+    }
+
+    /** Moves what it has collected into {@code message}. {@code start} is the text of an acknowledgement up to its sequence. */
+    void drainTo(OutboundMessage message, byte[] start) {
+        long first = fields[SEQUENCE];
+        int rest = messages == 1 ? END.length : runsLength();
+        message.to(reply, 0, replyLength)
+                .openBody(0, start.length + Digits.count(first) + rest)
+                .put(start)
+                .putNumber(first);
+        if (messages == 1) {
+            message.put(END);
+        } else {
+            for (int i = 0; i < size; i++) {
+                message.put(i == 0 ? RUNS_START : COMMA).putNumber(fields[i]);
+            }
+            message.put(RUNS_END);
+        }
+        message.close();
+        size = 0;
+        messages = 0;
+    }
+
+    private int runsLength() {
+        int length = RUNS_START.length + (size - 1) * COMMA.length + RUNS_END.length;
+        for (int i = 0; i < size; i++) {
+            length += Digits.count(fields[i]);
+        }
+        return length;
+    }
+
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+}
