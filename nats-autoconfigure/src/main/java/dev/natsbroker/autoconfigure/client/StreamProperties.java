@@ -70,6 +70,9 @@ public class StreamProperties {
     /** Whether atomic batch publishing is enabled. */
     private boolean allowAtomicPublish = false;
 
+    /** Whether fast batch publishing is enabled. */
+    private boolean allowBatched = false;
+
     /** Whether to deny deleting messages. */
     private boolean denyDelete = false;
 
@@ -233,6 +236,14 @@ public class StreamProperties {
 
     public void setAllowAtomicPublish(boolean allowAtomicPublish) {
         this.allowAtomicPublish = allowAtomicPublish;
+    }
+
+    public boolean isAllowBatched() {
+        return allowBatched;
+    }
+
+    public void setAllowBatched(boolean allowBatched) {
+        this.allowBatched = allowBatched;
     }
 
     public boolean isDenyDelete() {

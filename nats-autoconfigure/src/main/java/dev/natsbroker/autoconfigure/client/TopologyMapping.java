@@ -82,6 +82,7 @@ final class TopologyMapping {
         map.from(properties::isAllowMessageTtl).whenTrue().to(stream::allowMessageTtl);
         map.from(properties::isAllowMessageSchedules).whenTrue().to(stream::allowMessageSchedules);
         map.from(properties::isAllowAtomicPublish).whenTrue().to(stream::allowAtomicPublish);
+        map.from(properties::isAllowBatched).whenTrue().to(stream::allowBatched);
         map.from(properties::isDenyDelete).to(stream::denyDelete);
         map.from(properties::isDenyPurge).to(stream::denyPurge);
         return properties.hasReplicas() ? stream.build() : DefaultReplicas.of(stream.build());

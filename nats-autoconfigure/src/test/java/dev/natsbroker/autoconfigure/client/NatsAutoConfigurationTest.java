@@ -435,6 +435,7 @@ class NatsAutoConfigurationTest {
                             "nats.jetstream.streams.ORDERS.allow-message-ttl=true",
                             "nats.jetstream.streams.ORDERS.allow-message-schedules=true",
                             "nats.jetstream.streams.ORDERS.allow-atomic-publish=true",
+                            "nats.jetstream.streams.ORDERS.allow-batched=true",
                             "nats.jetstream.streams.ORDERS.description=all orders",
                             "nats.jetstream.streams.ORDERS.consumers.billing.filter-subjects=orders.>",
                             "nats.jetstream.streams.ORDERS.consumers.billing.ack-wait=7s",
@@ -459,6 +460,7 @@ class NatsAutoConfigurationTest {
                             assertThat(stream.getMaximumMessageSize()).isEqualTo(1024);
                             assertThat(stream.getDuplicateWindow()).hasSeconds(30);
                             assertThat(stream.getAllowMessageTtl()).isTrue();
+                            assertThat(stream.getAllowBatched()).isTrue();
                             assertThat(stream.getDescription()).isEqualTo("all orders");
                         });
                         assertThat(management
