@@ -3,6 +3,7 @@ package dev.natsbroker.starter;
 import static dev.natsbroker.starter.Wait.LIMIT;
 import static dev.natsbroker.starter.Wait.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
@@ -10,7 +11,9 @@ import dev.natsbroker.spring.reactive.ReactiveJetStreamOperations;
 import io.nats.client.Connection;
 import io.nats.client.api.PublishAck;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -56,6 +59,53 @@ class PublishOrderTest {
                     .block(LIMIT);
 
             assertThat(sequences).hasSize(1_000).isSorted();
+        }
+    }
+
+    @Test
+    void shouldTellEachOfTwoPublishersItsOwnOutcomes() {
+        try (ConfigurableApplicationContext one = run(TestServer.shared(), "SHARED");
+                ConfigurableApplicationContext other = run(TestServer.shared(), "SHARED")) {
+            // given
+            JetStreamOperations first = one.getBean(JetStreamOperations.class);
+            JetStreamOperations second = other.getBean(JetStreamOperations.class);
+            PublishAck original =
+                    first.to("SHARED.a").messageId("id").payload("original").publish();
+            Map<String, CompletableFuture<PublishAck>> sent = new HashMap<>();
+            List<CompletableFuture<PublishAck>> duplicates = new ArrayList<>();
+            List<CompletableFuture<PublishAck>> refused = new ArrayList<>();
+
+            // when
+            for (int i = 0; i < 4_000; i++) {
+                JetStreamOperations publisher = i / 300 % 2 == 0 ? first : second;
+                sent.put("m" + i, publisher.publishAsync("SHARED." + i, "m" + i));
+                if (i % 700 == 250) {
+                    duplicates.add(publisher.to("SHARED.a").messageId("id").publishAsync());
+                    refused.add(publisher.to("SHARED.a").expectedLastSequence(0).publishAsync());
+                }
+            }
+
+            // then
+            sent.values().forEach(CompletableFuture::join);
+            Map<Long, String> stored = StoredMessages.of(first, "SHARED", original.getSeqno() + sent.size());
+            sent.forEach((payload, ack) ->
+                    assertThat(stored.get(ack.join().getSeqno())).isEqualTo(payload));
+            assertThat(duplicates)
+                    .map(CompletableFuture::join)
+                    .allMatch(ack -> ack.isDuplicate() && ack.getSeqno() == original.getSeqno());
+            assertThat(refused).allSatisfy(ack -> assertThatThrownBy(ack::join).hasMessageContaining("10071"));
+        }
+    }
+
+    @Test
+    void shouldNotLetABlockingPublishOvertakeABurst() {
+        try (ConfigurableApplicationContext context = run(TestServer.shared(), "BURST")) {
+            JetStreamOperations jetStream = context.getBean(JetStreamOperations.class);
+
+            List<CompletableFuture<PublishAck>> sent = new ArrayList<>(publish(jetStream, "BURST", 3_000));
+            sent.add(CompletableFuture.completedFuture(jetStream.publish("BURST.last", "x")));
+
+            assertInOrder(sent);
         }
     }
 

@@ -40,7 +40,7 @@ public final class DefaultNatsConnectionFactory
     private final CurrentConnection current;
     private final Executor continuations = new ReplyThreads();
     private final Preparations preparations;
-    private final OrderedPublishers publishers = new OrderedPublishers();
+    private final OrderedPublishers publishers = new OrderedPublishers(this::awaitConnection, true);
     private volatile boolean running;
     private volatile boolean draining;
 
@@ -77,6 +77,11 @@ public final class DefaultNatsConnectionFactory
 
     @Override
     public Connection getConnection() {
+        publishers.flush();
+        return awaitConnection();
+    }
+
+    private Connection awaitConnection() {
         Connection present = current.present();
         Connection connection =
                 present != null && present.getStatus() != Status.CLOSED ? present : await(current.connecting());

@@ -27,7 +27,7 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
     private final PayloadConverters converters;
     private final String subject;
     private final @Nullable String template;
-    private final Headers headers = new Headers();
+    private @Nullable Headers headers;
     private Duration timeout;
     private @Nullable Object payload;
 
@@ -61,7 +61,15 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
     }
 
     OutboundMessage message() {
-        return OutboundMessage.of(payload, headers.isEmpty() ? null : headers, converters);
+        return OutboundMessage.of(payload, headers == null || headers.isEmpty() ? null : headers, converters);
+    }
+
+    /** Created on demand: most messages have none of their own. */
+    private Headers ownHeaders() {
+        if (headers == null) {
+            headers = new Headers();
+        }
+        return headers;
     }
 
     @Override
@@ -72,14 +80,14 @@ final class DefaultStreamMessageSpec implements StreamMessageSpec {
 
     @Override
     public StreamMessageSpec header(String name, String... values) {
-        OutboundMessage.putHeader(headers, name, List.of(values));
+        OutboundMessage.putHeader(ownHeaders(), name, List.of(values));
         return this;
     }
 
     @Override
     public StreamMessageSpec headers(@Nullable Headers newHeaders) {
         if (newHeaders != null) {
-            newHeaders.forEach(headers::put);
+            newHeaders.forEach(ownHeaders()::put);
         }
         return this;
     }

@@ -9,12 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client library's socket, with TLS, WebSocket and proxies, which repairs the headers and subjects that the library's reader cannot parse.
+ * It also lets asynchronous publishes pass the library's outgoing queue in packs.
  * {@link DefaultNatsConnectionFactory} uses it unless the options name another data port, which gets the same protection by extending this
  * class or {@link WithWriteTimeout}.
  *
  * <p>Design note: a data port cannot be wrapped, because its {@code connect} takes a type that is not public.
  */
 public class FilteringDataPort extends SocketDataPort {
+    private final OutboundFilter outbound = new OutboundFilter(super::write);
     private @Nullable InboundFilter filter;
 
     /** Called by the client library, for each attempt to connect. */
@@ -28,6 +30,12 @@ public class FilteringDataPort extends SocketDataPort {
         return (options.getSocketWriteTimeout() == null ? FilteringDataPort.class : WithWriteTimeout.class).getName();
     }
 
+    /** Whether a connection with these options removes the envelopes of packs. A subclass may write in its own way. */
+    static boolean isUsedBy(Options options) {
+        String type = options.getDataPortType();
+        return type.equals(FilteringDataPort.class.getName()) || type.equals(WithWriteTimeout.class.getName());
+    }
+
     @Override
     public void afterConstruct(Options options) {
         super.afterConstruct(options);
@@ -39,8 +47,14 @@ public class FilteringDataPort extends SocketDataPort {
         return Objects.requireNonNull(filter).read(into, offset, length);
     }
 
+    @Override
+    public void write(byte[] bytes, int length) throws IOException {
+        outbound.write(bytes, length);
+    }
+
     /** The same for options with a socket write timeout, which they have by default. */
     public static class WithWriteTimeout extends SocketDataPortWithWriteTimeout {
+        private final OutboundFilter outbound = new OutboundFilter(super::write);
         private @Nullable InboundFilter filter;
 
         /** Called by the client library, for each attempt to connect. */
@@ -55,6 +69,11 @@ public class FilteringDataPort extends SocketDataPort {
         @Override
         public int read(byte[] into, int offset, int length) throws IOException {
             return Objects.requireNonNull(filter).read(into, offset, length);
+        }
+
+        @Override
+        public void write(byte[] bytes, int length) throws IOException {
+            outbound.write(bytes, length);
         }
     }
 }

@@ -184,7 +184,7 @@ public class JetStreamTemplate implements JetStreamOperations {
                 DefaultStreamMessageSpec spec, @Nullable Headers headers, byte[] body) {
             try {
                 return publishers
-                        .on(connection())
+                        .current()
                         .publish(StreamMessage.of(spec.subject(), headers, body, spec.timeout(), continuations));
             } catch (NatsException e) {
                 return CompletableFuture.failedFuture(e);

@@ -6,7 +6,6 @@ import io.nats.client.Connection.Status;
 import io.nats.client.Message;
 import io.nats.client.api.PublishAck;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -18,9 +17,17 @@ import java.util.function.LongConsumer;
 /**
  * The asynchronous publishes of one connection: runs a {@link PublishQueue} with one subscription for all acknowledgements, and one timer that
  * runs while anything is pending. Thread-safe; the lock also makes the order of the calls that of the messages on the wire.
+ *
+ * <p>While many messages are under way, further ones are sent in packs. A pack leaves when it is full, when the line is no longer busy, before
+ * the application uses the connection for anything else, and after {@link #LINGER} at the latest.
  */
 final class OrderedPublisher {
     private static final Duration TICK = Duration.ofMillis(50);
+
+    private static final Duration LINGER = Duration.ofMillis(1);
+
+    /** With this many messages under way, a further one would wait for them at the server anyway. */
+    private static final int BUSY = 128;
 
     /** Short, because a dependent action may itself be what closes the application. */
     private static final Duration CALLBACKS_LIMIT = Duration.ofSeconds(1);
@@ -34,8 +41,11 @@ final class OrderedPublisher {
 
     private final Connection connection;
     private final String inbox;
+    private final String replyPrefix;
     private final Executor threads = new ReplyThreads();
     private final Executor nextTick = CompletableFuture.delayedExecutor(TICK.toNanos(), TimeUnit.NANOSECONDS, threads);
+    private final Executor afterLinger =
+            CompletableFuture.delayedExecutor(LINGER.toNanos(), TimeUnit.NANOSECONDS, threads);
     private final Completions completions = new Completions(threads);
     private final StreamLookup lookup;
     private final ReentrantLock lock = new ReentrantLock();
@@ -43,15 +53,20 @@ final class OrderedPublisher {
 
     // guarded by lock
     private final PublishQueue queue = new PublishQueue(new Port());
-    /** Completions that wait for the lock to be released, since the application's executor may run them at once. */
-    private List<Runnable> outcomes = new ArrayList<>();
-
+    private final PublishWindow window = new PublishWindow(System.nanoTime());
+    private final PackingSender sender;
     private State state = State.NEW;
     private boolean isTicking;
 
-    OrderedPublisher(Connection connection) {
+    /** Whether a flush is scheduled, as it is while a pack waits. Read without the lock. */
+    private volatile boolean isLingering;
+
+    /** {@code mayPack} requires that other users of the connection call {@link #flush} first. */
+    OrderedPublisher(Connection connection, boolean mayPack) {
         this.connection = connection;
         this.inbox = connection.createInbox() + ".";
+        this.replyPrefix = inbox + Acknowledged.TOKEN;
+        this.sender = new PackingSender(connection, replyPrefix, mayPack);
         this.lookup = new StreamLookup(connection, threads);
     }
 
@@ -67,22 +82,33 @@ final class OrderedPublisher {
      */
     CompletableFuture<PublishAck> publish(StreamMessage message) {
         OutboundMessage.requireFits(connection, message.subject(), message.headers(), message.body());
-        update(ignored -> {
-            awaitRoom(message);
+        update(called -> {
+            long now = awaitRoom(message, called);
             requireOpen(message);
-            queue.add(message, System.nanoTime());
+            queue.add(message, now);
             keepTicking();
         });
         return message.result();
     }
 
-    private void awaitRoom(StreamMessage message) {
+    /** Sends the messages that wait in a pack, so that what the caller sends next does not overtake them. */
+    void flush() {
+        if (isLingering) {
+            update(now -> sender.flush());
+        }
+    }
+
+    /** Returns the time at which there is room. */
+    private long awaitRoom(StreamMessage message, long called) {
+        long now = called;
         try {
-            while (!queue.hasRoomFor(message)) {
-                if (shrunk.awaitNanos(message.deadline() - System.nanoTime()) <= 0) {
+            while (!queue.hasRoomFor(message, window.size(now))) {
+                if (shrunk.awaitNanos(message.deadline() - now) <= 0) {
                     throw message.notSentInTime(queue.size() + " earlier messages are not acknowledged yet");
                 }
+                now = System.nanoTime();
             }
+            return now;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new NatsTimeoutException("Message to '" + message.subject() + "' was not sent: interrupted", e);
@@ -109,15 +135,42 @@ final class OrderedPublisher {
 
     private void answered(Message reply) {
         long number = Long.parseLong(
-                reply.getSubject(), inbox.length(), reply.getSubject().length(), 10);
-        PublishAck ack = StreamPublisher.ackIfStored(reply);
-        update(now -> {
-            if (ack != null) {
-                queue.stored(number, ack, now);
-            } else {
-                queue.refused(number, subject -> StreamPublisher.refusalOf(connection, reply, subject), now);
-            }
-        });
+                reply.getSubject(), replyPrefix.length(), reply.getSubject().length(), 10);
+        RunAck ack = StreamPublisher.ackIfStored(reply);
+        if (ack == null) {
+            update(now -> queue.refused(number, subject -> StreamPublisher.refusalOf(connection, reply, subject), now));
+        } else {
+            List<Acknowledged> all = Acknowledged.by(number, ack);
+            update(now -> stored(all, now));
+        }
+    }
+
+    private void stored(List<Acknowledged> all, long now) {
+        for (Acknowledged each : all) {
+            queue.stored(each.number(), each.ack(), now);
+        }
+        // Single messages would fill the client library's outgoing queue, and older versions of nats-server buffer only
+        // 10,000.
+        if (sender.canPack() && all.size() > 1) {
+            window.acknowledged(all.size());
+        }
+    }
+
+    private void flushOrLinger() {
+        if (queue.size() - sender.held() < BUSY) {
+            sender.flush();
+        } else if (sender.held() > 0 && !isLingering) {
+            isLingering = true;
+            afterLinger.execute(() -> update(this::endLinger));
+        }
+        for (PackingSender.Unsent unsent : sender.takeUnsent()) {
+            queue.notSent(unsent.number(), unsent.failureFor());
+        }
+    }
+
+    private void endLinger(long now) {
+        sender.flush();
+        isLingering = false;
     }
 
     private void keepTicking() {
@@ -158,18 +211,17 @@ final class OrderedPublisher {
 
     /** Runs {@code change} under the lock, with the time, and then tells the callers whose publishes it has ended. */
     private void update(LongConsumer change) {
-        List<Runnable> due = List.of();
         lock.lock();
         try {
             change.accept(System.nanoTime());
+            flushOrLinger();
         } finally {
-            if (!outcomes.isEmpty()) {
-                due = outcomes;
-                outcomes = new ArrayList<>();
+            List<Completions.Group> due = completions.take();
+            if (!due.isEmpty()) {
                 shrunk.signalAll();
             }
             lock.unlock();
-            due.forEach(Runnable::run);
+            due.forEach(Completions.Group::start);
         }
     }
 
@@ -186,7 +238,11 @@ final class OrderedPublisher {
 
         @Override
         public void send(long number, StreamMessage message) {
-            Requests.publish(connection, message.subject(), inbox + number, message.headers(), message.body());
+            if (queue.size() > BUSY) {
+                sender.sendSoon(number, message);
+            } else {
+                sender.send(number, message);
+            }
         }
 
         @Override
@@ -200,12 +256,12 @@ final class OrderedPublisher {
 
         @Override
         public void succeed(StreamMessage message, PublishAck ack) {
-            outcomes.add(completions.success(message, ack));
+            completions.success(message, ack);
         }
 
         @Override
         public void fail(StreamMessage message, RuntimeException failure) {
-            outcomes.add(completions.failure(message, failure));
+            completions.failure(message, failure);
         }
     }
 }

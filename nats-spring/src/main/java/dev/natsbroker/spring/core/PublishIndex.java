@@ -25,6 +25,10 @@ final class PublishIndex {
         inAnyStream = Math.max(inAnyStream, number);
     }
 
+    boolean isEmpty() {
+        return bySubject.isEmpty();
+    }
+
     /** Its number; 0 if there is none. */
     long latestBeside(PendingPublish publish) {
         Destination destination = publish.destination();

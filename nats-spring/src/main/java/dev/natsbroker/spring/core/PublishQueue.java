@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * alone, once those behind it have been answered. If one of them was stored, it fails instead. A message without an answer is never sent again.
  */
 final class PublishQueue {
-    /** Fewer than the client library's outgoing queue takes, so that sending rarely blocks. */
+    /** Unless a {@link PublishWindow} allows more. Fewer than the client library's outgoing queue takes, so that sending rarely blocks. */
     static final int MESSAGES_MAX = 4096;
 
     static final long BYTES_MAX = 64L << 20;
@@ -38,7 +38,7 @@ final class PublishQueue {
         /** Whether a stream that does not respond may be electing a leader. */
         boolean isClustered();
 
-        /** Throws if the message was not sent. */
+        /** Throws if the message was not sent, or reports that later to {@link PublishQueue#notSent}. */
         void send(long number, StreamMessage message);
 
         /** Asks which stream has the subject; the answer goes to {@link PublishQueue#resolved}. */
@@ -71,8 +71,8 @@ final class PublishQueue {
         return bytes;
     }
 
-    boolean hasRoomFor(StreamMessage message) {
-        return pending.isEmpty() || (pending.size() < MESSAGES_MAX && bytes + message.size() <= BYTES_MAX);
+    boolean hasRoomFor(StreamMessage message, int messagesMax) {
+        return pending.isEmpty() || (pending.size() < messagesMax && bytes + message.size() <= BYTES_MAX);
     }
 
     void add(StreamMessage message, long now) {
@@ -124,6 +124,14 @@ final class PublishQueue {
         }
     }
 
+    /** Handles a message that the port has accepted, and then could not send; {@code failureFor} describes that for its subject. */
+    void notSent(long number, Function<String, RuntimeException> failureFor) {
+        PendingPublish publish = pending.get(number);
+        if (publish != null) {
+            failToSend(publish, failureFor.apply(publish.message().subject()));
+        }
+    }
+
     /** Handles the end of a lookup; {@link Knowledge#UNKNOWN} if it had no answer. */
     void resolved(Destination destination, Knowledge knowledge, @Nullable String stream, long now) {
         lookups--;
@@ -154,7 +162,9 @@ final class PublishQueue {
     void advance(long now) {
         List<PendingPublish> all = List.copyOf(pending.values());
         PublishIndex underWay = new PublishIndex();
-        all.stream().filter(PendingPublish::isUnderWay).forEach(underWay::add);
+        if (!held.isEmpty()) {
+            all.stream().filter(PendingPublish::isUnderWay).forEach(underWay::add);
+        }
         held = new PublishIndex();
         boolean canSend = port.isConnected();
         for (PendingPublish publish : all) {
@@ -173,7 +183,7 @@ final class PublishQueue {
                 held.add(publish);
             }
         }
-        if (canSend) {
+        if (canSend && !held.isEmpty()) {
             lookUpStreams();
         }
     }
@@ -191,10 +201,14 @@ final class PublishQueue {
             port.send(publish.number(), publish.message());
             return true;
         } catch (RuntimeException e) {
-            JetStreamException refusal = publish.refusal();
-            fail(publish, refusal == null ? e : refusal);
+            failToSend(publish, e);
             return false;
         }
+    }
+
+    private void failToSend(PendingPublish publish, RuntimeException failure) {
+        JetStreamException refusal = publish.refusal();
+        fail(publish, refusal == null ? failure : refusal);
     }
 
     private @Nullable RuntimeException reasonToGiveUp(PendingPublish publish, long now) {

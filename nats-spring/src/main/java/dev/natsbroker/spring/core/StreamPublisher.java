@@ -78,9 +78,9 @@ final class StreamPublisher {
     }
 
     /** Returns null for any reply but an acknowledgement. */
-    static @Nullable PublishAck ackIfStored(Message reply) {
+    static @Nullable RunAck ackIfStored(Message reply) {
         try {
-            return reply.isStatusMessage() || isRefusal(reply.getData()) ? null : new PublishAck(reply);
+            return reply.isStatusMessage() || isRefusal(reply.getData()) ? null : new RunAck(reply);
         } catch (JetStreamApiException | IOException | RuntimeException e) {
             return null;
         }

@@ -101,7 +101,7 @@ class PublishQueueTest implements PublishQueue.Port {
     void shouldNotLetASubjectWithoutAStreamFillTheQueue() {
         publish("x.1");
         noResponders(1);
-        while (queue.hasRoomFor(messages.get(0))) {
+        while (queue.hasRoomFor(messages.get(0), PublishQueue.MESSAGES_MAX)) {
             publish("x.1");
         }
         assertThat(queue.size()).isEqualTo(PublishQueue.MESSAGES_MAX);
@@ -185,6 +185,17 @@ class PublishQueueTest implements PublishQueue.Port {
 
         assertThat(failed.get(1L)).hasMessageContaining("may or may not have been stored");
         assertThat(failed.get(2L)).hasMessageContaining("was not stored");
+    }
+
+    @Test
+    void shouldFailAMessageWhosePackWasNotSent() {
+        publish("a.1", "a.2");
+
+        queue.notSent(1, IllegalStateException::new);
+        store(2);
+
+        assertThat(failed.get(1L)).hasMessage("a.1");
+        assertThat(queue.size()).isZero();
     }
 
     @Test

@@ -79,7 +79,7 @@ class StreamPublisherTest {
                 .unsubscribe(subject, answers.length);
         try {
             return isAsync
-                    ? new OrderedPublisher(connection)
+                    ? new OrderedPublisher(connection, false)
                             .publish(StreamMessage.of(subject, headers, new byte[0], LIMIT, Runnable::run))
                             .get()
                     : StreamPublisher.publish(connection, subject, headers, new byte[0], LIMIT);

@@ -1,0 +1,31 @@
+package dev.natsbroker.spring.core;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class PublishWindowTest {
+    private final PublishWindow window = new PublishWindow(0);
+    private long now;
+
+    private int sizeAfter(int acknowledged, int millis) {
+        window.acknowledged(acknowledged);
+        now += Duration.ofMillis(millis).toNanos();
+        return window.size(now);
+    }
+
+    @Test
+    void shouldFollowTheRateOfAcknowledgementsWithinItsBounds() {
+        assertThat(window.size(now)).isEqualTo(4096);
+        assertThat(sizeAfter(6_000, 100)).isEqualTo(6_000);
+        assertThat(sizeAfter(50_000, 100)).isEqualTo(16_384);
+        assertThat(sizeAfter(100, 100)).isEqualTo(4096);
+    }
+
+    @Test
+    void shouldStartSmallAfterAPause() {
+        assertThat(sizeAfter(50_000, 100)).isEqualTo(16_384);
+        assertThat(sizeAfter(40_000, 5_000)).isEqualTo(4096);
+    }
+}
