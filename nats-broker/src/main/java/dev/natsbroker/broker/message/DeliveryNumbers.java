@@ -1,6 +1,9 @@
 package dev.natsbroker.broker.message;
 
 import dev.natsbroker.broker.subject.Subjects;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -14,8 +17,12 @@ public final class DeliveryNumbers {
     private static final byte[] ACK = "$JS.ACK.".getBytes(StandardCharsets.US_ASCII);
     private static final int V1_TOKENS = 9;
     private static final int V2_TOKENS = 11;
-    private static final int V1_NAMES = 4;
-    private static final int V2_NAMES = 6;
+    private static final int V1_NAMES = 2;
+    private static final int V2_NAMES = 4;
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long DOTS = 0x2E2E_2E2E_2E2E_2E2EL;
+    private static final long LOW_BITS = 0x7F7F_7F7F_7F7F_7F7FL;
 
     long deliveries;
     long streamSequence;
@@ -68,17 +75,28 @@ public final class DeliveryNumbers {
         if (length <= ACK.length || !Subjects.equal(ACK, 0, subject, offset, ACK.length)) {
             return -1;
         }
-        int dots = 2;
-        int ofV1 = -1;
-        int ofV2 = -1;
-        for (int i = offset + ACK.length, end = offset + length; i < end; i++) {
-            if (subject[i] == '.') {
-                dots++;
-                ofV1 = dots == V1_NAMES ? i + 1 : ofV1;
-                ofV2 = dots == V2_NAMES ? i + 1 : ofV2;
-            }
+        int tokens = 1 + countDots(subject, offset, offset + length);
+        if (tokens != V1_TOKENS && tokens < V2_TOKENS) {
+            return -1;
         }
-        int tokens = dots + 1;
-        return tokens == V1_TOKENS ? ofV1 : tokens >= V2_TOKENS ? ofV2 : -1;
+        int at = offset + ACK.length;
+        for (int names = tokens == V1_TOKENS ? V1_NAMES : V2_NAMES; names > 0; at++) {
+            names -= subject[at] == '.' ? 1 : 0;
+        }
+        return at;
+    }
+
+    private static int countDots(byte[] bytes, int from, int to) {
+        int dots = 0;
+        int at = from;
+        for (; to - at >= Long.BYTES; at += Long.BYTES) {
+            long word = (long) LONGS.get(bytes, at) ^ DOTS;
+            // The addition sets the high bit of each byte that has a low one, so only that of a dot stays clear.
+            dots += Long.bitCount(~(((word & LOW_BITS) + LOW_BITS) | word | LOW_BITS));
+        }
+        for (; at < to; at++) {
+            dots += bytes[at] == '.' ? 1 : 0;
+        }
+        return dots;
     }
 }

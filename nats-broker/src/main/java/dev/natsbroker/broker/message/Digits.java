@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.message;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.stream.LongStream;
 
 /** Numbers as ASCII digits, written and read in place. */
@@ -10,15 +13,8 @@ public final class Digits {
     private static final long[] POWERS_OF_TEN =
             LongStream.iterate(1, power -> power * 10).limit(19).toArray();
 
-    /** The two digits of each number below 100. */
-    private static final byte[] PAIRS = new byte[200];
-
-    static {
-        for (int i = 0; i < 100; i++) {
-            PAIRS[2 * i] = (byte) ('0' + i / 10);
-            PAIRS[2 * i + 1] = (byte) ('0' + i % 10);
-        }
-    }
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long EIGHT_DIGITS = 100_000_000;
 
     private Digits() {}
 
@@ -27,17 +23,29 @@ public final class Digits {
         int end = offset + count(value);
         long rest = value;
         int at = end;
-        while (rest >= 10) {
-            long quotient = rest / 100;
-            int pair = 2 * (int) (rest - quotient * 100);
-            target[--at] = PAIRS[pair + 1];
-            target[--at] = PAIRS[pair];
+        while (at - offset > Long.BYTES) {
+            long quotient = rest / EIGHT_DIGITS;
+            at -= Long.BYTES;
+            LONGS.set(target, at, eightDigits(rest - quotient * EIGHT_DIGITS));
             rest = quotient;
         }
-        if (at > offset) {
-            target[offset] = (byte) ('0' + rest);
+        for (long digits = eightDigits(rest); at > offset; digits <<= Byte.SIZE) {
+            target[--at] = (byte) (digits >>> (Long.SIZE - Byte.SIZE));
         }
         return end;
+    }
+
+    /**
+     * The digits of a number below 10^8, the first in the lowest byte. It is halved into 2 parts of 4 digits, 4 of 2 and 8 of 1; one multiplication
+     * divides all parts at once, where digit by digit each division would wait for the one before.
+     */
+    private static long eightDigits(long value) {
+        long high = value / 10_000;
+        long fours = high | (value - high * 10_000) << 32;
+        long hundreds = ((fours * 10_486) >>> 20) & 0x0000_007F_0000_007FL;
+        long twos = hundreds | (fours - hundreds * 100) << 16;
+        long tens = ((twos * 103) >>> 10) & 0x000F_000F_000F_000FL;
+        return tens | (twos - tens * 10) << 8 | 0x3030_3030_3030_3030L;
     }
 
     /** The number of digits of {@code value} (not negative). */

@@ -28,6 +28,13 @@ class DigitsTest {
     }
 
     @Test
+    void shouldWriteEveryGroupOfFourDigitsInEveryPlace() {
+        for (long group = 0; group < 10_000; group++) {
+            shouldWriteAndReadNumbers(group * 1_0001_0001_0001L);
+        }
+    }
+
+    @Test
     void shouldWriteTheNumbersAroundEachPowerOfTwoAndTen() {
         for (int exponent = 0; exponent < 63; exponent++) {
             for (long power : new long[] {1L << exponent, (long) Math.pow(10, exponent % 19)}) {

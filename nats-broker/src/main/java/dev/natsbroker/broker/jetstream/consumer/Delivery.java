@@ -273,7 +273,7 @@ final class Delivery {
     }
 
     private boolean isTooEarly(long size) {
-        long wait = replayDelay.waitNanos(message.sequence(), storedAt(), nowNanos);
+        long wait = replayDelay.waitNanos(message, nowNanos);
         if (rateLimit.isSet()) {
             wait = Math.max(wait, rateLimit.waitNanos(size, nowNanos));
         }
@@ -285,12 +285,8 @@ final class Delivery {
         return false;
     }
 
-    private long storedAt() {
-        return context.stream.storedAt(message.sequence(), message.timeNanos());
-    }
-
     private void delivered() {
-        replayDelay.sent(storedAt(), nowNanos);
+        replayDelay.sent(message, nowNanos);
         if (isAgain()) {
             state.deliverAgain(entry, epochNanos);
             redelivery.delivered(pending.deliveries(entry), nowNanos);

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.model.ReplayPolicy;
+import dev.natsbroker.broker.jetstream.store.StoredMessage;
+import dev.natsbroker.broker.jetstream.stream.Stream;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -10,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 final class ReplayDelay {
     private static final long GAP_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    private final Stream stream;
     private final boolean original;
     private final long lastSequence;
     private boolean hasLast;
@@ -17,24 +20,29 @@ final class ReplayDelay {
     private long lastSentNanos;
 
     ReplayDelay(ConsumerContext context) {
+        this.stream = context.stream;
         this.original = context.config().replayPolicy() == ReplayPolicy.ORIGINAL;
         this.lastSequence = context.store.lastSequence();
     }
 
     /** The delay for the message, 0 if it may be sent now. */
-    long waitNanos(long sequence, long timeNanos, long nowNanos) {
-        if (!original || !hasLast || sequence > lastSequence) {
+    long waitNanos(StoredMessage message, long nowNanos) {
+        if (!original || !hasLast || message.sequence() > lastSequence) {
             return 0;
         }
-        long gap = timeNanos - lastTimeNanos;
+        long gap = storedAt(message) - lastTimeNanos;
         return gap <= GAP_MIN_NANOS ? 0 : Math.max(0, lastSentNanos + gap - nowNanos);
     }
 
-    void sent(long timeNanos, long nowNanos) {
+    void sent(StoredMessage message, long nowNanos) {
         if (original) {
             hasLast = true;
-            lastTimeNanos = timeNanos;
+            lastTimeNanos = storedAt(message);
             lastSentNanos = nowNanos;
         }
+    }
+
+    private long storedAt(StoredMessage message) {
+        return stream.storedAt(message.sequence(), message.timeNanos());
     }
 }
