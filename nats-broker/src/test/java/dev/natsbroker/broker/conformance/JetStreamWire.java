@@ -72,6 +72,13 @@ public final class JetStreamWire implements AutoCloseable {
         flush();
     }
 
+    /** The same for a user. */
+    public JetStreamWire(int port, String user, String password) {
+        client = RawClient.connect(
+                port, "\"headers\":true", "\"user\":\"" + user + "\"", "\"pass\":\"" + password + "\"");
+        flush();
+    }
+
     /** Text with the quotes that JSON wants. */
     static String quoted(String text) {
         return text.replace('\'', '"');
@@ -230,7 +237,7 @@ public final class JetStreamWire implements AutoCloseable {
     }
 
     /** The number of messages in each pack that has come; {@link #next} returns them one by one. */
-    List<Integer> packs() {
+    public List<Integer> packs() {
         return packs;
     }
 
