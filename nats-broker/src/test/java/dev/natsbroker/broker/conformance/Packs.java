@@ -62,8 +62,8 @@ final class Packs {
 
     /** A payload of first deliveries with the sequences 1, 2 and so on, the time 7 and the payload {@code m}; the charged bytes are cut to ASCII, like the rest. */
     static String of(String headers, String... subjects) {
-        ByteBuffer out =
-                ByteBuffer.allocate(8192).put((byte) 1).putInt(subjects.length).putInt(0);
+        ByteBuffer out = ByteBuffer.allocate(8192);
+        out.put((byte) 1).putInt(subjects.length).putInt(0);
         int charged = 0;
         for (int i = 0; i < subjects.length; i++) {
             out.putLong(i + 1L).putLong(i + 1L).putLong(7).putLong(0).putInt(1);

@@ -223,14 +223,10 @@ public final class PendingMessages {
                 waiting[found++] = entry;
             }
         }
-        int queueHead = heads[QUEUE];
-        int queueTail = tails[QUEUE];
-        heads = new int[count + 1];
-        tails = new int[count + 1];
-        Arrays.fill(heads, NONE);
-        Arrays.fill(tails, NONE);
-        heads[QUEUE] = queueHead;
-        tails[QUEUE] = queueTail;
+        heads = Arrays.copyOf(heads, count + 1);
+        tails = Arrays.copyOf(tails, count + 1);
+        Arrays.fill(heads, QUEUE + 1, count + 1, NONE);
+        Arrays.fill(tails, QUEUE + 1, count + 1, NONE);
         Arrays.stream(waiting, 0, found)
                 .boxed()
                 .sorted(Comparator.comparingLong(this::time))
@@ -446,8 +442,10 @@ public final class PendingMessages {
         queued -= list == QUEUE ? 1 : 0;
     }
 
+    /** Four consecutive sequences get adjacent slots, because they mostly come and go together, and a large table is not in the CPU's cache. */
     private int home(long sequence) {
-        return (int) ((sequence * 0x9E3779B97F4A7C15L) >>> 32) & (slots.length - 1);
+        long group = ((sequence >>> 2) * 0x9E3779B97F4A7C15L) >>> Long.numberOfLeadingZeros(slots.length - 1L);
+        return (int) ((group & ~3) | (sequence & 3));
     }
 
     private void insertSlot(int entry) {
