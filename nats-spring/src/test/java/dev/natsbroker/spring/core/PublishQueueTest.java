@@ -27,7 +27,7 @@ class PublishQueueTest implements PublishQueue.Port {
     private final List<StreamMessage> messages = new ArrayList<>();
     private final Queue<Long> wire = new ArrayDeque<>();
     private final Queue<Destination> lookups = new ArrayDeque<>();
-    private final List<Long> succeeded = new ArrayList<>();
+    private final Map<Long, PublishAck> succeeded = new TreeMap<>();
     private final Map<Long, RuntimeException> failed = new TreeMap<>();
     private boolean isConnected = true;
     private boolean isClustered = true;
@@ -215,7 +215,9 @@ class PublishQueueTest implements PublishQueue.Port {
                     noResponders(number);
                 } else if (random.nextInt(100) > 0) {
                     streams.get(stream).add(number);
-                    store(number);
+                    if (random.nextInt(100) > 0) {
+                        store(number, streams.get(stream).size());
+                    }
                 }
             } else if (event >= 995) {
                 String stream = random.nextBoolean() ? "a" : "b";
@@ -235,6 +237,9 @@ class PublishQueueTest implements PublishQueue.Port {
                 .as("seed %d", seed)
                 .allSatisfy(stored ->
                         assertThat(stored).hasSizeGreaterThan(500).isSorted().doesNotHaveDuplicates());
+        succeeded.forEach((number, ack) -> assertThat(
+                        streams.get(ack.getStream()).get((int) ack.getSeqno() - 1))
+                .isEqualTo(number));
         assertThat(succeeded.size() + failed.size()).isEqualTo(messages.size());
     }
 
@@ -267,7 +272,11 @@ class PublishQueueTest implements PublishQueue.Port {
     }
 
     private void store(long number) {
-        byte[] ack = ("{\"stream\":\"" + streamOf(number) + "\",\"seq\":1}").getBytes(UTF_8);
+        store(number, 1);
+    }
+
+    private void store(long number, long sequence) {
+        byte[] ack = ("{\"stream\":\"" + streamOf(number) + "\",\"seq\":" + sequence + '}').getBytes(UTF_8);
         queue.stored(number, StreamPublisher.ackOf(new NatsMessage("inbox", null, ack), ""), now);
     }
 
@@ -315,7 +324,7 @@ class PublishQueueTest implements PublishQueue.Port {
 
     @Override
     public void succeed(StreamMessage message, PublishAck ack) {
-        succeeded.add(numberOf(message));
+        succeeded.put(numberOf(message), ack);
     }
 
     @Override

@@ -2,7 +2,9 @@ package dev.natsbroker.broker.jetstream.stream.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.jetstream.model.PersistMode;
 import dev.natsbroker.broker.jetstream.model.StorageType;
+import dev.natsbroker.broker.jetstream.stream.LaneFixture.Received;
 import dev.natsbroker.broker.jetstream.stream.StreamFixture;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -42,6 +44,16 @@ class AckRunsTest {
         publish("a.$RUN1");
 
         assertThat(answersAfterSync()).containsExactly("a.$RUN1 {\"stream\":\"S\",\"seq\":1}");
+    }
+
+    @Test
+    void shouldNotWaitForASyncInAsynchronousMode() {
+        try (StreamFixture async =
+                new StreamFixture(builder -> builder.storage(StorageType.FILE).persistMode(PersistMode.ASYNC))) {
+            async.lane().publish("s.1", "_INBOX.a.$RUN1", "", "x");
+
+            assertThat(async.answers()).map(Received::payload).containsExactly("{\"stream\":\"S\",\"seq\":1}");
+        }
     }
 
     @Test
