@@ -28,7 +28,11 @@ public final class FaultRound {
                 .map(server -> Client.of(server, "app"))
                 .toList();
         this.ledger = new LedgerLoad(clients, new Padding(plan.payloadBytes()));
-        this.workloads = List.of(ledger, new KeyValueLoad(clients, new Random(plan.seed())), new QueueLoad(clients));
+        this.workloads = List.of(
+                ledger,
+                new KeyValueLoad(clients, new Random(plan.seed())),
+                new QueueLoad(clients),
+                new FeedLoad(clients));
     }
 
     /** Takes the server launcher, a directory for logs and disks, and the options. Exits with 0 if all guarantees held. */

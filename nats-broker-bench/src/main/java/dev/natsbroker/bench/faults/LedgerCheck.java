@@ -37,6 +37,19 @@ final class LedgerCheck {
         return found;
     }
 
+    /** Finds the messages that are stored before one that their publisher sent earlier. */
+    static List<String> outOfOrder(List<Stored> inOrderOfCalls) {
+        List<String> found = new ArrayList<>();
+        for (int i = 1; i < inOrderOfCalls.size(); i++) {
+            Stored earlier = inOrderOfCalls.get(i - 1);
+            Stored later = inOrderOfCalls.get(i);
+            if (later.sequence() <= earlier.sequence()) {
+                found.add(show(later) + " has overtaken " + show(earlier));
+            }
+        }
+        return found;
+    }
+
     private static String show(Stored message) {
         return message.text().strip() + " at " + message.sequence();
     }

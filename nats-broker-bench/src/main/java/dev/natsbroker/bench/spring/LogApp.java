@@ -64,7 +64,6 @@ public final class LogApp implements Log {
                 .name(STREAM)
                 .subjects(name)
                 .replicas(replicas)
-                .allowBatched(true)
                 .build();
         for (int attempt = 1; ; attempt++) {
             try {

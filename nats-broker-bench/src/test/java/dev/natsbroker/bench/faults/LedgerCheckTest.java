@@ -38,6 +38,12 @@ class LedgerCheckTest {
     }
 
     @Test
+    void shouldFindAMessageThatHasOvertakenAnEarlierCall() {
+        assertThat(LedgerCheck.outOfOrder(List.of(A, B))).isEmpty();
+        assertThat(LedgerCheck.outOfOrder(List.of(B, A))).containsExactly("a at 1 has overtaken b at 2");
+    }
+
+    @Test
     void shouldFindAnotherOrder() {
         assertThat(check(List.of(), new Stored(1, "b"), new Stored(2, "a"))).containsExactly("s2 differs from s1");
     }
