@@ -22,7 +22,7 @@ record Acknowledged(long number, PublishAck ack) {
     /** All messages that the acknowledgement of message {@code number} stands for. */
     static List<Acknowledged> by(long number, RunAck ack) {
         List<Long> runs = ack.runs();
-        if (!isValid(runs)) {
+        if (!isValid(runs) || runs.get(0) != number || runs.get(1) != ack.getSeqno()) {
             return List.of(new Acknowledged(number, ack));
         }
         List<Acknowledged> all = new ArrayList<>();

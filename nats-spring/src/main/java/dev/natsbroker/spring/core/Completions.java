@@ -10,7 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
+import org.springframework.core.task.VirtualThreadTaskExecutor;
 
 /**
  * Completes the futures of publishes on the threads for their dependent actions, and knows when those have run. Outcomes are collected and
@@ -42,11 +42,17 @@ final class Completions {
 
     @SuppressWarnings("ReferenceEquality")
     private Group groupFor(StreamMessage message) {
-        if (collected.isEmpty() || collected.get(collected.size() - 1).executor != message.continuations()) {
+        Executor executor = message.continuations();
+        if (collected.isEmpty() || collected.get(collected.size() - 1).executor != executor || !isUnbounded(executor)) {
             idle.take();
-            collected.add(new Group(message.continuations()));
+            collected.add(new Group(executor));
         }
         return collected.get(collected.size() - 1);
+    }
+
+    /** Any other executor gets a task for each outcome: a task that submits another one might wait for its own place, or run it at once. */
+    private static boolean isUnbounded(Executor executor) {
+        return executor instanceof ReplyThreads || executor instanceof VirtualThreadTaskExecutor;
     }
 
     /** Takes the collected outcomes. Start them without a lock, since the application's executor may run them at once. */
@@ -75,9 +81,6 @@ final class Completions {
         private final AtomicInteger begun = new AtomicInteger();
         private final AtomicInteger ended = new AtomicInteger();
 
-        /** Detects an executor that runs a task in the call that submits it. */
-        private volatile @Nullable Thread submitter;
-
         private Group(Executor executor) {
             this.executor = executor;
         }
@@ -95,13 +98,8 @@ final class Completions {
         }
 
         private void work() {
-            if (Thread.currentThread().equals(submitter)) {
-                return;
-            }
             if (begun.get() < completions.size() - 1) {
-                submitter = Thread.currentThread();
                 start();
-                submitter = null;
             }
             completeAll();
         }

@@ -33,12 +33,12 @@ final class PublishPack {
         this.replyPrefix = replyPrefix.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Whether the subject is printable ASCII without empty tokens. The client library decides on any other. */
+    /** Whether the subject is printable ASCII without wildcards and empty tokens. The client library decides on any other. */
     static boolean isPlain(String subject) {
         char previous = '.';
         for (int i = 0; i < subject.length(); i++) {
             char c = subject.charAt(i);
-            if (c <= ' ' || c > '~' || (c == '.' && previous == '.')) {
+            if (c <= ' ' || c > '~' || c == '*' || c == '>' || (c == '.' && previous == '.')) {
                 return false;
             }
             previous = c;

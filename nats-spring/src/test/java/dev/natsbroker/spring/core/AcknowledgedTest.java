@@ -38,6 +38,14 @@ class AcknowledgedTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"[8,41,2]", "[7,42,2]"})
+    void shouldIgnoreRunsThatDoNotBeginWithTheAnsweredMessage(String runs) throws Exception {
+        assertThat(Acknowledged.by(7, ack("\"seq\":41,\"runs\":" + runs)))
+                .extracting(Acknowledged::number, each -> each.ack().getSeqno())
+                .containsExactly(tuple(7L, 41L));
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"[]", "[7,41]", "[7,41,0]", "[7,0,2]", "[7,41,1000,2000,2000,1000]", "\"many\""})
     void shouldIgnoreRunsThatNoServerSends(String runs) throws Exception {
         assertThat(Acknowledged.by(7, ack("\"seq\":41,\"runs\":" + runs)))

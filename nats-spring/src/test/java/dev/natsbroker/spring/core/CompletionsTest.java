@@ -10,6 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 class CompletionsTest {
     private final Completions completions = new Completions(new ReplyThreads());
@@ -51,6 +52,20 @@ class CompletionsTest {
 
         assertThat(completed)
                 .isEqualTo(messages.stream().map(StreamMessage::subject).toList());
+    }
+
+    @Test
+    void shouldCompleteOnAnExecutorThatBlocksWhileItIsBusy() {
+        SimpleAsyncTaskExecutor throttled = new SimpleAsyncTaskExecutor();
+        throttled.setDaemon(true);
+        throttled.setConcurrencyLimit(1);
+        List<StreamMessage> messages = messages(3, throttled);
+
+        endTogether(messages);
+
+        assertThat(messages)
+                .allSatisfy(message -> assertThat(message.result().handle((ack, failure) -> failure))
+                        .succeedsWithin(LIMIT));
     }
 
     @Test

@@ -78,6 +78,15 @@ class PackingSenderTest {
     }
 
     @Test
+    void shouldLeaveWildcardsToTheClientLibraryWhoseStrictValidationRejectsSome() {
+        sender.sendSoon(1, message("a.b*", 1));
+        assertThat(sender.held()).isZero();
+
+        sender.sendSoon(2, message("a.>.b", 1));
+        assertThat(sender.held()).isZero();
+    }
+
+    @Test
     void shouldSendThePackOfAnInterruptedThread() throws Exception {
         sender.sendSoon(1, message("packed", 1));
 
