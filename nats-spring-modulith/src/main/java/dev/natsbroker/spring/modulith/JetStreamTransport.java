@@ -2,9 +2,14 @@ package dev.natsbroker.spring.modulith;
 
 import dev.natsbroker.spring.core.JetStreamOperations;
 import dev.natsbroker.spring.core.StreamMessageSpec;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.api.PublishAck;
+import io.nats.client.impl.NatsMessage;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -52,7 +57,17 @@ final class JetStreamTransport implements EventExternalizationTransport {
                     .getHeadersFor(payload)
                     .forEach((name, value) -> message.header(name, texts(value).toArray(String[]::new)));
         }
-        return message.publishAsync();
+        return message.publishAsync().thenApply(JetStreamTransport::plain);
+    }
+
+    /** The result's class becomes a type argument of {@code EventExternalized}, and a subclass would not match listeners for {@link PublishAck}. */
+    private static PublishAck plain(PublishAck ack) {
+        byte[] json = Objects.requireNonNull(ack.getJv()).serialize();
+        try {
+            return new PublishAck(new NatsMessage("ack", null, json));
+        } catch (IOException | JetStreamApiException e) {
+            throw new IllegalStateException("The acknowledgement " + ack + " cannot be copied", e);
+        }
     }
 
     /** The target, followed by the routing key if there is one, as tokens that subscribers and consumers can filter on. */
