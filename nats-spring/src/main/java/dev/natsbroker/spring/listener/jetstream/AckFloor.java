@@ -55,6 +55,10 @@ final class AckFloor implements SharedAcks {
         long sequence = delivery.sequence();
         lock.lock();
         try {
+            if (delivery.deliveries() == 1) {
+                // First deliveries ascend, so later entries are of a consumer or a stream that was replaced.
+                entries.tailMap(sequence).clear();
+            }
             entries.put(sequence, new Entry(delivery));
             Map.Entry<Long, Entry> first = entries.firstEntry();
             while (first.getKey() < sequence && isGone(first.getValue(), nowNanos)) {
