@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
 
 /** Splits a publish acknowledgement that stands for runs of messages, so that a fault hits as many messages as it was told to. */
 final class AckRuns {
-    private static final Pattern SUBJECT = Pattern.compile("(.*\\.\\$RUN)\\d+");
-    private static final Pattern PAYLOAD = Pattern.compile("(\\{\"stream\":.*,\"seq\":)\\d+,\"runs\":\\[([\\d,]+)]}");
+    private static final Pattern SUBJECT = Pattern.compile("(.*\\.\\$RUN)[\\d_]+");
+    private static final Pattern PAYLOAD =
+            Pattern.compile("(\\{\"stream\":.*,\"seq\":)\\d+,\"runs\":\\[([\\d,]+)](?:,\"proof\":\\d+)?}");
     private static final byte[] NO_HEADERS = {};
 
     private AckRuns() {}

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * An asynchronous publish that its stream has acknowledged.
  *
- * <p>A reply subject that ends with {@link #TOKEN} and the number of its message lets this project's server acknowledge many messages in one.
+ * <p>A reply subject that ends with {@link #TOKEN}, the number of its message and its {@linkplain ReplyTags tag} lets this project's server acknowledge many messages in one.
  * The field {@code runs} then has three numbers for each run of consecutive messages with consecutive sequences: the first message's number,
  * its sequence, and their count. Other servers acknowledge each message.
  */
@@ -20,7 +20,7 @@ record Acknowledged(long number, PublishAck ack) {
     private static final int MESSAGES_MAX = 1024;
 
     /** All messages that the acknowledgement of message {@code number} stands for. */
-    static List<Acknowledged> by(long number, RunAck ack) {
+    static List<Acknowledged> by(long number, RunAck ack, ReplyTags tags) {
         List<Long> runs = ack.runs();
         if (!isValid(runs) || runs.get(0) != number || runs.get(1) != ack.getSeqno()) {
             return List.of(new Acknowledged(number, ack));
@@ -34,7 +34,14 @@ record Acknowledged(long number, PublishAck ack) {
                 all.add(new Acknowledged(first + i, ack.withSequence(sequence + i)));
             }
         }
-        return all;
+        long proof = all.stream().mapToLong(each -> tags.of(each.number())).sum();
+        return proof == ack.proof() ? all : List.of(new Acknowledged(number, ack));
+    }
+
+    /** The number in a reply subject, which begins at {@code from}. */
+    static long numberIn(String subject, int from) {
+        int separator = subject.indexOf(ReplyTags.SEPARATOR, from);
+        return Long.parseLong(subject, from, separator < 0 ? subject.length() : separator, 10);
     }
 
     private static boolean isValid(List<Long> runs) {

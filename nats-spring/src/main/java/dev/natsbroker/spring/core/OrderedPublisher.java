@@ -48,6 +48,10 @@ final class OrderedPublisher {
             CompletableFuture.delayedExecutor(LINGER.toNanos(), TimeUnit.NANOSECONDS, threads);
     private final Completions completions = new Completions(threads);
     private final StreamLookup lookup;
+
+    /** Owned by the thread that receives the acknowledgements. */
+    private final ReplyTags tags = ReplyTags.random();
+
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition shrunk = lock.newCondition();
 
@@ -66,7 +70,7 @@ final class OrderedPublisher {
         this.connection = connection;
         this.inbox = connection.createInbox() + ".";
         this.replyPrefix = inbox + Acknowledged.TOKEN;
-        this.sender = new PackingSender(connection, replyPrefix, mayPack);
+        this.sender = new PackingSender(connection, replyPrefix, tags.copy(), mayPack);
         this.lookup = new StreamLookup(connection, threads);
     }
 
@@ -134,13 +138,12 @@ final class OrderedPublisher {
     }
 
     private void answered(Message reply) {
-        long number = Long.parseLong(
-                reply.getSubject(), replyPrefix.length(), reply.getSubject().length(), 10);
+        long number = Acknowledged.numberIn(reply.getSubject(), replyPrefix.length());
         RunAck ack = StreamPublisher.ackIfStored(reply);
         if (ack == null) {
             update(now -> queue.refused(number, subject -> StreamPublisher.refusalOf(connection, reply, subject), now));
         } else {
-            List<Acknowledged> all = Acknowledged.by(number, ack);
+            List<Acknowledged> all = Acknowledged.by(number, ack, tags);
             update(now -> stored(all, now));
         }
     }

@@ -22,13 +22,15 @@ final class PackingSender {
 
     private final Connection connection;
     private final String replyPrefix;
+    private final ReplyTags tags;
     private final @Nullable PublishPack pack;
     private List<Unsent> unsent = new ArrayList<>();
 
-    /** The reply subject of a message is {@code replyPrefix} and its number. */
-    PackingSender(Connection connection, String replyPrefix, boolean mayPack) {
+    /** The reply subject of a message is {@code replyPrefix}, its number and its tag. */
+    PackingSender(Connection connection, String replyPrefix, ReplyTags tags, boolean mayPack) {
         this.connection = connection;
         this.replyPrefix = replyPrefix;
+        this.tags = tags;
         boolean packs = mayPack && !HAS_AGENT && FilteringDataPort.isUsedBy(connection.getOptions());
         this.pack = packs ? new PublishPack(replyPrefix) : null;
     }
@@ -45,7 +47,8 @@ final class PackingSender {
     /** Sends the message now, after those that are held. Throws if it was not sent. */
     void send(long number, StreamMessage message) {
         flushBefore(message);
-        Requests.publish(connection, message.subject(), replyPrefix + number, message.headers(), message.body());
+        String reply = replyPrefix + number + ReplyTags.SEPARATOR + tags.of(number);
+        Requests.publish(connection, message.subject(), reply, message.headers(), message.body());
     }
 
     /** As {@link #send}, but may hold the message until its pack is full or {@link #flush} is called. */
@@ -58,7 +61,7 @@ final class PackingSender {
         if (!pack.hasRoomFor(message, limit)) {
             flushBefore(message);
         }
-        pack.add(number, message);
+        pack.add(number, tags.of(number), message);
     }
 
     /** Whether the client library would certainly accept the message. */

@@ -17,7 +17,7 @@ final class PublishPack {
     static final int CAPACITY = 32 * 1024;
 
     /** More than a message has besides its subjects, headers and payload. */
-    private static final int FRAMING_MAX = 64;
+    private static final int FRAMING_MAX = 80;
 
     private static final byte[] PUB = "PUB ".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] HPUB = "HPUB ".getBytes(StandardCharsets.US_ASCII);
@@ -28,7 +28,7 @@ final class PublishPack {
     private int length;
     private int count;
 
-    /** The reply subject of a message is {@code replyPrefix} and its number. */
+    /** The reply subject of a message is {@code replyPrefix}, its number and its tag. */
     PublishPack(String replyPrefix) {
         this.replyPrefix = replyPrefix.getBytes(StandardCharsets.UTF_8);
     }
@@ -66,7 +66,7 @@ final class PublishPack {
     }
 
     /** There must be room, and the subject must be plain. */
-    void add(long number, StreamMessage message) {
+    void add(long number, int tag, StreamMessage message) {
         Headers headers = message.headers();
         int headersLength = headers == null || headers.isEmpty() ? 0 : headers.serializedLength();
         put(headersLength == 0 ? PUB : HPUB);
@@ -74,6 +74,8 @@ final class PublishPack {
         put(' ');
         put(replyPrefix);
         putNumber(number);
+        put(ReplyTags.SEPARATOR);
+        putNumber(tag);
         put(' ');
         if (headersLength > 0) {
             putNumber(headersLength);

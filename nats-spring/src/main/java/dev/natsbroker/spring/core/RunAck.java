@@ -17,6 +17,7 @@ import java.util.TreeMap;
  */
 final class RunAck extends PublishAck implements Cloneable {
     private static final String RUNS = "runs";
+    private static final String PROOF = "proof";
 
     private long sequence;
 
@@ -28,6 +29,11 @@ final class RunAck extends PublishAck implements Cloneable {
     /** The numbers in the field {@code runs} of the server's reply. */
     List<Long> runs() {
         return JsonValueUtils.readLongList(jv, RUNS);
+    }
+
+    /** The sum of the tags of the messages in the runs, as the reply has it. */
+    long proof() {
+        return JsonValueUtils.readLong(jv, PROOF, -1);
     }
 
     RunAck withSequence(long other) {
@@ -50,6 +56,7 @@ final class RunAck extends PublishAck implements Cloneable {
     public JsonValue getJv() {
         Map<String, JsonValue> fields = new TreeMap<>(Objects.requireNonNull(jv).map);
         fields.remove(RUNS);
+        fields.remove(PROOF);
         fields.put("seq", new JsonValue(sequence));
         return new JsonValue(fields);
     }

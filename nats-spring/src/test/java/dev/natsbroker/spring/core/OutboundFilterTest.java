@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class OutboundFilterTest {
     private static final String SINGLES =
-            "PUB a.b in.9 2\r\nhi\r\nHPUB c in.10 17 18\r\nNATS/1.0\r\nK:v\r\n\r\nx\r\nPUB d in.100 0\r\n\r\n";
+            "PUB a.b in.9_5 2\r\nhi\r\nHPUB c in.10_5 17 18\r\nNATS/1.0\r\nK:v\r\n\r\nx\r\nPUB d in.100_5 0\r\n\r\n";
 
     private final StringBuilder socket = new StringBuilder();
     private final OutboundFilter filter =
@@ -23,9 +23,9 @@ class OutboundFilterTest {
 
     private static String pack() {
         PublishPack pack = new PublishPack("in.");
-        pack.add(9, message("a.b", null, "hi"));
-        pack.add(10, message("c", new Headers().put("K", "v"), "x"));
-        pack.add(100, message("d", new Headers(), ""));
+        pack.add(9, 5, message("a.b", null, "hi"));
+        pack.add(10, 5, message("c", new Headers().put("K", "v"), "x"));
+        pack.add(100, 5, message("d", new Headers(), ""));
         return new String(pack.payload(), UTF_8);
     }
 

@@ -18,6 +18,7 @@ class PackingSenderTest {
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();
 
+    private final ReplyTags tags = ReplyTags.random();
     private DefaultNatsConnectionFactory connections;
     private Connection connection;
     private Subscription received;
@@ -29,7 +30,7 @@ class PackingSenderTest {
         connections.start();
         connection = connections.getConnection();
         received = connection.subscribe("packed");
-        sender = new PackingSender(connection, "reply.", true);
+        sender = new PackingSender(connection, "reply.", tags, true);
     }
 
     @AfterEach
@@ -45,7 +46,7 @@ class PackingSenderTest {
 
     private void assertReceived(long number, int size) throws InterruptedException {
         Message next = received.nextMessage(LIMIT);
-        assertThat(next.getReplyTo()).isEqualTo("reply." + number);
+        assertThat(next.getReplyTo()).isEqualTo("reply." + number + "_" + tags.of(number));
         assertThat(next.getData()).isEqualTo(message("packed", size).body());
     }
 
@@ -116,6 +117,7 @@ class PackingSenderTest {
     @Test
     void shouldNotPackForAnotherDataPort() {
         assertThat(sender.canPack()).isTrue();
-        assertThat(new PackingSender(nats.connect(), "reply.", true).canPack()).isFalse();
+        assertThat(new PackingSender(nats.connect(), "reply.", tags, true).canPack())
+                .isFalse();
     }
 }

@@ -13,13 +13,18 @@ import java.util.Arrays;
  *   {"stream":"S","seq":41,"runs":[7,41,3,11,50,2]}      messages 7 to 9 have sequences 41 to 43; 11 and 12 have 50 and 51
  * </pre>
  *
- * Owned by the lane; nothing is allocated for a message.
+ * A number may be followed by {@code _<tag>}. The field {@code proof} is then the sum of the tags, which shows the publisher that the sender of
+ * the acknowledgement has seen each message.
+ *
+ * <p>Owned by the lane; nothing is allocated for a message.
  */
 final class AckRuns {
     static final int MESSAGES_MAX = 1024;
 
     /** Keeps an acknowledgement about as small as a response of the API. */
     static final int RUNS_MAX = 32;
+
+    private static final byte TAG_SEPARATOR = '_';
 
     private static final int NUMBER = 0;
     private static final int SEQUENCE = 1;
@@ -28,7 +33,8 @@ final class AckRuns {
     private static final byte[] MARKER = ascii(".$RUN");
     private static final byte[] RUNS_START = ascii(",\"runs\":[");
     private static final byte[] COMMA = ascii(",");
-    private static final byte[] RUNS_END = ascii("]}");
+    private static final byte[] RUNS_END = ascii("]");
+    private static final byte[] PROOF = ascii(",\"proof\":");
     private static final byte[] END = ascii("}");
 
     /** The reply subject of the first message. */
@@ -39,6 +45,7 @@ final class AckRuns {
     private long[] fields = {};
     private int size;
     private int messages;
+    private long proof;
 
     boolean isEmpty() {
         return messages == 0;
@@ -48,7 +55,7 @@ final class AckRuns {
     boolean start(long sequence, byte[] subject, int offset, int length) {
         int end = offset + length;
         int digits = end;
-        while (digits > offset && subject[digits - 1] >= '0' && subject[digits - 1] <= '9') {
+        while (digits > offset && isOfNumberOrTag(subject[digits - 1])) {
             digits--;
         }
         int marker = digits - MARKER.length;
@@ -65,6 +72,10 @@ final class AckRuns {
         return append(sequence, subject, offset, length);
     }
 
+    private static boolean isOfNumberOrTag(byte b) {
+        return (b >= '0' && b <= '9') || b == TAG_SEPARATOR;
+    }
+
     /** Adds a further message; returns false if it is of another publisher, or there is no room. */
     boolean add(long sequence, byte[] subject, int offset, int length) {
         return !isEmpty()
@@ -75,8 +86,15 @@ final class AckRuns {
     }
 
     private boolean append(long sequence, byte[] subject, int offset, int length) {
-        long number = Digits.parse(subject, offset + prefixLength, length - prefixLength);
-        if (number < 0) {
+        int from = offset + prefixLength;
+        int end = offset + length;
+        int separator = from;
+        while (separator < end && subject[separator] != TAG_SEPARATOR) {
+            separator++;
+        }
+        long number = Digits.parse(subject, from, separator - from);
+        long tag = separator == end ? 0 : Digits.parse(subject, separator + 1, end - separator - 1);
+        if (number < 0 || tag < 0 || tag > Integer.MAX_VALUE) {
             return false;
         }
         if (continuesLastRun(number, sequence)) {
@@ -90,6 +108,7 @@ final class AckRuns {
             return false;
         }
         messages++;
+        proof += tag;
         return true;
     }
 
@@ -103,22 +122,28 @@ final class AckRuns {
     /** Moves what it has collected into {@code message}. {@code start} is the text of an acknowledgement up to its sequence. */
     void drainTo(OutboundMessage message, byte[] start) {
         long first = fields[SEQUENCE];
-        int rest = messages == 1 ? END.length : runsLength();
+        int rest = (messages == 1 ? 0 : runsLength()) + END.length;
         message.to(reply, 0, replyLength)
                 .openBody(0, start.length + Digits.count(first) + rest)
                 .put(start)
                 .putNumber(first);
-        if (messages == 1) {
-            message.put(END);
-        } else {
-            for (int i = 0; i < size; i++) {
-                message.put(i == 0 ? RUNS_START : COMMA).putNumber(fields[i]);
-            }
-            message.put(RUNS_END);
+        if (messages > 1) {
+            putRuns(message);
         }
-        message.close();
+        message.put(END).close();
         size = 0;
         messages = 0;
+        proof = 0;
+    }
+
+    private void putRuns(OutboundMessage message) {
+        for (int i = 0; i < size; i++) {
+            message.put(i == 0 ? RUNS_START : COMMA).putNumber(fields[i]);
+        }
+        message.put(RUNS_END);
+        if (proof > 0) {
+            message.put(PROOF).putNumber(proof);
+        }
     }
 
     private int runsLength() {
@@ -126,7 +151,7 @@ final class AckRuns {
         for (int i = 0; i < size; i++) {
             length += Digits.count(fields[i]);
         }
-        return length;
+        return proof > 0 ? length + PROOF.length + Digits.count(proof) : length;
     }
 
     private static byte[] ascii(String text) {

@@ -40,6 +40,17 @@ class AckRunsTest {
     }
 
     @Test
+    void shouldProveWithTheSumOfTheTagsThatItHasSeenEachMessage() {
+        List.of("a.$RUN8_500", "a.$RUN9_30", "a.$RUN10_7", "b.$RUN1_1", "b.$RUN2_2")
+                .forEach(this::publish);
+
+        assertThat(answersAfterSync())
+                .containsExactly(
+                        "a.$RUN8_500 {\"stream\":\"S\",\"seq\":1,\"runs\":[8,1,3],\"proof\":537}",
+                        "b.$RUN1_1 {\"stream\":\"S\",\"seq\":4,\"runs\":[1,4,2],\"proof\":3}");
+    }
+
+    @Test
     void shouldAcknowledgeALoneMessageAsUsual() {
         publish("a.$RUN1");
 
@@ -110,7 +121,17 @@ class AckRunsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a.1", "a.$RUN", "a$RUN1", "a.$RUN1x", "a.$RUN1.2", "a.$RUN99999999999999999999"})
+    @ValueSource(
+            strings = {
+                "a.1",
+                "a.$RUN",
+                "a$RUN1",
+                "a.$RUN1x",
+                "a.$RUN1.2",
+                "a.$RUN1_",
+                "a.$RUN1_2_3",
+                "a.$RUN99999999999999999999"
+            })
     void shouldAcknowledgeEachMessageOfAPublisherThatHasNotAsked(String reply) {
         publish(reply);
         publish(reply);
