@@ -27,7 +27,7 @@ public interface JetStreamOperations {
 
     /**
      * Publishes asynchronously. A stream stores the messages that succeed in the order of their calls; one that could only be stored behind a
-     * later message fails. Blocks while 4,096 messages, up to 16,384 for a fast stream, or 64 MiB await their acknowledgements, at most for
+     * later message fails. Blocks while 4,096 messages, up to 65,536 for a fast stream, or 64 MiB await their acknowledgements, at most for
      * the timeout.
      */
     CompletableFuture<PublishAck> publishAsync(String subject, @Nullable Object payload);

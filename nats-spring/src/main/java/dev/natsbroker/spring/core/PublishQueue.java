@@ -5,7 +5,6 @@ import dev.natsbroker.spring.core.PendingPublish.State;
 import io.nats.client.api.PublishAck;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -50,7 +49,7 @@ final class PublishQueue {
     }
 
     private final Port port;
-    private final Map<Long, PendingPublish> pending = new LinkedHashMap<>();
+    private final PendingPublishes pending = new PendingPublishes();
     private final Map<String, Destination> destinations = new HashMap<>();
     private final Map<String, Long> lastStoredByStream = new HashMap<>();
     private PublishIndex held = new PublishIndex();
@@ -58,6 +57,9 @@ final class PublishQueue {
     private long lastStored;
     private long bytes;
     private int lookups;
+
+    /** No pending publish times out before this. */
+    private long firstDeadline;
 
     PublishQueue(Port port) {
         this.port = port;
@@ -79,7 +81,10 @@ final class PublishQueue {
         Destination destination = destinations.computeIfAbsent(message.subject(), Destination::new);
         destination.retain();
         PendingPublish publish = new PendingPublish(++lastNumber, message, destination);
-        pending.put(publish.number(), publish);
+        if (pending.isEmpty() || message.deadline() - firstDeadline < 0) {
+            firstDeadline = message.deadline();
+        }
+        pending.add(publish);
         bytes += message.size();
         if (!port.isConnected()) {
             // A server accepts connections before its streams have leaders. There is nothing to pause for.
@@ -145,7 +150,7 @@ final class PublishQueue {
 
     /** Fails all publishes, since their connection is closed. */
     void abandon() {
-        for (PendingPublish publish : List.copyOf(pending.values())) {
+        for (PendingPublish publish : pending.toList()) {
             JetStreamException refusal = publish.refusal();
             boolean isInDoubt = publish.isUnderWay() || (refusal != null && StreamPublisher.isInDoubt(refusal));
             fail(
@@ -160,7 +165,15 @@ final class PublishQueue {
 
     /** Gives up and sends what is due. Takes time in proportion to the size, so it is called periodically, not for each message. */
     void advance(long now) {
-        List<PendingPublish> all = List.copyOf(pending.values());
+        if (held.isEmpty() && now - firstDeadline < 0) {
+            return;
+        }
+        List<PendingPublish> all = pending.toList();
+        firstDeadline = now
+                + all.stream()
+                        .mapToLong(publish -> publish.nanosLeft(now))
+                        .min()
+                        .orElse(0);
         PublishIndex underWay = new PublishIndex();
         if (!held.isEmpty()) {
             all.stream().filter(PendingPublish::isUnderWay).forEach(underWay::add);
@@ -179,7 +192,7 @@ final class PublishQueue {
             } else if (canSend && isDue(publish, underWay, now)) {
                 canSend = send(publish, now); // a full outgoing queue would block for each of the others too
             }
-            if (publish.state() != State.SENT && pending.containsKey(publish.number())) {
+            if (publish.state() != State.SENT && pending.get(publish.number()) != null) {
                 held.add(publish);
             }
         }
@@ -259,7 +272,7 @@ final class PublishQueue {
     private void releaseBehind(PendingPublish probe, long now) {
         PublishIndex ofProbe = new PublishIndex();
         ofProbe.add(probe);
-        for (PendingPublish publish : pending.values()) {
+        for (PendingPublish publish : pending.toList()) {
             if (publish.state() == State.STALLED && ofProbe.latestBeside(publish) > 0) {
                 publish.enter(State.QUEUED, now);
             }
@@ -269,7 +282,7 @@ final class PublishQueue {
     /** Streams are looked up only after a refusal, to let the messages of other streams pass. */
     private void lookUpStreams() {
         boolean isBehindRefusal = false;
-        for (PendingPublish publish : pending.values()) {
+        for (PendingPublish publish : pending.toList()) {
             if (publish.state() == State.SENT) {
                 continue;
             }

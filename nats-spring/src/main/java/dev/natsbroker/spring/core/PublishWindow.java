@@ -8,7 +8,7 @@ import java.time.Duration;
  */
 final class PublishWindow {
     static final int MIN = PublishQueue.MESSAGES_MAX;
-    static final int MAX = 4 * MIN;
+    static final int MAX = 16 * MIN;
 
     private static final long PERIOD = Duration.ofMillis(100).toNanos();
 

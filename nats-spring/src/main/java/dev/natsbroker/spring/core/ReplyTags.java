@@ -1,9 +1,10 @@
 package dev.natsbroker.spring.core;
 
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import javax.crypto.Cipher;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Gives each asynchronous publish a tag that only those know who have seen its reply subject. An acknowledgement of many messages must have the
@@ -14,16 +15,18 @@ final class ReplyTags {
     static final char SEPARATOR = '_';
 
     private static final int KEY_BYTES = 16;
-    private static final int TAGS_PER_DIGEST = 8;
+    private static final int CIPHER_BLOCK = 16;
+    private static final int TAGS_PER_PAGE = 128;
     private static final int TAG_BITS = 29;
 
     private final byte[] key;
-    private final MessageDigest digest = sha256();
-    private long block = Long.MIN_VALUE;
-    private ByteBuffer tagsOfBlock = ByteBuffer.allocate(0);
+    private final Cipher cipher;
+    private long page = Long.MIN_VALUE;
+    private ByteBuffer tagsOfPage = ByteBuffer.allocate(0);
 
     private ReplyTags(byte[] key) {
         this.key = key;
+        this.cipher = aes(key);
     }
 
     static ReplyTags random() {
@@ -39,20 +42,30 @@ final class ReplyTags {
 
     /** Cheapest for ascending numbers. */
     int of(long number) {
-        if (number / TAGS_PER_DIGEST != block) {
-            block = number / TAGS_PER_DIGEST;
-            digest.update(key);
-            tagsOfBlock = ByteBuffer.wrap(
-                    digest.digest(ByteBuffer.allocate(Long.BYTES).putLong(block).array()));
+        long wanted = Math.floorDiv(number, TAGS_PER_PAGE);
+        if (wanted != page) {
+            page = wanted;
+            tagsOfPage = encryptedCounters();
         }
-        return tagsOfBlock.getInt(Math.floorMod(number, TAGS_PER_DIGEST) * Integer.BYTES) >>> (Integer.SIZE - TAG_BITS);
+        return tagsOfPage.getInt(Math.floorMod(number, TAGS_PER_PAGE) * Integer.BYTES) >>> (Integer.SIZE - TAG_BITS);
     }
 
-    private static MessageDigest sha256() {
+    private ByteBuffer encryptedCounters() {
+        ByteBuffer counters = ByteBuffer.allocate(TAGS_PER_PAGE * Integer.BYTES);
+        for (int at = 0; at < counters.capacity(); at += CIPHER_BLOCK) {
+            counters.putLong(page).putLong(at);
+        }
+        return ByteBuffer.wrap(cipher.update(counters.array()));
+    }
+
+    @SuppressWarnings("InsecureCryptoUsage") // each block is a different counter
+    private static Cipher aes(byte[] key) {
         try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java platform must have SHA-256", e);
+            Cipher cipher = Cipher.getInstance("AES/ECB/NoPadding");
+            cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(key, "AES"));
+            return cipher;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("Every Java platform must have AES", e);
         }
     }
 }

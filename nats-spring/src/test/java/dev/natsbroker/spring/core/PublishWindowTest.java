@@ -19,13 +19,13 @@ class PublishWindowTest {
     void shouldFollowTheRateOfAcknowledgementsWithinItsBounds() {
         assertThat(window.size(now)).isEqualTo(4096);
         assertThat(sizeAfter(6_000, 100)).isEqualTo(6_000);
-        assertThat(sizeAfter(50_000, 100)).isEqualTo(16_384);
+        assertThat(sizeAfter(100_000, 100)).isEqualTo(65_536);
         assertThat(sizeAfter(100, 100)).isEqualTo(4096);
     }
 
     @Test
     void shouldStartSmallAfterAPause() {
-        assertThat(sizeAfter(50_000, 100)).isEqualTo(16_384);
+        assertThat(sizeAfter(100_000, 100)).isEqualTo(65_536);
         assertThat(sizeAfter(40_000, 5_000)).isEqualTo(4096);
     }
 }
