@@ -26,15 +26,16 @@ record Acknowledged(long number, PublishAck ack) {
             return List.of(new Acknowledged(number, ack));
         }
         List<Acknowledged> all = new ArrayList<>();
+        long proof = 0;
         for (int run = 0; run < runs.size(); run += FIELDS) {
             long first = runs.get(run);
             long sequence = runs.get(run + 1);
             long count = runs.get(run + 2);
             for (long i = 0; i < count; i++) {
                 all.add(new Acknowledged(first + i, ack.withSequence(sequence + i)));
+                proof += tags.of(first + i);
             }
         }
-        long proof = all.stream().mapToLong(each -> tags.of(each.number())).sum();
         return proof == ack.proof() ? all : List.of(new Acknowledged(number, ack));
     }
 

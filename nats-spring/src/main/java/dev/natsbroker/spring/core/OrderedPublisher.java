@@ -86,7 +86,7 @@ final class OrderedPublisher {
      */
     CompletableFuture<PublishAck> publish(StreamMessage message) {
         OutboundMessage.requireFits(connection, message.subject(), message.headers(), message.body());
-        update(called -> {
+        update(message.called(), called -> {
             long now = awaitRoom(message, called);
             requireOpen(message);
             queue.add(message, now);
@@ -107,7 +107,7 @@ final class OrderedPublisher {
         long now = called;
         try {
             while (!queue.hasRoomFor(message, window.size(now))) {
-                if (shrunk.awaitNanos(message.deadline() - now) <= 0) {
+                if (shrunk.awaitNanos(message.deadline() - System.nanoTime()) <= 0) {
                     throw message.notSentInTime(queue.size() + " earlier messages are not acknowledged yet");
                 }
                 now = System.nanoTime();
@@ -212,11 +212,15 @@ final class OrderedPublisher {
         return abandoned;
     }
 
-    /** Runs {@code change} under the lock, with the time, and then tells the callers whose publishes it has ended. */
     private void update(LongConsumer change) {
+        update(System.nanoTime(), change);
+    }
+
+    /** Runs {@code change} under the lock, with the time, and then tells the callers whose publishes it has ended. */
+    private void update(long now, LongConsumer change) {
         lock.lock();
         try {
-            change.accept(System.nanoTime());
+            change.accept(now);
             flushOrLinger();
         } finally {
             List<Completions.Group> due = completions.take();

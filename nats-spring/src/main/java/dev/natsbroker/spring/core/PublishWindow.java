@@ -3,8 +3,9 @@ package dev.natsbroker.spring.core;
 import java.time.Duration;
 
 /**
- * How many asynchronous publishes may be pending: as many as were lately acknowledged in 100 ms, within bounds. So a fast stream is kept busy
- * while it syncs, and the messages for a slow one do not time out in its backlog. Not thread-safe.
+ * How many asynchronous publishes may be pending: twice as many as were acknowledged in 100 ms, within bounds. So a fast stream is kept busy
+ * while it syncs, and the messages for a slow one do not time out in its backlog. It grows at once, and halves at most every 100 ms, since a slow
+ * sync is no reason to send less afterwards. Not thread-safe.
  */
 final class PublishWindow {
     static final int MIN = PublishQueue.MESSAGES_MAX;
@@ -25,12 +26,16 @@ final class PublishWindow {
     }
 
     int size(long now) {
-        long elapsed = now - periodStart;
-        if (elapsed >= PERIOD) {
-            size = (int) Math.max(MIN, Math.min(MAX, acknowledged * (double) PERIOD / elapsed));
+        long periods = (now - periodStart) / PERIOD;
+        if (periods > 0) {
+            size = bounded(Math.max(size >> Math.min(periods, Integer.SIZE - 1), 2 * acknowledged / periods));
             periodStart = now;
             acknowledged = 0;
         }
-        return size;
+        return Math.max(size, bounded(2 * acknowledged));
+    }
+
+    private static int bounded(long messages) {
+        return (int) Math.max(MIN, Math.min(MAX, messages));
     }
 }

@@ -36,6 +36,11 @@ record StreamMessage(
                 continuations);
     }
 
+    /** The time of the call, as {@link System#nanoTime}. */
+    long called() {
+        return deadline - timeout.toNanos();
+    }
+
     int size() {
         return body.length + (headers == null ? 0 : headers.serializedLength());
     }
