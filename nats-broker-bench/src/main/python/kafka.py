@@ -1,10 +1,11 @@
 """Compares a Spring application on this server with an application on Apache Kafka. Each writes one ordered log, and reads it.
 
-The sides run one after the other, each with two rounds that are not measured; the results are medians. `server` and `app` are the CPU time per
-message in ns, of all servers and of the application. Kafka's defaults do not sync; `kafka-sync` syncs before each acknowledgement, as ours does.
-Kafka comes from Maven Central, in the version of its client on the class path.
+All sides run at once, and take turns in each round, after two rounds that are not measured; the results are medians. `server` and `app` are the
+CPU time per message in ns, of all servers and of the application. Kafka's defaults do not sync; `kafka-sync` syncs before each acknowledgement, as
+ours does. Kafka comes from Maven Central, in the version of its client on the class path.
 """
 import argparse
+import contextlib
 import os
 import re
 import socket
@@ -103,29 +104,31 @@ def start_side(workspace, side, options):
     return processes, start(workspace, command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
 
 
-def measure(workspace, side, options):
-    """The medians of each step: messages a second, and ns per message of the servers and of the application."""
-    servers, application = start_side(workspace, side, options)
+class Side:
+    """The servers of one system, and its application."""
 
-    def clocks():
-        return time.monotonic(), sum(map(cpu_seconds, servers)), cpu_seconds(application)
+    def __init__(self, workspace, name, options):
+        self.workspace, self.name, self.size = workspace, name, options.size
+        self.servers, self.application = start_side(workspace, name, options)
 
-    def run(step, log, count=1):
-        before = clocks()
-        print(step, log, count, options.size, file=application.stdin, flush=True)
-        if "done\n" not in iter(application.stdout.readline, ""):
-            raise failure(workspace, f"the application of {side} has ended in the step {step}")
-        seconds, of_servers, of_application = (end - begin for begin, end in zip(before, clocks()))
+    def round(self, log, counts):
+        """For each step: messages a second, and ns per message of the servers and of the application."""
+        os.sync()  # what another side has left in the page cache
+        self._run("create", log)
+        figures = {step: self._run(step, log, count) for step, count in counts.items()}
+        self._run("delete", log)
+        return figures
+
+    def _run(self, step, log, count=1):
+        before = self._clocks()
+        print(step, log, count, self.size, file=self.application.stdin, flush=True)
+        if "done\n" not in iter(self.application.stdout.readline, ""):
+            raise failure(self.workspace, f"the application of {self.name} has ended in the step {step}")
+        seconds, of_servers, of_application = (end - begin for begin, end in zip(before, self._clocks()))
         return count / seconds, of_servers * 1e9 / count, of_application * 1e9 / count
 
-    many = max(1, int(options.scale * min(MESSAGES, BYTES // options.size)))
-    counts = {"write": many, "read": many, "each": many, "one": max(1, int(options.scale * SINGLE_MESSAGES))}
-    rounds = []
-    for log in (f"L{number}" for number in range(WARM_UP + options.rounds)):
-        run("create", log)
-        rounds.append({step: run(step, log, count) for step, count in counts.items()})
-        run("delete", log)
-    return {step: map(statistics.median, zip(*[each[step] for each in rounds[WARM_UP:]])) for step in counts}
+    def _clocks(self):
+        return time.monotonic(), sum(map(cpu_seconds, self.servers)), cpu_seconds(self.application)
 
 
 def main():
@@ -137,13 +140,19 @@ def main():
     add_selection(parser)
     ours, java, classpath, *arguments = sys.argv[1:]
     options = parser.parse_args(arguments, argparse.Namespace(ours=ours, java=java, classpath=classpath))
-    sides = selected(parser, options, SIDES)
+    names = selected(parser, options, SIDES)
+    many = max(1, int(options.scale * min(MESSAGES, BYTES // options.size)))
+    counts = {"write": many, "read": many, "each": many, "one": max(1, int(options.scale * SINGLE_MESSAGES))}
+
+    with contextlib.ExitStack() as running:
+        sides = [Side(running.enter_context(Workspace()), name, options) for name in names]
+        rounds = [[side.round(f"L{number}", counts) for side in sides] for number in range(WARM_UP + options.rounds)]
 
     print(COLUMNS.format("side", "step", "messages/s", "server", "app"))
-    for side in sides:
-        with Workspace() as workspace:
-            for step, figures in measure(workspace, side, options).items():
-                print(COLUMNS.format(side, step, *(f"{figure:,.0f}" for figure in figures)), flush=True)
+    for name, results in zip(names, zip(*rounds[WARM_UP:])):
+        for step in counts:
+            medians = map(statistics.median, zip(*(result[step] for result in results)))
+            print(COLUMNS.format(name, step, *(f"{median:,.0f}" for median in medians)))
 
 
 if __name__ == "__main__":

@@ -50,7 +50,7 @@ public final class LogApp implements Log {
                 .properties(
                         "nats.servers=nats://" + arguments[0],
                         "replicas=" + arguments[1],
-                        "nats.observation.probability=0.01",
+                        "nats.observation.probability=0.001",
                         "logging.level.root=warn")
                 .run(Arrays.copyOfRange(arguments, 2, arguments.length))) {
             context.getBean(LogApp.class).serve();
