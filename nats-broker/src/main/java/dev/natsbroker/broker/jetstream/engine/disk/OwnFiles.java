@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.engine.disk;
 
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.jetstream.journal.DowngradeGuard;
 import dev.natsbroker.broker.jetstream.store.file.StreamDirectories;
@@ -34,6 +35,19 @@ public final class OwnFiles {
     /** All files with data: not the lock, the reserve, the keys or the {@link DowngradeGuard}. */
     public List<Path> files() throws IOException {
         return filesIn(trees());
+    }
+
+    /** The size of all {@link #files} that can be read. */
+    long bytes() throws IOException {
+        return files().stream().mapToLong(this::sizeOf).sum();
+    }
+
+    private long sizeOf(Path path) {
+        try (DiskFile file = disk.openExisting(path)) {
+            return file.size();
+        } catch (IOException e) {
+            return 0; // the recovery reports it
+        }
     }
 
     /** The small files that describe a stream or a cluster member. */

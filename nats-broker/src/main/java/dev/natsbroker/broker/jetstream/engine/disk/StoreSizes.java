@@ -5,8 +5,8 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 
 /**
- * JetStream's storage limits, with the automatic ones resolved: the messages that fit into the JVM's heap, and three quarters of the free disk
- * space.
+ * JetStream's storage limits, with the automatic ones resolved: the messages that fit into the JVM's heap, and three quarters of the disk space
+ * that is free or holds this store, so that a restart does not change the limit.
  *
  * @param memoryBytes bytes in memory
  * @param fileBytes bytes in files
@@ -33,7 +33,7 @@ public record StoreSizes(long memoryBytes, long fileBytes) {
 
     private static long fileBytes(StoreRoot root) {
         try {
-            return threeQuarters(root.usableBytes());
+            return threeQuarters(root.usableBytes() + root.ownFiles().bytes());
         } catch (IOException e) {
             return FILE_FALLBACK;
         }
