@@ -2,12 +2,15 @@ package dev.natsbroker.autoconfigure.broker;
 
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.cluster.leaf.LeafFigures;
+import dev.natsbroker.broker.jetstream.engine.limits.StorageOutlook;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -78,11 +81,26 @@ public final class NatsBrokerHealthIndicator extends AbstractHealthIndicator {
         return names.distinct().sorted().toList();
     }
 
+    private static Map<String, Object> storage(JetStreamView jetStream) {
+        Map<String, Object> byKind = new LinkedHashMap<>();
+        for (StorageOutlook outlook : jetStream.engine().storageWatch().outlook()) {
+            Map<String, Object> details = new LinkedHashMap<>();
+            details.put("used", outlook.usedBytes());
+            details.put("limit", outlook.limitBytes());
+            Optional.ofNullable(outlook.timeLeft()).ifPresent(left -> details.put("fullIn", left.toString()));
+            Optional.ofNullable(outlook.refusingSince())
+                    .ifPresent(since -> details.put("refusingSince", since.toString()));
+            byKind.put(outlook.kind().name().toLowerCase(Locale.ROOT), details);
+        }
+        return byKind;
+    }
+
     private static Map<String, Object> jetStream(JetStreamView jetStream, List<String> problems) {
         Map<String, Object> details = new LinkedHashMap<>();
         details.put("sync", jetStream.engine().options().syncAlways() ? "always" : "lazy");
         details.put("storeDir", jetStream.engine().options().dataDirectory().toString());
         details.put("accounts", jetStream.engine().accounts().size());
+        details.put("storage", storage(jetStream));
         if (!problems.isEmpty()) {
             details.put("problems", problems);
         }

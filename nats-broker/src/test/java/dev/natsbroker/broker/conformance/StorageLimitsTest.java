@@ -84,6 +84,45 @@ class StorageLimitsTest {
     }
 
     @Test
+    void shouldAdviseAnAccountOnceWhileItsLimitRefusesMessages() {
+        assumeFalse(TestServer.isReference(), "nats-server has no such advisory");
+        try (TestServer server = TestServer.start(conf(LIMIT_BYTES, 1_000_000));
+                JetStreamWire js = new JetStreamWire(server)) {
+            js.stream("S", "'storage':'memory'");
+            int advisories = js.listen("$JS.EVENT.ADVISORY.ACCOUNT.OUT_OF_STORAGE");
+
+            js.publish("S.a", "x".repeat(LIMIT_BYTES));
+            js.publish("S.a", "x".repeat(LIMIT_BYTES));
+
+            assertThat(js.next(advisories).payload()).contains("\"account\":\"A\",\"storage\":\"memory\"");
+            js.expectNothing(advisories, "S");
+
+            server.advance(Duration.ofSeconds(61));
+            js.publish("S.a", "x".repeat(LIMIT_BYTES));
+
+            assertThat(js.next(advisories).payload()).contains("account_out_of_space");
+        }
+    }
+
+    @Test
+    void shouldAdviseTheSystemAccountWhenTheServersLimitRefusesAMessage() {
+        assumeFalse(TestServer.isReference(), "nats-server only logs it");
+        String conf = conf(-1, LIMIT_BYTES)
+                .replace("accounts {", "system_account: SYS\naccounts { SYS { users: [{user: s, password: s}] },");
+        try (TestServer server = TestServer.start(conf);
+                JetStreamWire js = new JetStreamWire(server);
+                JetStreamWire system = new JetStreamWire(server.port(), "s", "s")) {
+            js.stream("S", "'storage':'memory'");
+            int advisories = system.listen("$JS.EVENT.ADVISORY.SERVER.OUT_OF_STORAGE");
+            system.expectNothing(advisories);
+
+            assertThat(js.publish("S.a", "x".repeat(LIMIT_BYTES))).contains("10023");
+
+            assertThat(system.next(advisories).payload()).contains("server_out_of_space");
+        }
+    }
+
+    @Test
     void shouldLetAMirrorGoOnIfItsOwnLimitIsThatOfTheAccount() {
         try (TestServer server = TestServer.start(conf(LIMIT_BYTES, 1_000_000));
                 JetStreamWire js = new JetStreamWire(server)) {

@@ -204,6 +204,7 @@ public final class ClusterNode {
         isHeartbeatDue = false;
         StoreSizes sizes = engine.sizes();
         Topology around = parts.topology().get();
+        engine.storageWatch().inCluster(around.cluster());
         ServerProfile profile = new ServerProfile(
                 identity.store(), around.cluster(), parts.tags().get(), sizes.memoryBytes(), sizes.fileBytes());
         Heartbeat own = new Heartbeat(

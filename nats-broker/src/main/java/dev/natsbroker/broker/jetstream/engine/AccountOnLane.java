@@ -44,6 +44,7 @@ final class AccountOnLane implements StreamHost {
     private final LimitOptions limits;
     private final AccountResources resources;
     private final MessageHeap heap;
+    private final StorageWatch storageWatch;
     private final Publisher publisher;
     private final Replicas replicas;
     private final Supplier<@Nullable Account> systemAccount;
@@ -58,6 +59,7 @@ final class AccountOnLane implements StreamHost {
             LimitOptions limits,
             AccountResources resources,
             MessageHeap heap,
+            StorageWatch storageWatch,
             Replicas replicas,
             Supplier<@Nullable Account> systemAccount) {
         this.systemAccount = systemAccount;
@@ -68,6 +70,7 @@ final class AccountOnLane implements StreamHost {
         this.limits = limits;
         this.resources = resources;
         this.heap = heap;
+        this.storageWatch = storageWatch;
         this.served = new ServedSubjects(account.interest(), lane.intake());
         this.publisher = lane.publishers().of(account);
     }
@@ -180,6 +183,15 @@ final class AccountOnLane implements StreamHost {
     public @Nullable Rejection spaceFor(boolean memory, long bytes) {
         Rejection rejection = resources.spaceFor(memory, bytes, replicas.count);
         return rejection == null && memory && !heap.hasSpaceFor(bytes) ? Rejection.SERVER : rejection;
+    }
+
+    @Override
+    public void refused(boolean memory, Rejection rejection) {
+        if (rejection == Rejection.SERVER) {
+            storageWatch.refusedByServer(lane, memory);
+        } else if (rejection == Rejection.ACCOUNT) {
+            storageWatch.refusedByAccount(lane, account, resources.usage(), memory);
+        }
     }
 
     @Override

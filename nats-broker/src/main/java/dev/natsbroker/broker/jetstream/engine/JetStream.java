@@ -6,8 +6,6 @@ import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
-import dev.natsbroker.broker.events.AdvisoryPublisher;
-import dev.natsbroker.broker.events.OutOfSpace;
 import dev.natsbroker.broker.jetstream.engine.disk.MessageHeap;
 import dev.natsbroker.broker.jetstream.engine.disk.StartReport;
 import dev.natsbroker.broker.jetstream.engine.disk.StorageParts;
@@ -25,7 +23,6 @@ import dev.natsbroker.broker.jetstream.journal.LogSource;
 import dev.natsbroker.broker.jetstream.journal.SharedLog;
 import dev.natsbroker.broker.jetstream.journal.SpaceReserve;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
-import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import dev.natsbroker.broker.lane.Lane;
@@ -113,6 +110,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     private volatile JetStreamOptions options;
     private volatile StoreSizes sizes;
     private final StorageUsage usage;
+    private final StorageWatch storageWatch;
     private final MessageHeap heap;
     private final StoreRoot root;
     private final List<LaneResources> lanes;
@@ -137,6 +135,14 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         this.root = root;
         this.sizes = sizes;
         this.usage = new StorageUsage(sizes.memoryBytes(), sizes.fileBytes());
+        this.storageWatch = new StorageWatch(
+                setup.server(),
+                setup.clock(),
+                setup.random(),
+                setup.log(),
+                setup.systemAccount(),
+                usage,
+                this::usableBytes);
         this.lanes = setup.laneFactory().lanes();
         this.stores = new LaneStores(
                 lanes,
@@ -148,9 +154,10 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                 setup.server(),
                 setup.limits(),
                 heap,
+                storageWatch,
                 setup.systemAccount());
         stores.limitBatches(options.limits().batch());
-        this.maintenance = new LaneMaintenance(stores, setup.clock(), setup.log(), this::adviseOutOfSpace);
+        this.maintenance = new LaneMaintenance(stores, setup.clock(), setup.log(), storageWatch);
         JournalOptions journal = setup.storage().journal().forDiskOf(usableBytes());
         this.reserve = new SpaceReserve(plainDisk, root.reserve(), journal.reserveBytes());
         this.unwrittenMax = journal.reserveBytes() / RESERVE_PARTS / lanes.size();
@@ -307,19 +314,9 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         return done;
     }
 
-    /** A cluster publishes this advisory itself, before the disk is full. */
-    private void adviseOutOfSpace(LaneResources lane) {
-        Account system = setup.systemAccount().get();
-        if (system != null && !isClustered) {
-            ServerNames server = setup.server();
-            new AdvisoryPublisher(
-                            lane.publishers().of(system),
-                            lane.outbound(),
-                            setup.clock(),
-                            new Nuid(setup.random())::next,
-                            server.domain())
-                    .publish(new OutOfSpace(server.name(), server.id(), ""));
-        }
+    /** How full the storage is, and when it will be. */
+    public StorageWatch storageWatch() {
+        return storageWatch;
     }
 
     private RegistryContext contextOf(Account core) {

@@ -7,11 +7,8 @@ import dev.natsbroker.broker.runtime.ClockWatch;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /** Maintains all streams of a lane: periodically while the server runs, and at shutdown. Thread-safe; the work runs on the lane. */
 final class LaneMaintenance {
@@ -21,12 +18,10 @@ final class LaneMaintenance {
     private final LaneStores stores;
     private final BrokerClock clock;
     private final ServerLog log;
-    private final Consumer<LaneResources> onFull;
-    private final Set<LaneResources> full = ConcurrentHashMap.newKeySet();
+    private final StorageWatch storageWatch;
 
-    /** @param onFull is called on a lane that finds the disk full, unless another one has already */
-    LaneMaintenance(LaneStores stores, BrokerClock clock, ServerLog log, Consumer<LaneResources> onFull) {
-        this.onFull = onFull;
+    LaneMaintenance(LaneStores stores, BrokerClock clock, ServerLog log, StorageWatch storageWatch) {
+        this.storageWatch = storageWatch;
         this.stores = stores;
         this.clock = clock;
         this.log = log;
@@ -37,9 +32,12 @@ final class LaneMaintenance {
         lane.lane().execute(() -> watch(lane, new ClockWatch(clock)));
     }
 
-    /** Periodically has the stores release unused memory. */
+    /** Periodically has the stores release unused memory, and measures their growth. */
     private void tick(LaneResources lane) {
         lane.lane().timers().after(TICK_NANOS, () -> tick(lane));
+        if (lane.number() == 0) {
+            storageWatch.sample();
+        }
         stores.placed().forEach((stream, storage) -> {
             if (storage.lane() == lane) {
                 storage.tick(stream.host().account(), log);
@@ -51,17 +49,9 @@ final class LaneMaintenance {
     /** Notifies the streams when the wall clock has jumped, and the operator when the disk is full. */
     private void watch(LaneResources lane, ClockWatch wallClock) {
         lane.lane().timers().after(WATCH_NANOS, () -> watch(lane, wallClock));
-        noteSpace(lane);
+        storageWatch.lookAtDisk(lane);
         if (wallClock.movedNanos() != 0) {
             stores.placedOn(lane).forEach(stream -> lane.lane().runSafely(stream::clockSet));
-        }
-    }
-
-    private void noteSpace(LaneResources lane) {
-        if (!lane.local().figures().full()) {
-            full.remove(lane);
-        } else if (full.add(lane) && full.size() == 1) {
-            onFull.accept(lane);
         }
     }
 

@@ -65,6 +65,7 @@ final class LaneStores implements StreamStores {
     private final ServerNames server;
     private final LimitOptions limits;
     private final MessageHeap heap;
+    private final StorageWatch storageWatch;
     private final Supplier<@Nullable Account> systemAccount;
     private final BatchQuota batches = new BatchQuota(JetStreamBatchOptions.defaults());
     private final Map<Stream, StreamStorage> placed = new ConcurrentHashMap<>();
@@ -82,6 +83,7 @@ final class LaneStores implements StreamStores {
             ServerNames server,
             LimitOptions limits,
             MessageHeap heap,
+            StorageWatch storageWatch,
             Supplier<@Nullable Account> systemAccount) {
         this.systemAccount = systemAccount;
         this.lanes = lanes;
@@ -94,6 +96,7 @@ final class LaneStores implements StreamStores {
         this.server = server;
         this.limits = limits;
         this.heap = heap;
+        this.storageWatch = storageWatch;
     }
 
     /** Sets the limits for pending batches, across all streams. */
@@ -210,7 +213,15 @@ final class LaneStores implements StreamStores {
         AccountOnLane.Replicas replicas =
                 new AccountOnLane.Replicas(config.numReplicas(), storage, cluster, () -> olderServer.get());
         return new AccountOnLane(
-                account.core(), storage.lane(), server, limits, account.resources(), heap, replicas, systemAccount);
+                account.core(),
+                storage.lane(),
+                server,
+                limits,
+                account.resources(),
+                heap,
+                storageWatch,
+                replicas,
+                systemAccount);
     }
 
     StreamStorage storageOf(Stream stream) {

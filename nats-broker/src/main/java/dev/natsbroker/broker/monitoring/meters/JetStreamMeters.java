@@ -3,6 +3,7 @@ package dev.natsbroker.broker.monitoring.meters;
 import dev.natsbroker.broker.config.JetStreamMeterOptions;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.engine.LaneFigures;
+import dev.natsbroker.broker.jetstream.engine.limits.StorageOutlook;
 import dev.natsbroker.broker.jetstream.engine.limits.StorageUsage;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
@@ -18,9 +19,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +59,7 @@ final class JetStreamMeters implements AutoCloseable {
     void bind() {
         bindStorage("memory", true);
         bindStorage("file", false);
+        List.of(StorageOutlook.Kind.values()).forEach(this::bindOutlook);
         gauge(
                 "accounts",
                 "Accounts that have JetStream",
@@ -113,6 +117,20 @@ final class JetStreamMeters implements AutoCloseable {
         gauge("used.bytes", "Bytes of stored messages", tags, each -> usage.used(memory));
         gauge("reserved.bytes", "Bytes that streams have reserved", tags, each -> usage.reserved(memory));
         gauge("max.bytes", "Bytes that may be stored; negative for no limit", tags, each -> usage.max(memory));
+    }
+
+    private void bindOutlook(StorageOutlook.Kind kind) {
+        Tags tags = Tags.of("storage", kind.name().toLowerCase(Locale.ROOT));
+        Supplier<StorageOutlook> outlook = () -> view.engine().storageWatch().outlook(kind);
+        gauge(
+                "refusing",
+                "1 while messages are refused for want of space",
+                tags,
+                each -> outlook.get().refusingSince() == null ? 0 : 1);
+        gauge("time.left.seconds", "Time until the storage is full at its present growth", tags, each -> {
+            Duration left = outlook.get().timeLeft();
+            return left == null ? Double.POSITIVE_INFINITY : left.toSeconds();
+        });
     }
 
     private void bindLane(int number) {

@@ -13,6 +13,8 @@ public final class StorageUsage {
     private final LongAdder fileBytes = new LongAdder();
     private final AtomicLong memoryReserved = new AtomicLong();
     private final AtomicLong fileReserved = new AtomicLong();
+    private final Refusals memoryRefusals = new Refusals();
+    private final Refusals fileRefusals = new Refusals();
     private volatile long memoryMax;
     private volatile long fileMax;
 
@@ -45,6 +47,11 @@ public final class StorageUsage {
     /** What streams have reserved by their {@code max_bytes}. */
     public long reserved(boolean memory) {
         return (memory ? memoryReserved : fileReserved).get();
+    }
+
+    /** The messages that are refused at the limit. */
+    public Refusals refusals(boolean memory) {
+        return memory ? memoryRefusals : fileRefusals;
     }
 
     /** Whether {@code bytes} more may be stored. */

@@ -56,7 +56,7 @@ final class BatchCommit {
         long size = store.sizeOf(message.subjectLength, message.headersLength, message.payloadLength);
         StreamHost.Rejection noSpace = usage.spaceFor(size);
         if (noSpace != null) {
-            return noSpace.error().toError();
+            return usage.refuse(noSpace).toError();
         }
         return config.maxMsgSize() >= 0 && incoming.size() > config.maxMsgSize()
                 ? JetStreamError.STREAM_MESSAGE_EXCEEDS_MAXIMUM.toError()
@@ -119,7 +119,7 @@ final class BatchCommit {
     private @Nullable ApiError spaceForAll(long bytes) {
         long max = context.config().maxBytes();
         StreamHost.Rejection noSpace = usage.spaceFor(max > 0 ? Math.min(bytes, max - store.bytes()) : bytes);
-        return noSpace == null ? null : noSpace.error().toError();
+        return noSpace == null ? null : usage.refuse(noSpace).toError();
     }
 
     /** Returns the last sequence, or 0 if the disk became full: the batch is then rolled back, and nothing else has changed. */

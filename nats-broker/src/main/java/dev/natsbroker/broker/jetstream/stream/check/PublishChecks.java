@@ -249,14 +249,14 @@ public final class PublishChecks {
         NewMessage message = incoming.message();
         StreamHost.Rejection noSpace = usage.spaceFor(size);
         if (noSpace == StreamHost.Rejection.SERVER) {
-            return reject(noSpace.error());
+            return reject(usage.refuse(noSpace));
         }
         if (config.retention() == RetentionPolicy.INTEREST
                 && !listeners.isInterestedIn(message.subject, message.subjectOffset, message.subjectLength)) {
             return Verdict.SKIP;
         }
         if (noSpace != null) {
-            return reject(noSpace.error());
+            return reject(usage.refuse(noSpace));
         }
         if (incoming.headers().hasValue(PublishHeader.TTL) && !takeTtl(incoming, config)) {
             return reject(JetStreamError.MESSAGE_TTL_INVALID);

@@ -74,6 +74,9 @@ public interface StreamHost {
     @Nullable
     Rejection spaceFor(boolean memory, long bytes);
 
+    /** Called when a message is refused for the reason that {@link #spaceFor} has given. */
+    default void refused(boolean memory, Rejection rejection) {}
+
     /** Whether the subject of {@code message} has a verified sender, whose header is stored with it. */
     default boolean verifiesSenderOf(Message message) {
         return false;

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.stream.core;
 
+import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,12 @@ public final class UsageReport {
     /** Why there is no space for {@code bytes} more, or null if there is. */
     public StreamHost.@Nullable Rejection spaceFor(long bytes) {
         return context.host().spaceFor(memory, store.bytes() - reported + bytes);
+    }
+
+    /** Reports that a message is refused for want of space, and returns the error for its publisher. */
+    public JetStreamError refuse(StreamHost.Rejection rejection) {
+        context.host().refused(memory, rejection);
+        return rejection.error();
     }
 
     /** Called after messages were stored. */

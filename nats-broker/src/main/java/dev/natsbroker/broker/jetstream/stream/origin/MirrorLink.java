@@ -126,7 +126,7 @@ final class MirrorLink extends OriginLink {
         transforms.apply(incoming.message(), context.services().random());
         StreamHost.Rejection noSpace = spaceFor(incoming.message());
         if (noSpace != null) {
-            failed(noSpace.error().toError());
+            failed(usage.refuse(noSpace).toError());
             return false;
         }
         try {
