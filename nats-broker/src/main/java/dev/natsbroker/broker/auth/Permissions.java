@@ -86,6 +86,11 @@ public final class Permissions {
         return isAllowed(subject, queue) && !isDenied(subject, 0, subject.length, queue);
     }
 
+    /** Whether the user may subscribe to this literal subject, without a queue. */
+    public boolean maySubscribeTo(byte[] b, int off, int len) {
+        return (subscribeAllow == null || subscribeAllow.matches(b, off, len)) && !isDenied(b, off, len, null);
+    }
+
     /** Whether any message may have to be filtered at delivery. */
     public boolean hasSubscribeDeny() {
         return !subscribeDeny.isEmpty();

@@ -141,12 +141,17 @@ final class ClientPublisher {
             denySubject(message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), trace);
             return false;
         }
-        if (message.hasReply()
-                && ReservedSubjects.isReservedReply(message.buffer(), message.replyOffset(), message.replyLength())) {
+        if (message.hasReply() && !mayNameReply(message)) {
             denyReply(message, trace);
             return false;
         }
         return true;
+    }
+
+    private boolean mayNameReply(Message message) {
+        Permissions permissions = login.permissions();
+        return !ReservedSubjects.isReservedReply(message.buffer(), message.replyOffset(), message.replyLength())
+                && (permissions == null || ReplyGuard.allows(permissions, message));
     }
 
     private void denySubject(byte[] subject, int offset, int length, @Nullable Trace trace) {

@@ -36,12 +36,12 @@ final class ReservedSubjects {
                 || (length > GATEWAY_REPLY.length && startsWith(bytes, offset, length, GATEWAY_REPLY));
     }
 
-    private static boolean startsWith(byte[] bytes, int offset, int length, byte[] prefix) {
+    static boolean startsWith(byte[] bytes, int offset, int length, byte[] prefix) {
         return length >= prefix.length
                 && Arrays.equals(bytes, offset, offset + prefix.length, prefix, 0, prefix.length);
     }
 
-    private static byte[] ascii(String text) {
+    static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 }
