@@ -82,7 +82,8 @@ final class ServerProcess {
         openedLog = log;
         loaded.notes().forEach(log::warn);
         LibraryLog.directTo(log);
-        ignored.addAll(Signals.handle(this::handle, ProcessSignal.INT, ProcessSignal.TERM));
+        // Before the server says that it is ready, because a script may stop it right then.
+        stopIgnoring(Signals.handle(this::handle, ProcessSignal.INT, ProcessSignal.TERM));
         Path pidFile = options.process().pidFile();
         if (pidFile != null && !writePidFile(pidFile)) {
             exit.accept(1);
@@ -101,20 +102,18 @@ final class ServerProcess {
         }
         ready.complete(started);
         stopIgnoring(ignored);
+        // The launcher ignores SIGHUP, which would otherwise terminate a starting JVM.
+        if (ignored.contains(ProcessSignal.HUP) && source.hasFile() && hasFileChanged()) {
+            reload(broker());
+        }
     }
 
-    /**
-     * Handles signals that the process inherited as ignored. The launcher ignores SIGHUP, which would otherwise terminate a starting JVM, so
-     * the configuration file may have to be reread here.
-     */
+    /** Handles signals that the process inherited as ignored. */
     private void stopIgnoring(Set<ProcessSignal> ignored) {
         for (ProcessSignal signal : ignored) {
             if (IgnoredSignals.stopIgnoring(signal)) {
                 Signals.handle(this::handle, signal);
             }
-        }
-        if (ignored.contains(ProcessSignal.HUP) && source.hasFile() && hasFileChanged()) {
-            reload(broker());
         }
     }
 

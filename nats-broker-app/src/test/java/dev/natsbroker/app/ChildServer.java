@@ -49,9 +49,11 @@ final class ChildServer implements AutoCloseable {
         }
     }
 
-    /** Starts it as the launcher does: with SIGHUP ignored, so that it cannot end a JVM that has no handler yet. */
-    static ChildServer startIgnoringHangup(Path folder, String... flags) throws IOException, InterruptedException {
-        ChildServer server = start(folder, List.of("sh", "-c", "trap '' HUP; echo ignoring; exec \"$@\"", "sh"), flags);
+    /** Starts it with a signal ignored, as the launcher does with SIGHUP, and a shell with SIGINT for a background job. */
+    static ChildServer startIgnoring(String signal, Path folder, String... flags)
+            throws IOException, InterruptedException {
+        ChildServer server =
+                start(folder, List.of("sh", "-c", "trap '' " + signal + "; echo ignoring; exec \"$@\"", "sh"), flags);
         server.awaitLine("ignoring"); // until then the signal would end the shell
         return server;
     }

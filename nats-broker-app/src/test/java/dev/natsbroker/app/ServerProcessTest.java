@@ -188,11 +188,23 @@ class ServerProcessTest {
 
     @Test
     @EnabledForJreRange(min = JRE.JAVA_22, disabledReason = "an older Java cannot undo that a signal is ignored")
+    void shouldStopAtAnInterruptRightAfterItIsReadyInABackgroundJob() throws Exception {
+        try (ChildServer server = ChildServer.startIgnoring("INT", folder, "-a", "127.0.0.1", "-p", "-1")) {
+            server.awaitReady();
+
+            server.signal("INT");
+
+            assertThat(server.awaitExit()).isZero();
+        }
+    }
+
+    @Test
+    @EnabledForJreRange(min = JRE.JAVA_22, disabledReason = "an older Java cannot undo that a signal is ignored")
     void shouldHandleAReloadThatTheProcessWasStartedToIgnore() throws Exception {
         // given
         Path file = folder.resolve("nats.conf");
         Files.writeString(file, "host: 127.0.0.1, port: -1, max_payload: 1000\n");
-        try (ChildServer server = ChildServer.startIgnoringHangup(folder, "-c", file.toString())) {
+        try (ChildServer server = ChildServer.startIgnoring("HUP", folder, "-c", file.toString())) {
             server.signal("HUP");
             int port = server.awaitReady();
 
