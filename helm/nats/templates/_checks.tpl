@@ -7,6 +7,7 @@
   (include "nats.check.certificates" . | fromYamlArray)
   (include "nats.check.contexts" . | fromYamlArray)
   (include "nats.check.memory" . | fromYamlArray)
+  (include "nats.check.claims" . | fromYamlArray)
 -}}
 {{- if $problems -}}
 {{- fail (printf "\n\nThese values cannot work:\n\n- %s\n" (join "\n- " $problems)) -}}
@@ -22,6 +23,20 @@
 {{- $official := regexMatch "(^|(^|/)library/|docker\\.io/)nats$" (toString $image.repository) }}
 {{- if and $official (not $image.tag) (hasSuffix (printf "nats:%s" .Chart.AppVersion) .nats.container.image) }}
 - {{ printf "container.image.repository is %s, the official nats image, which has no tag %s: remove it to run this server, or set container.image.tag to a version of nats-server to run that one" $image.repository .Chart.AppVersion | toJson }}
+{{- end }}
+{{- end -}}
+
+{{- /* Kubernetes would refuse the StatefulSet, but only after Helm has changed the configuration. */ -}}
+{{- define "nats.check.claims" -}}
+{{- $installed := lookup "apps/v1" "StatefulSet" (include "nats.namespace" .) .Values.statefulSet.name }}
+{{- range $wanted := include "nats.claims" . | fromYamlArray }}
+{{- range dig "spec" "volumeClaimTemplates" list $installed }}
+{{- $has := .spec.resources.requests.storage }}
+{{- $wants := $wanted.spec.resources.requests.storage }}
+{{- if and (eq .metadata.name $wanted.metadata.name) (ne (include "nats.bytes" $has) (include "nats.bytes" $wants)) }}
+- {{ printf "the volumes %s are to have %v, but the installed StatefulSet has %v, which Kubernetes does not let an upgrade change: keep pvc.size, or enlarge each claim with kubectl patch, run kubectl delete statefulset %s --cascade=orphan, and upgrade again" .metadata.name $wants $has $.Values.statefulSet.name | toJson }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end -}}
 

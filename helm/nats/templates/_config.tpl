@@ -43,11 +43,21 @@ max_memory_store: {{ include "nats.size" $memory.maxSize }}
 {{- end }}
 {{- end -}}
 
-{{- /* A tenth of the volume stays free for the file system and the journal: the server refuses messages before the disk is full, not after. */ -}}
+{{- /*
+A tenth of the volume stays free for the file system and the journal: the server refuses messages before the disk is full, not after. A claim
+that exists keeps its size whatever the values say, so the smallest counts.
+*/ -}}
 {{- define "nats.volumeForStreams" -}}
 {{- with .Values.config.jetstream.fileStore.pvc -}}
 {{- if .enabled -}}
-{{- printf "%dMi" (div (mul (include "nats.bytes" .size | int64) 9) 10485760) -}}
+{{- $bytes := include "nats.bytes" .size | int64 -}}
+{{- $pvc := . -}}
+{{- range $index := until (ternary (int $.Values.config.cluster.replicas) 1 $.Values.config.cluster.enabled) -}}
+  {{- with lookup "v1" "PersistentVolumeClaim" (include "nats.namespace" $) (printf "%s-%s-%d" $pvc.name $.Values.statefulSet.name $index) -}}
+    {{- $bytes = min $bytes (include "nats.bytes" .spec.resources.requests.storage | int64) -}}
+  {{- end -}}
+{{- end -}}
+{{- printf "%dMi" (div (mul $bytes 9) 10485760) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -31,7 +31,10 @@ spec:
 {{- end }}
 {{- end }}
 
+{{- /* Kubernetes adds apiVersion and kind to a template without them, which Argo CD then shows as a difference. */ -}}
 {{- define "nats.claim" -}}
+apiVersion: v1
+kind: PersistentVolumeClaim
 metadata:
   name: {{ .name | quote }}
 spec:

@@ -9,6 +9,9 @@
 {{- $_ := set $pod "apiVersion" "v1" -}}
 {{- $_ := set $pod "kind" "Pod" -}}
 {{- $_ := set $pod.metadata "name" (printf "%s-test-connection" .Values.statefulSet.name) -}}
+{{- with .Values.namespaceOverride -}}
+{{- $_ := set $pod.metadata "namespace" . -}}
+{{- end -}}
 {{- $_ := set $pod.metadata.labels "app.kubernetes.io/component" "test" -}}
 {{- $_ := set $pod.metadata "annotations" (dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded") -}}
 {{- $_ := set $pod.spec "restartPolicy" "Never" -}}

@@ -254,7 +254,9 @@ spec:
       - emptyDir: {}
         name: scratch-tmp
   volumeClaimTemplates:
-  - metadata:
+  - apiVersion: v1
+    kind: PersistentVolumeClaim
+    metadata:
       name: nats-js
     spec:
       accessModes:

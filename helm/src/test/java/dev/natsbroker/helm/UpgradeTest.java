@@ -27,6 +27,10 @@ class UpgradeTest {
                 .containsEntry(
                         "volumeClaimTemplates",
                         List.of(Map.of(
+                                "apiVersion",
+                                "v1",
+                                "kind",
+                                "PersistentVolumeClaim",
                                 "metadata",
                                 Map.of("name", "nats-js"),
                                 "spec",
@@ -35,6 +39,14 @@ class UpgradeTest {
                                         List.of("ReadWriteOnce"),
                                         "resources",
                                         Map.of("requests", Map.of("storage", "10Gi"))))));
+    }
+
+    @Test
+    void shouldRunItsTestInTheNamespaceOfTheServers() {
+        Release release = Chart.render("namespaceOverride: other");
+
+        assertThat(release.find("Pod/nats-test-connection", "metadata", "namespace"))
+                .isEqualTo("other");
     }
 
     @Test
