@@ -89,6 +89,11 @@ final class DetachableDisk implements Disk {
         return disk.bootId();
     }
 
+    @Override
+    public String attachmentId(Path path) {
+        return disk.attachmentId(path);
+    }
+
     private final class OpenFile implements DiskFile {
         private final DiskFile file;
 

@@ -91,6 +91,13 @@ public interface Disk {
         return "";
     }
 
+    /**
+     * Identifies the attachment of the device that holds {@code path}: detaching it loses what was not synced, without a reboot. Empty if unknown.
+     */
+    default String attachmentId(Path path) {
+        return "";
+    }
+
     /** The real disk. */
     static Disk system() {
         return SystemDisk.INSTANCE;

@@ -45,6 +45,11 @@ final class SystemDisk implements Disk {
         }
     }
 
+    @Override
+    public String attachmentId(Path path) {
+        return BlockDevices.LINUX.attachmentOf(path);
+    }
+
     private static Optional<OpenOption> optionOf(String type, String name) {
         try {
             return Arrays.stream(Class.forName(type).getEnumConstants())

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * Records the boot of the operating system during which the journals are written. If it is unchanged at recovery, only the process has died
- * and the page cache has survived: no write is torn, and anything missing is damage.
+ * Records the boot of the operating system, and the attachment of the disk, during which the journals are written. If both are unchanged at
+ * recovery, only the process has died and the page cache has survived: no write is torn, and anything missing is damage.
  */
 final class BootMarker {
     static final String NAME = "boot";
@@ -26,8 +26,12 @@ final class BootMarker {
         ByteBuffer bytes = ByteBuffer.allocate(LENGTH_MAX);
         try (DiskFile file = disk.openExisting(path)) {
             int length = file.read(bytes, 0);
-            return new String(bytes.array(), 0, length, StandardCharsets.UTF_8).equals(disk.bootId());
+            return new String(bytes.array(), 0, length, StandardCharsets.UTF_8).equals(idOf(disk, journals));
         }
+    }
+
+    private static String idOf(Disk disk, Path journals) {
+        return (disk.bootId() + ' ' + disk.attachmentId(journals)).strip();
     }
 
     /** Not synced: a power loss that loses the marker causes a reboot anyway. */
@@ -37,7 +41,7 @@ final class BootMarker {
         if (!disk.bootId().isEmpty()) {
             disk.createDirectories(journals);
             try (DiskFile file = disk.open(path)) {
-                file.write(ByteBuffer.wrap(disk.bootId().getBytes(StandardCharsets.UTF_8)), 0);
+                file.write(ByteBuffer.wrap(idOf(disk, journals).getBytes(StandardCharsets.UTF_8)), 0);
             }
         }
     }

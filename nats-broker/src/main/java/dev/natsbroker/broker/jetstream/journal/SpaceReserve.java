@@ -5,6 +5,7 @@ import dev.natsbroker.broker.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.SplittableRandom;
 
 /**
  * A file that only reserves disk space. When the disk is full it is deleted, so that a checkpoint can be written, which frees the space of
@@ -14,6 +15,9 @@ import java.nio.file.Path;
  */
 public final class SpaceReserve {
     private static final int CHUNK_BYTES = 64 << 10;
+
+    /** The content is random, and repeats only beyond a record of ZFS or btrfs, because they would compress zeros to nothing. */
+    private static final int NOISE_BYTES = 4 * CHUNK_BYTES;
 
     private final Disk disk;
     private final Path path;
@@ -69,11 +73,12 @@ public final class SpaceReserve {
     }
 
     private void write() throws IOException {
-        ByteBuffer zeros = ByteBuffer.allocate((int) Math.min(bytes, CHUNK_BYTES));
+        byte[] noise = new byte[(int) Math.min(bytes, NOISE_BYTES)];
+        new SplittableRandom(1).nextBytes(noise);
         try (DiskFile file = disk.open(path)) {
-            for (long at = 0; at < bytes; at += zeros.limit()) {
-                zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - at));
-                file.write(zeros, at);
+            for (long at = 0; at < bytes; at += CHUNK_BYTES) {
+                file.write(
+                        ByteBuffer.wrap(noise, (int) (at % NOISE_BYTES), (int) Math.min(CHUNK_BYTES, bytes - at)), at);
             }
         }
     }

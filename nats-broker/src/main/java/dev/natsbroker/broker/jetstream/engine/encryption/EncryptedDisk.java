@@ -110,4 +110,9 @@ final class EncryptedDisk implements Disk {
     public String bootId() {
         return disk.bootId();
     }
+
+    @Override
+    public String attachmentId(Path path) {
+        return disk.attachmentId(path);
+    }
 }
