@@ -28,6 +28,7 @@
 
 {{- /* Kubernetes would refuse the StatefulSet, but only after Helm has changed the configuration. */ -}}
 {{- define "nats.check.claims" -}}
+{{- if .Release.IsUpgrade }}
 {{- $installed := lookup "apps/v1" "StatefulSet" (include "nats.namespace" .) .Values.statefulSet.name }}
 {{- range $wanted := include "nats.claims" . | fromYamlArray }}
 {{- range dig "spec" "volumeClaimTemplates" list $installed }}
@@ -35,6 +36,7 @@
 {{- $wants := $wanted.spec.resources.requests.storage }}
 {{- if and (eq .metadata.name $wanted.metadata.name) (ne (include "nats.bytes" $has) (include "nats.bytes" $wants)) }}
 - {{ printf "the volumes %s are to have %v, but the installed StatefulSet has %v, which Kubernetes does not let an upgrade change: keep pvc.size, or enlarge each claim with kubectl patch, run kubectl delete statefulset %s --cascade=orphan, and upgrade again" .metadata.name $wants $has $.Values.statefulSet.name | toJson }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -44,15 +44,16 @@ max_memory_store: {{ include "nats.size" $memory.maxSize }}
 {{- end -}}
 
 {{- /*
-A tenth of the volume stays free for the file system and the journal: the server refuses messages before the disk is full, not after. A claim
-that exists keeps its size whatever the values say, so the smallest counts.
+A tenth of the volume stays free for the file system and the journal: the server refuses messages before the disk is full, not after. In an upgrade,
+a claim keeps its size whatever the values say, so the smallest counts.
 */ -}}
 {{- define "nats.volumeForStreams" -}}
 {{- with .Values.config.jetstream.fileStore.pvc -}}
 {{- if .enabled -}}
 {{- $bytes := include "nats.bytes" .size | int64 -}}
 {{- $pvc := . -}}
-{{- range $index := until (ternary (int $.Values.config.cluster.replicas) 1 $.Values.config.cluster.enabled) -}}
+{{- $pods := ternary (int $.Values.config.cluster.replicas) 1 $.Values.config.cluster.enabled -}}
+{{- range $index := until (ternary $pods 0 $.Release.IsUpgrade) -}}
   {{- with lookup "v1" "PersistentVolumeClaim" (include "nats.namespace" $) (printf "%s-%s-%d" $pvc.name $.Values.statefulSet.name $index) -}}
     {{- $bytes = min $bytes (include "nats.bytes" .spec.resources.requests.storage | int64) -}}
   {{- end -}}

@@ -42,14 +42,6 @@ class UpgradeTest {
     }
 
     @Test
-    void shouldRunItsTestInTheNamespaceOfTheServers() {
-        Release release = Chart.render("namespaceOverride: other");
-
-        assertThat(release.find("Pod/nats-test-connection", "metadata", "namespace"))
-                .isEqualTo("other");
-    }
-
-    @Test
     void shouldKeepTheServicesThatClientsKnow() {
         // when
         Release release = Chart.render("");

@@ -13,6 +13,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 
 /** A {@link Log} on a topic with one partition, with Kafka's own client and its defaults. Its arguments are those of {@link LogApp}. */
 public final class KafkaLog implements Log {
@@ -53,7 +54,7 @@ public final class KafkaLog implements Log {
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // the callback gets the outcome
     public void write(String name, int count, byte[] payload) throws Exception {
-        AtomicReference<Exception> firstFailure = new AtomicReference<>();
+        AtomicReference<@Nullable Exception> firstFailure = new AtomicReference<>();
         for (int i = 0; i < count; i++) {
             batching.send(new ProducerRecord<>(name, payload), (metadata, failure) -> {
                 if (failure != null) {
