@@ -2,7 +2,7 @@ import { jetstreamManager } from '@nats-io/jetstream';
 import { headers } from '@nats-io/transport-node';
 import { expect, hostile, test, unique } from './support';
 
-test('shows a reader hostile and huge messages as text, and why it cannot publish', async ({
+test('shows a watcher hostile and huge messages as text, and why it cannot publish', async ({
   page,
   signIn,
   visit,
@@ -10,7 +10,7 @@ test('shows a reader hostile and huge messages as text, and why it cannot publis
 }) => {
   const subject = unique('news');
   const nats = await connectAs('app');
-  await signIn('reader', `/subscribe?subject=${subject}.*`);
+  await signIn('watcher', `/subscribe?subject=${subject}.*`);
   await page.getByRole('button', { name: 'Subscribe' }).click();
   await expect(page.getByText('Listening')).toBeVisible();
   const note = headers();
@@ -87,7 +87,7 @@ test('traces a message to a stream and to a client of another server, without de
   await streams.delete(name);
 });
 
-for (const user of ['app', 'reader'] as const) {
+for (const user of ['app', 'watcher'] as const) {
   test(`sums the statistics of a service's instances for ${user}`, async ({ page, signIn, connectAs }) => {
     const name = unique('service');
     const nats = await connectAs('app');

@@ -1,18 +1,25 @@
 import { randomBytes } from 'node:crypto';
+import AxeBuilder from '@axe-core/playwright';
 import { type ConnectionOptions, connect, type NatsConnection, wsconnect } from '@nats-io/transport-node';
-import { test as base, expect } from '@playwright/test';
+import { test as base, expect, type Page } from '@playwright/test';
 import { type Server, startServer } from './servers';
 
 export { accounts, freePort, type Server, startCluster, startServer } from './servers';
 export { expect };
 
-export type User = 'admin' | 'observer' | 'app' | 'reader' | 'empty';
+export type User = 'admin' | 'observer' | 'app' | 'reader' | 'watcher' | 'empty';
 
 /** Opens a dialog, and so fails the test, if a page treats it as HTML. */
 export const hostile = '<img src=x onerror=alert(1)>';
 
 /** A name that no other test uses. */
 export const unique = (prefix: string) => `${prefix}_${randomBytes(4).toString('hex')}`;
+
+export async function expectAccessible(page: Page) {
+  await expect(page.locator('[aria-busy=true]')).toHaveCount(0);
+  // In the page itself: the default opens a second one, to join the results of frames.
+  expect((await new AxeBuilder({ page }).setLegacyMode().analyze()).violations).toEqual([]);
+}
 
 interface Fixtures {
   /** Loads the console at a path such as `/streams`, and signs in. */

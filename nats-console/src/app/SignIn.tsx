@@ -13,6 +13,8 @@ import logo from './logo.svg';
 import { accessToken } from './oidc';
 import { loadSettings, type OidcSettings } from './settings';
 
+/** Apart from the inboxes of applications, so that a user who only reads needs no permission for those. */
+const INBOX_PREFIX = '_INBOX.console';
 const METHODS = { password: 'Password', token: 'Token', file: 'Credentials file' };
 
 export function SignIn({ notice, onSignedIn }: { notice: string; onSignedIn: (session: Session) => void }) {
@@ -28,7 +30,7 @@ export function SignIn({ notice, onSignedIn }: { notice: string; onSignedIn: (se
         credentials instanceof FormData
           ? await authenticatorOf(credentials)
           : tokenAuthenticator(await accessToken(credentials, attempt.current.signal));
-      return openSession(authenticator, inboxPrefix.trim() || '_INBOX');
+      return openSession(authenticator, inboxPrefix.trim() || INBOX_PREFIX);
     },
     onSuccess: onSignedIn,
   });
@@ -69,10 +71,10 @@ export function SignIn({ notice, onSignedIn }: { notice: string; onSignedIn: (se
           )}
           <details>
             <summary>Advanced</summary>
-            <Field label="Inbox prefix" hint="If you may not subscribe to _INBOX.>">
+            <Field label="Inbox prefix" hint={`If you may not subscribe to ${INBOX_PREFIX}.>`}>
               <input
                 value={inboxPrefix}
-                placeholder="_INBOX"
+                placeholder={INBOX_PREFIX}
                 onChange={(event) => setInboxPrefix(event.target.value)}
               />
             </Field>

@@ -1,5 +1,4 @@
 import { Kvm } from '@nats-io/kv';
-import { nanos } from '@nats-io/nats-core';
 import { Objm } from '@nats-io/obj';
 import { Database, Plus } from 'lucide-react';
 import { useState } from 'react';
@@ -10,13 +9,16 @@ import {
   Ago,
   Badge,
   Card,
+  describeDuration,
   Empty,
   Field,
   formatBytes,
   Loaded,
   Page,
   Pager,
+  ParsedField,
   pageOf,
+  parseDuration,
   path,
   SearchBox,
   Segmented,
@@ -92,10 +94,10 @@ function NewBucket({ existing }: { existing: Bucket[] }) {
       throw new Error(`${name} exists already. Choose another name.`);
     }
     const options = { description: textOf(form, 'description'), replicas: Number(form.get('replicas')) };
-    const ttlMillis = 1000 * Number(form.get('ttl'));
+    const ttlNanos = Number(parseDuration(textOf(form, 'ttl').trim() || '0'));
     await (kind === 'kv'
-      ? new Kvm(js).create(name, { ...options, ttl: ttlMillis, history: Number(form.get('history')) })
-      : new Objm(js).create(name, { ...options, ttl: nanos(ttlMillis) }));
+      ? new Kvm(js).create(name, { ...options, ttl: ttlNanos / 1e6, history: Number(form.get('history')) })
+      : new Objm(js).create(name, { ...options, ttl: ttlNanos }));
     await navigate(path`/buckets/${kind}/${name}`);
     return `Created ${name}.`;
   }
@@ -121,9 +123,13 @@ function NewBucket({ existing }: { existing: Bucket[] }) {
         <Field label="Replicas">
           <input name="replicas" type="number" required min={1} max={5} defaultValue={isClustered ? 3 : 1} />
         </Field>
-        <Field label="TTL in seconds">
-          <input name="ttl" type="number" min={1} placeholder="none" />
-        </Field>
+        <ParsedField
+          label="TTL"
+          name="ttl"
+          placeholder="none"
+          hint="Such as 7d"
+          describe={(text) => describeDuration(parseDuration(text))}
+        />
         {kind === 'kv' && (
           <Field label="Revisions per key">
             <input name="history" type="number" required min={1} max={HISTORY_MAX} defaultValue={10} />

@@ -1,5 +1,5 @@
 import { DEAD_LETTER_KEY } from '../dead-letters/discovery';
-import { COUNT, DURATION, DURATIONS, FLAG, type Sections, TEXT, WORDS } from '../streams/config/settings';
+import { COUNT, DURATION, DURATIONS, FLAG, MOMENT, type Sections, TEXT, WORDS } from '../streams/config/settings';
 
 const DELIVER_POLICIES = {
   all: 'The oldest message',
@@ -19,12 +19,18 @@ export const CONSUMER_SETTINGS: Sections = {
       singular: 'filter_subject',
       format: WORDS,
       placeholder: 'All',
-      hint: 'Separated by spaces',
+      hint: 'Separated by spaces or commas',
     },
     { label: 'Description', path: ['description'], format: TEXT },
     { label: 'Start at', path: ['deliver_policy'], format: TEXT, options: DELIVER_POLICIES, fixed: true },
     { label: 'Start sequence', path: ['opt_start_seq'], format: COUNT, fixed: true },
-    { label: 'Start time', path: ['opt_start_time'], format: TEXT, fixed: true, hint: 'Such as 2030-01-31T12:00:00Z' },
+    {
+      label: 'Start time',
+      path: ['opt_start_time'],
+      format: MOMENT,
+      fixed: true,
+      hint: 'Such as 2030-01-31 12:00, or 2h for two hours ago',
+    },
   ],
   Acknowledgements: [
     {

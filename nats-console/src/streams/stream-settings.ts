@@ -18,7 +18,7 @@ const placeholder = 'No limit';
 export const STREAM_SETTINGS: Sections = {
   General: [
     { label: 'Name', path: ['name'], format: TEXT, fixed: true },
-    { label: 'Subjects', path: ['subjects'], format: WORDS, hint: 'Separated by spaces: orders.> returns.*' },
+    { label: 'Subjects', path: ['subjects'], format: WORDS, hint: 'Separated by spaces or commas: orders.> returns.*' },
     { label: 'Description', path: ['description'], format: TEXT },
     {
       label: 'Retention',
@@ -36,7 +36,7 @@ export const STREAM_SETTINGS: Sections = {
     },
   ],
   Limits: [
-    { label: 'Max age', path: ['max_age'], format: DURATION, placeholder, hint: 'Such as 90m or 7d' },
+    { label: 'Max age', path: ['max_age'], format: DURATION, placeholder, hint: 'Such as 90m, 7d or 6M (months)' },
     { label: 'Max size', path: ['max_bytes'], format: SIZE, placeholder, hint: 'Such as 500MiB' },
     { label: 'Max messages', path: ['max_msgs'], format: COUNT, placeholder },
     { label: 'Max per subject', path: ['max_msgs_per_subject'], format: COUNT, placeholder },

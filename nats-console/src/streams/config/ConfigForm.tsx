@@ -1,8 +1,8 @@
 import { useState } from 'react';
 import { useSession } from '../../nats';
-import { Button, Card, Checkbox, ErrorNotice, Field, Form, Segmented } from '../../ui';
+import { Button, Card, Checkbox, ErrorNotice, Field, Form, Segmented, understood } from '../../ui';
 import { type JsonObject, parseExact, stringifyExact } from './exact-json';
-import { applyEdits, type Edits, FLAG, type Sections, type Setting, settingText } from './settings';
+import { applyEdits, describerOf, type Edits, FLAG, type Sections, type Setting, settingText } from './settings';
 
 interface ConfigFormProps {
   initial: JsonObject;
@@ -58,6 +58,7 @@ export function ConfigForm({ initial, sections, needs, creation, onSubmit }: Con
                   key={setting.label}
                   setting={setting}
                   text={input.edits[setting.label] ?? settingText(input.base, setting)}
+                  hint={understood(input.edits[setting.label] ?? '', describerOf(input.base, setting), setting.hint)}
                   disabled={readOnly || (setting.fixed && !creation)}
                   onChange={(text) => setInput({ ...input, edits: { ...input.edits, [setting.label]: text } })}
                 />
@@ -81,12 +82,13 @@ export function ConfigForm({ initial, sections, needs, creation, onSubmit }: Con
 interface SettingInputProps {
   setting: Setting;
   text: string;
+  hint?: string;
   disabled?: boolean;
   onChange: (text: string) => void;
 }
 
-function SettingInput({ setting, text, disabled, onChange }: SettingInputProps) {
-  const { label, hint, options, placeholder } = setting;
+function SettingInput({ setting, text, hint, disabled, onChange }: SettingInputProps) {
+  const { label, options, placeholder } = setting;
   if (setting.format === FLAG) {
     return (
       <Checkbox
