@@ -37,6 +37,7 @@ test('the reader changes no stream, whatever it requests and wherever it aims th
 for (const [user, subject, queue] of [
   ['reader', 'jobs', 'workers'],
   ['reader', '_INBOX.push', undefined],
+  ['reader', '_INBOX.push.shared', 'workers'],
   ['watcher', 'jobs', 'workers'],
   ['watcher', 'jobs.>', 'dotted.workers'],
 ] as const) {
