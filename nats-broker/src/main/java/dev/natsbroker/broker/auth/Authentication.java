@@ -45,6 +45,7 @@ public final class Authentication {
     private @Nullable CompletableFuture<AuthResult> awaited;
 
     private Timers.@Nullable Timer expiry;
+    private Timers.@Nullable Timer delay;
     private boolean isLoggingIn;
     private boolean hasEnded;
 
@@ -76,6 +77,18 @@ public final class Authentication {
         ConnectionAdmission admission = inForce.get();
         lastAsked = admission;
         await(admission.admit(peer.credentials()));
+    }
+
+    /** Like {@link #logIn}, but looks at the credentials only after a delay. */
+    public void logInAfter(long delayNanos) {
+        isLoggingIn = true;
+        awaited = null;
+        delay = timers.after(delayNanos, () -> {
+            logIn();
+            if (!isLoggingIn) {
+                peer.resume();
+            }
+        });
     }
 
     /** Reauthenticates after the rules may have changed. An authentication in progress is checked against the new rules when it completes. */
@@ -161,5 +174,6 @@ public final class Authentication {
         isLoggingIn = false;
         awaited = null;
         timers.cancel(expiry);
+        timers.cancel(delay);
     }
 }

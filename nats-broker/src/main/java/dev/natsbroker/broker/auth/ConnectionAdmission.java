@@ -61,6 +61,12 @@ public final class ConnectionAdmission {
         return consoleRequiresSecret;
     }
 
+    /** Whether no port has a login, so that all peers have the same rights. */
+    public boolean admitsEverybody() {
+        return ports.values().stream().allMatch(port -> port.policy().openAccount() != null)
+                && (console == null || console.policy().openAccount() != null);
+    }
+
     /** The authentication requirements for connections of this type. */
     public LoginRequirements requirementsOf(ConnectionType type) {
         return portOf(type).requirements();

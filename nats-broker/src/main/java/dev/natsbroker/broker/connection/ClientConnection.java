@@ -294,7 +294,8 @@ public final class ClientConnection extends LinkHandler implements MessageSender
         return web.console() ? clients.consoleSettings() : clients.webSocketSettings();
     }
 
-    boolean isAtConsole() {
+    /** Whether the client has connected to the port of the console. Any thread. */
+    public boolean isAtConsole() {
         return web != null && web.console();
     }
 

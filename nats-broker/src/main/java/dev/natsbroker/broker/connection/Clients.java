@@ -46,6 +46,7 @@ public final class Clients {
     private final AtomicLong staleConnections = new AtomicLong();
     private final AtomicLong stalledClients = new AtomicLong();
     private final MqttCounters mqttCounters = new MqttCounters();
+    private final FailedSignIns failedSignIns = new FailedSignIns();
     /** Guards the ring of closed clients, which is accessed only once per connection, and by monitoring. */
     private final ReentrantLock closedLock = new ReentrantLock();
 
@@ -205,6 +206,15 @@ public final class Clients {
 
     Supplier<ConnectionAdmission> admission() {
         return admission;
+    }
+
+    FailedSignIns failedSignIns() {
+        return failedSignIns;
+    }
+
+    /** Whether no port has a login now. */
+    public boolean admitsEverybody() {
+        return admission.get().admitsEverybody();
     }
 
     /** The broker's accounts. */

@@ -96,13 +96,18 @@ public final class Login implements Authentication.Peer {
     /** Starts the authentication timeout; on a port without authentication, admits the client immediately. */
     void begin() {
         if (requirements().authRequired()) {
-            timeout = loop.timers().after(connection.settings().authTimeoutNanos(), () -> {
-                session.fail(ProtocolError.AUTHENTICATION_TIMEOUT);
-                connection.flush();
-            });
+            startTimeout(0);
         } else {
             authentication.logIn();
         }
+    }
+
+    private void startTimeout(long delayNanos) {
+        loop.timers().cancel(timeout);
+        timeout = loop.timers().after(delayNanos + connection.settings().authTimeoutNanos(), () -> {
+            session.fail(ProtocolError.AUTHENTICATION_TIMEOUT);
+            connection.flush();
+        });
     }
 
     /** Whether the client is authenticated, and so may send operations other than CONNECT. */
@@ -117,8 +122,15 @@ public final class Login implements Authentication.Peer {
 
     /** Authenticates with the session's CONNECT options; the session resumes when the result is available. */
     public void logIn() {
+        long delayNanos = connection.isAtConsole()
+                ? clients.failedSignIns()
+                        .delayNanos(connection.ip(), clients.clock().nanoTime())
+                : 0;
         if (session.options().accountGiven()) {
             rejected(new AuthResult.Rejected("authentication error - " + logUser()));
+        } else if (delayNanos > 0) {
+            startTimeout(delayNanos);
+            authentication.logInAfter(delayNanos);
         } else {
             authentication.logIn();
         }
@@ -208,6 +220,9 @@ public final class Login implements Authentication.Peer {
     public void rejected(AuthResult.Rejected result) {
         if (!bound || session.isConnecting()) {
             refusedName = credentials().displayName();
+            if (connection.isAtConsole()) {
+                clients.failedSignIns().add(connection.ip(), clients.clock().nanoTime());
+            }
         }
         if (result.callout() != null) {
             reportToCallout(result.callout());

@@ -41,6 +41,9 @@ final class SystemRequest {
     }
 
     private static String[] tokensOf(String subject) {
+        if (subject.startsWith(ConsoleRelay.PREFIX)) {
+            return tokensOf(PREFIX + subject.substring(ConsoleRelay.PREFIX.length()));
+        }
         String prefix = subject.startsWith(PREFIX) ? PREFIX : OLD_PREFIX;
         return subject.startsWith(prefix) ? subject.substring(prefix.length()).split("\\.", -1) : new String[0];
     }

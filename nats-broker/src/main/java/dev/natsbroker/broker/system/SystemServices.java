@@ -83,6 +83,7 @@ public final class SystemServices {
     private final List<String> aboutClaims;
     private final @Nullable SystemEvents events;
     private final @Nullable SubscriberQueries subscribers;
+    private final @Nullable History history;
     private final Map<Account, ServedAccount> served = new IdentityHashMap<>();
     private boolean servesOthers;
 
@@ -126,6 +127,9 @@ public final class SystemServices {
                 ? null
                 : new SystemEvents(system, channels.lane(), channels.publishers(), writer, figures, channels.worker());
         this.subscribers = system == null ? null : new SubscriberQueries(view, system, channels);
+        this.history = system == null || !view.options().console().enabled()
+                ? null
+                : new History(view, new HistorySource(view, process), channels);
     }
 
     /** Starts serving requests and publishing events. */
@@ -139,6 +143,16 @@ public final class SystemServices {
             events.follow();
         }
         serveOthers();
+        serveConsole();
+    }
+
+    private void serveConsole() {
+        Account system = view.accounts().systemAccount();
+        if (system != null && history != null) {
+            history.start();
+            new ConsoleRelay(view, system, channels, answers.server())
+                    .start(new ServedAccount(this, system, channels.publishers()));
+        }
     }
 
     /** Applies a reload, which may have added accounts or the first leaf node remote. */
@@ -198,6 +212,9 @@ public final class SystemServices {
         ServedAccount made = new ServedAccount(this, account, channels.publishers());
         made.subscribe(channels.intake().localSinkOf(made), account.isSystem() ? LOCAL_OF_SYSTEM : USER_INFO);
         made.subscribe(channels.intake().sinkOf(made), account.isSystem() ? subjectsOfSystem() : OF_ACCOUNTS);
+        if (history != null) {
+            made.subscribe(channels.intake().sinkOf(made), subjectsOf(History.requestsOf(account.isSystem())));
+        }
         return made;
     }
 
@@ -265,7 +282,9 @@ public final class SystemServices {
 
     private List<byte[]> answers(SystemRequest request) {
         try {
-            return answers.answers(request);
+            return history != null && request.token(2).equals(History.REQUEST)
+                    ? List.of(history.answer(request).encode(answers.server()))
+                    : answers.answers(request);
         } catch (RuntimeException | Error e) {
             log.error("Request " + request + " failed: " + e);
             return List.of(SystemResponse.refused("internal error, see the log of the server")

@@ -33,7 +33,7 @@ final class ListingApi {
         return stream(request)
                 .ask(consumers -> {
                     ConsumerEntry consumer = consumers.require(request.token(CONSUMER));
-                    return consumers.whenShown(List.of(consumer), PendingPage.of(consumer.pending(), wanted));
+                    return consumers.whenShown(List.of(consumer), PendingPage.of(consumer, wanted));
                 })
                 .thenCompose(durable -> durable)
                 .thenApplyAsync(PendingPage::response, context.writer());

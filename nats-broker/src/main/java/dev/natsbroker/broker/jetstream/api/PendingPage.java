@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.api;
 
+import dev.natsbroker.broker.jetstream.engine.ConsumerEntry;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoTime;
@@ -15,8 +16,9 @@ import tools.jackson.core.JsonGenerator;
  *
  * @param total how many match on all pages
  * @param next the first sequence of the next page, if there is one
+ * @param inboxes the reply subjects of the consumer's pull requests, by which its clients can be found
  */
-record PendingPage(List<Row> messages, int total, @Nullable Long next) {
+record PendingPage(List<Row> messages, int total, @Nullable Long next, List<String> inboxes) {
     static final String RESPONSE = "dev.natsbroker.api.v1.pending_response";
 
     /** A time is 0 if it does not apply. */
@@ -40,7 +42,8 @@ record PendingPage(List<Row> messages, int total, @Nullable Long next) {
     }
 
     /** Called on the stream's lane. Scans the whole table, because exhausted messages are in no ordered list. */
-    static PendingPage of(PendingMessages pending, ListingRequest wanted) {
+    static PendingPage of(ConsumerEntry consumer, ListingRequest wanted) {
+        PendingMessages pending = consumer.pending();
         Comparator<Integer> bySequence = Comparator.comparingLong(pending::sequence);
         PriorityQueue<Integer> lowest = new PriorityQueue<>(bySequence.reversed());
         long next = Long.MAX_VALUE;
@@ -59,7 +62,7 @@ record PendingPage(List<Row> messages, int total, @Nullable Long next) {
                 .sorted(bySequence)
                 .map(entry -> rowOf(pending, entry))
                 .toList();
-        return new PendingPage(rows, total, next == Long.MAX_VALUE ? null : next);
+        return new PendingPage(rows, total, next == Long.MAX_VALUE ? null : next, consumer.inboxes());
     }
 
     private static Row rowOf(PendingMessages pending, int entry) {
@@ -89,6 +92,7 @@ record PendingPage(List<Row> messages, int total, @Nullable Long next) {
                 .member("total", total)
                 .member("messages", messages)
                 .optional("next", next)
+                .optional("inboxes", inboxes.isEmpty() ? null : inboxes)
                 .build();
     }
 }

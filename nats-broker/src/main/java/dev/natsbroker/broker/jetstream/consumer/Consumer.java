@@ -12,6 +12,7 @@ import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.core.StreamListener;
 import dev.natsbroker.broker.message.Message;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,6 +163,11 @@ public final class Consumer implements StreamListener {
     /** The delivery and ack state; callers must not modify it. */
     public ConsumerState state() {
         return state;
+    }
+
+    /** The reply subjects of its waiting and its last pull requests. */
+    public List<String> inboxes() {
+        return requests.inboxes();
     }
 
     /** The store of its state. */

@@ -4,6 +4,9 @@ import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.PriorityPolicy;
 import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.runtime.Durations;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,7 @@ final class PullRequests {
     private final PendingCount pendingCount;
     private final RequestRing ring = new RequestRing();
     private final Turns turns = new Turns();
+    private final RecentInboxes recent = new RecentInboxes();
     private final ResettableTimer alarm;
     /** The request whose turn has begun, and is not over. */
     private @Nullable PullRequest current;
@@ -57,6 +61,18 @@ final class PullRequests {
         return ring.size();
     }
 
+    /** The reply subjects of the waiting requests, and of the last ones that have ended. */
+    List<String> inboxes() {
+        List<byte[]> replies = new ArrayList<>(recent.all());
+        for (PullRequest request = ring.head(); request != null; request = request.next) {
+            replies.add(request.reply);
+        }
+        return replies.stream()
+                .map(inbox -> new String(inbox, StandardCharsets.UTF_8))
+                .distinct()
+                .toList();
+    }
+
     /** Accepts a request; returns whether it is now waiting, so that a delivery may be possible. */
     boolean take(byte[] bytes, int offset, int length, byte[] buffer, int replyOffset, int replyLength) {
         ConsumerConfig config = context.config();
@@ -82,6 +98,7 @@ final class PullRequests {
     }
 
     private boolean add(PullRequest request, long nowNanos) {
+        recent.add(request.reply);
         request.importer = context.host.publisher().interestBehind(request.reply);
         if (context.config().priorityPolicy() == PriorityPolicy.PRIORITIZED) {
             ring.addByPriority(request);

@@ -15,6 +15,7 @@ import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.json.GoTime;
 import dev.natsbroker.broker.message.Message;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * One consumer in the registry of its stream, as the API sees it: saves each change of the configuration. Owned by the stream's lane. Requests
@@ -55,6 +56,11 @@ public final class ConsumerEntry {
     /** The messages that it tracks; callers must not modify them. */
     public PendingMessages pending() {
         return consumer.state().pending();
+    }
+
+    /** The reply subjects of its waiting and its last pull requests. */
+    public List<String> inboxes() {
+        return consumer.inboxes();
     }
 
     /** The consumer as stored in an archive of its stream. */

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.connection.ClientSnapshot;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.monitoring.BrokerView;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.Objects;
 /** Collects {@link Accstatz} from a running broker. Thread-safe. */
 public final class AccstatzSource {
     /** The messages of an account's clients. */
-    private record OfClients(AccountTraffic.Count received, AccountTraffic.Count sent) {
+    public record OfClients(AccountTraffic.Count received, AccountTraffic.Count sent) {
         static OfClients closed(Account account) {
             AccountTraffic traffic = account.traffic();
             return new OfClients(traffic.received(ConnectionKind.CLIENT), traffic.sent(ConnectionKind.CLIENT));
@@ -55,7 +56,8 @@ public final class AccstatzSource {
         return new Accstatz(view.serverId(), view.now(), entries);
     }
 
-    private Map<String, OfClients> ofClients(List<Account> accounts) {
+    /** The traffic of the open and the closed clients, by the name of their account. */
+    public Map<String, OfClients> ofClients(Collection<Account> accounts) {
         Map<String, OfClients> byAccount = new HashMap<>();
         List<ClientConnection> open = view.clients()
                 .openWhile(() -> accounts.forEach(account -> byAccount.put(account.name(), OfClients.closed(account))));
