@@ -11,6 +11,7 @@ import dev.natsbroker.broker.config.SignalRequest;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreProblems;
 import dev.natsbroker.broker.jetstream.takeover.DryRun;
+import dev.natsbroker.broker.jwt.OperatorMode;
 import dev.natsbroker.broker.text.UrlSecrets;
 import java.io.IOException;
 
@@ -73,7 +74,11 @@ final class ServerCommand {
         BrokerOptions options =
                 new OptionsSource(commandLine).load(BrokerOptions.defaults()).options();
         try {
-            return new DryRun(console.out()::println).run(Disk.system(), options.jetStream()) ? DONE : FAILED;
+            return new DryRun(Disk.system(), OperatorMode.withSystemAccount(options), console.out()::println).run()
+                    ? DONE
+                    : FAILED;
+        } catch (IllegalArgumentException e) {
+            return fail(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             return fail(
                     String.valueOf(StoreProblems.explain(e, options.jetStream().dataDirectory())

@@ -49,7 +49,7 @@ public record OperatorMode(
         OperatorConflicts.requireNone(options, operators);
         Set<String> trusted = new HashSet<>(given.trustedKeys());
         Set<String> strict = new HashSet<>();
-        String systemAccount = options.systemAccount();
+        String systemAccount = systemAccountOf(options, operators);
         for (Token operator : operators) {
             List<String> signingKeys = TokenPermissions.texts(operator.nats().path("signing_keys"));
             trusted.addAll(signingKeys);
@@ -57,10 +57,6 @@ public record OperatorMode(
                 strict.addAll(signingKeys);
             } else {
                 trusted.add(operator.subject());
-            }
-            String system = operator.nats().path("system_account").asString("");
-            if (systemAccount == null && !system.isEmpty()) {
-                systemAccount = system;
             }
         }
         Map<String, TrustedAccount> accounts = new LinkedHashMap<>();
@@ -93,6 +89,31 @@ public record OperatorMode(
                         .systemAccount(systemAccount)
                         .build(),
                 set.changesAt());
+    }
+
+    /**
+     * The options with the system account that the operator's token names, without loading any account.
+     *
+     * @throws IllegalArgumentException if that token is invalid
+     */
+    public static BrokerOptions withSystemAccount(BrokerOptions options) {
+        VerifiedTokens tokens = new VerifiedTokens();
+        List<Token> operators = options.authorization().operator().operators().stream()
+                .map(text -> operator(text, tokens))
+                .toList();
+        return options.toBuilder()
+                .systemAccount(systemAccountOf(options, operators))
+                .build();
+    }
+
+    private static @Nullable String systemAccountOf(BrokerOptions options, List<Token> operators) {
+        return options.systemAccount() != null
+                ? options.systemAccount()
+                : operators.stream()
+                        .map(operator -> operator.nats().path("system_account").asString(""))
+                        .filter(name -> !name.isEmpty())
+                        .findFirst()
+                        .orElse(null);
     }
 
     /** Whether only the signing keys of {@code operator} may sign accounts, and its own key may not. */

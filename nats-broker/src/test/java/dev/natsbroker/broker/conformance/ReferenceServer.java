@@ -185,7 +185,7 @@ public final class ReferenceServer implements TestServer {
         return ask("/routez").path("routes").findValuesAsString("account").contains(account);
     }
 
-    JsonNode ask(String page) {
+    public JsonNode ask(String page) {
         try {
             HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + monitorPort + page))
                     .build();

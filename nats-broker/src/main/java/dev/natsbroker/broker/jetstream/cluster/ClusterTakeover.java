@@ -2,47 +2,74 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.peer.TakeoverPhase;
+import dev.natsbroker.broker.jetstream.takeover.AwaitedMember;
 import dev.natsbroker.broker.jetstream.takeover.MemberReport;
 import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
 import dev.natsbroker.broker.jetstream.takeover.TakeoverPlan;
 import dev.natsbroker.broker.jetstream.takeover.format.AssignedStream;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes this server through the {@link TakeoverPhase}s. The members exchange reports of their copies, derive the same plan, and each hands the streams
+ * Takes this server through the {@link TakeoverPhase}s. The members exchange reports of their copies, one makes the plan, and each hands the streams
  * that it converts to the cluster, which replicates them like restored ones. Meanwhile the API rejects requests: a stream that a client created would
  * displace the stored one. Owned by the control lane.
  */
 final class ClusterTakeover {
-    /** A server's report, or its plan once it has one. */
-    record Knowledge(MemberReport report, @Nullable TakeoverPlan plan) {}
+    /**
+     * A server's report, or its plan once it has one.
+     *
+     * @param report null if the asker has it already
+     * @param skipped the members that its operator has given up
+     */
+    record Knowledge(
+            @Nullable MemberReport report, @Nullable TakeoverPlan plan, Set<String> skipped) {
+        Knowledge {
+            skipped = Objects.requireNonNullElse(skipped, Set.of());
+        }
+    }
 
-    private static final Call<String, Knowledge> CALL = new Call<>("takeover", String.class, Knowledge.class);
+    private static final Call<String, Knowledge> REPORT = new Call<>("takeover", String.class, Knowledge.class);
+    private static final Call<String, Knowledge> PLAN = new Call<>("takeover-plan", String.class, Knowledge.class);
     private static final String OTHERS = "JetStream waits for other servers to take over the store of nats-server";
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
+
+    /** A heartbeat that says that a member has converted its streams may overtake their entries in the catalog. */
+    private static final int CATALOG_LAG_REVIEWS = 40;
+
+    private static final int QUIET_REVIEWS = 10;
 
     private final @Nullable MemberTakeover files;
     private final LivePeers livePeers;
     private final Map<String, MemberReport> reports = new TreeMap<>();
     private final Set<String> asked = new HashSet<>();
+    private final Set<String> skipped = new HashSet<>();
+
+    /** A server that has this one's report may make a plan, so this one makes none without it. */
+    private final Set<String> askers = new HashSet<>();
+
     private TakeoverPhase phase;
     private @Nullable TakeoverPlan plan;
     private @Nullable String failure;
     private CompletableFuture<?> step = CompletableFuture.completedFuture(true);
+    private int reviews;
+    private int reviewsWithoutAll;
     private boolean isStopped;
 
     /** @param files null if this server has no files of nats-server */
@@ -57,22 +84,33 @@ final class ClusterTakeover {
         return phase;
     }
 
-    /** Whether it reads or converts files, and logs its progress itself. */
+    /** Whether the log needs no warning: it reads or converts files, and logs its progress itself, or has only just started. */
     boolean isWorking() {
-        return !step.isDone() || phase == TakeoverPhase.CONVERTING;
+        return !step.isDone() || phase == TakeoverPhase.CONVERTING || reviews < QUIET_REVIEWS;
     }
 
     /** Called when the server has joined its cluster. */
     void start(ClusterContext cluster) {
-        cluster.answer(CALL, asker -> {
+        Set<String> givenUp = files == null ? Set.of() : files.skipped();
+        skipped.addAll(givenUp);
+        cluster.answer(REPORT, asker -> {
+            askers.add(asker);
             MemberReport own = files == null || plan != null ? MemberReport.EMPTY : reports.get(cluster.self());
-            return own == null ? Retries.unavailable() : CompletableFuture.completedFuture(new Knowledge(own, plan));
+            return own == null
+                    ? Retries.unavailable()
+                    : CompletableFuture.completedFuture(new Knowledge(own, plan, givenUp));
         });
+        // A member that has reported may have come back with an empty store.
+        cluster.answer(
+                PLAN,
+                asker -> CompletableFuture.completedFuture(
+                        new Knowledge(files == null ? MemberReport.EMPTY : null, plan, givenUp)));
     }
 
     /** Begins the next step, if one is due. Called about twice a second. */
     void review(StreamIntake intake) {
         ClusterContext cluster = intake.cluster();
+        reviews = Math.min(reviews + 1, QUIET_REVIEWS);
         if (files == null || phase == TakeoverPhase.NONE || !step.isDone() || failure != null || isStopped) {
             return;
         }
@@ -105,25 +143,48 @@ final class ClusterTakeover {
     }
 
     private void compare(ClusterContext cluster) {
-        Set<String> silent = new TreeSet<>(livePeers.online().keySet());
-        silent.removeAll(reports.keySet());
-        if (silent.isEmpty() && TakeoverPlan.missingFrom(reports).isEmpty()) {
+        if (awaited().isEmpty() && TakeoverPlan.authorFor(reports).equals(cluster.self())) {
             plan = TakeoverPlan.of(reports);
+            return;
         }
-        silent.stream().filter(asked::add).forEach(server -> ask(server, cluster));
+        for (String server : livePeers.online().keySet()) {
+            if (!server.equals(cluster.self()) && asked.add(server)) {
+                ask(server, reports.containsKey(server) ? PLAN : REPORT, cluster);
+            }
+        }
     }
 
-    private void ask(String server, ClusterContext cluster) {
+    /** The members that are needed, and all servers that are known to run. */
+    private List<AwaitedMember> awaited() {
+        Map<String, AwaitedMember> byId = new TreeMap<>();
+        Stream.concat(
+                        livePeers.online().keySet().stream(),
+                        askers.stream().filter(server -> !TakeoverPlan.isAmong(ShortHash.of(server), skipped)))
+                .filter(server -> !reports.containsKey(server))
+                .map(ShortHash::of)
+                .forEach(id -> byId.put(id, new AwaitedMember(id, List.of())));
+        TakeoverPlan.missingFrom(reports, skipped).forEach(member -> byId.put(member.id(), member));
+        return List.copyOf(byId.values());
+    }
+
+    private void ask(String server, Call<String, Knowledge> call, ClusterContext cluster) {
         cluster.replicas()
                 .calls()
-                .ask(server, CALL, cluster.self(), cluster.control(), CALL_TIMEOUT)
+                .ask(server, call, cluster.self(), cluster.control(), CALL_TIMEOUT)
                 .whenComplete((answer, notReady) -> {
                     asked.remove(server);
                     if (answer != null && plan == null) {
-                        reports.put(server, answer.report);
-                        plan = answer.plan;
+                        learn(server, answer);
                     }
                 });
+    }
+
+    private void learn(String server, Knowledge answer) {
+        if (answer.report != null) {
+            reports.put(server, answer.report);
+        }
+        skipped.addAll(answer.skipped);
+        plan = answer.plan;
     }
 
     private static CompletableFuture<?> createMemoryStreams(
@@ -139,22 +200,20 @@ final class ClusterTakeover {
         if (!agreed.streams().keySet().stream().allMatch(server -> hasConverted(server, agreed, cluster.catalog()))) {
             return CompletableFuture.completedFuture(true);
         }
-        return inBackground(cluster, () -> own.complete(agreed)).thenAccept(rest -> {
+        // A member may have lost its files after the plan was made.
+        List<String> notArrived = agreed.streams().values().stream()
+                .flatMap(List::stream)
+                .filter(stream -> cluster.catalog().find(keyOf(stream)) == null)
+                .map(AssignedStream::label)
+                .toList();
+        if (!notArrived.isEmpty() && ++reviewsWithoutAll < CATALOG_LAG_REVIEWS) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return inBackground(cluster, () -> own.complete(agreed, notArrived)).thenAccept(rest -> {
             plan = rest;
             phase = TakeoverPhase.NONE;
             reports.clear();
-            warnOfMissingStreams(agreed, cluster);
         });
-    }
-
-    /** A member may have lost its files after the plan was made. */
-    private static void warnOfMissingStreams(TakeoverPlan agreed, ClusterContext cluster) {
-        agreed.streams()
-                .forEach((server, streams) -> streams.stream()
-                        .filter(stream -> cluster.catalog().find(keyOf(stream)) == null)
-                        .forEach(stream -> cluster.log()
-                                .warn("JetStream: stream " + stream.label() + " has not arrived from '" + server
-                                        + "': keep nats-server's files unless the cluster lists it")));
     }
 
     private boolean hasConverted(String server, TakeoverPlan agreed, Catalog catalog) {
@@ -174,10 +233,12 @@ final class ClusterTakeover {
         if (failure != null) {
             return failure;
         }
-        if (plan == null && step.isDone()) {
-            return "JetStream waits for all members of the nats-server cluster to compare their copies, and has those of "
-                    + reports.keySet()
-                    + ": start the others with their server_name, and a lost one with an empty store_dir";
+        if (plan == null && step.isDone() && !reports.isEmpty()) {
+            List<AwaitedMember> awaited = awaited();
+            return awaited.isEmpty()
+                    ? "JetStream waits for '" + TakeoverPlan.authorFor(reports)
+                            + "' to plan the takeover of the nats-server cluster: see its log"
+                    : files.describe(awaited, reports.keySet());
         }
         return phase == TakeoverPhase.WAITING ? OTHERS : files.progress();
     }

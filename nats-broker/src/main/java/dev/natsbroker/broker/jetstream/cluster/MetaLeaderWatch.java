@@ -37,9 +37,14 @@ final class MetaLeaderWatch {
                     .warn("JetStream: the meta group has no leader: a majority of " + voters
                             + " has to run with its data and be connected, and "
                             + cluster.livePeers().online().keySet()
-                            + " are online. If that majority is permanently lost, send META.RESCUE"
+                            + " are online" + adviceOnLoss()
                             + adviceOnDistance(log));
         }
+    }
+
+    /** The members of a takeover are just being started, and have nothing to rescue. */
+    private String adviceOnLoss() {
+        return cluster.livePeers().isAnyTakingOver() ? "" : ". If that majority is permanently lost, send META.RESCUE";
     }
 
     /** Votes that arrive after an election has timed out do not count. */

@@ -39,11 +39,6 @@ public final class StreamImports {
         this.unused = unused;
     }
 
-    /** Whether the store has files of this stream. */
-    public boolean exists(String account, String stream) {
-        return setup.disk().exists(root.stream(account, stream));
-    }
-
     /** Creates a store in {@code directory}, or opens the one that is there. Only its checkpoints are durable. */
     public FileStreamStore stage(Path directory, StreamDefinition definition) throws IOException {
         if (setup.disk().exists(directory)) {

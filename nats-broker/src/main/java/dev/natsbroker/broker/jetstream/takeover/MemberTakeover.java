@@ -1,16 +1,12 @@
 package dev.natsbroker.broker.jetstream.takeover;
 
-import dev.natsbroker.broker.disk.Disk;
-import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.StreamHosting;
 import dev.natsbroker.broker.jetstream.engine.StreamImports;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
-import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.takeover.format.AssignedStream;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignCatalog;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignConsumer;
-import dev.natsbroker.broker.jetstream.takeover.format.ForeignDamageException;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignFolder;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignMessages;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignStream;
@@ -29,79 +25,81 @@ import org.jspecify.annotations.Nullable;
 
 /** One member's work on disk in the takeover of a cluster. Used by one thread at a time, which blocks on disk I/O, except where noted. */
 public final class MemberTakeover {
-    private static final String DELETABLE =
-            "'nats stream report' shows all replicas as current, and you no longer need to roll back";
+    private static final String HOW_TO_SAVE =
+            ": to save it, start a standalone server on a store with a copy of its directory, and take a backup";
+    private static final String MISSING =
+            "is not taken over, because no member has converted a copy: restore it from a backup";
+    private static final String LATE =
+            "is not compared with the other copies, because the cluster was taken over without this server"
+                    + HOW_TO_SAVE;
+    private static final String UNCERTAIN =
+            "may not be taken over, because release 0.3.0 may have read the catalog of a former system account"
+                    + HOW_TO_SAVE;
+
+    static final String ORPHAN =
+            "is not taken over, because the catalog of its cluster does not list this copy" + HOW_TO_SAVE;
 
     private final Takeover takeover;
+    private final StoreInspection store;
     private final StreamImports imports;
     private final String self;
     private final @Nullable TakeoverPlan storedPlan;
     private List<ForeignStream> streams = List.of();
     private MemberReport withoutCopies = MemberReport.EMPTY;
 
-    private MemberTakeover(Takeover takeover, StreamImports imports) throws IOException {
+    private MemberTakeover(Takeover takeover) throws IOException {
         this.takeover = takeover;
-        this.imports = imports;
+        this.store = takeover.store;
+        this.imports = takeover.engine.imports();
         this.self = takeover.setup.server().name();
-        this.storedPlan = takeover.files.readPlan();
+        this.storedPlan = store.files.readPlan();
     }
 
     /**
      * Checks nats-server's files, before the server joins a cluster; null if it has no part in a takeover.
      *
-     * @param plainDisk the file layer without this server's encryption
      * @throws TakeoverException if the server must not start
      */
-    public static @Nullable MemberTakeover check(JetStream engine, Disk plainDisk) throws IOException {
-        Takeover takeover = new Takeover(engine, plainDisk);
-        if (!takeover.files.hasPlan() && !takeover.applies(true)) {
+    public static @Nullable MemberTakeover check(Takeover takeover) throws IOException {
+        if (!takeover.applies()) {
             return null;
         }
-        takeover.requireUnchanged();
-        MemberTakeover member = new MemberTakeover(takeover, engine.imports());
+        MemberTakeover member = new MemberTakeover(takeover);
         member.checkFiles();
         return member;
     }
 
     private void checkFiles() throws IOException {
+        if (storedPlan != null && !store.foreign.isEmpty()) {
+            store.rollback.start();
+        }
         if (storedPlan != null && storedPlan.isComplete()) {
-            announceEnd(storedPlan);
+            end(storedPlan);
             return;
         }
         Set<String> planned =
                 storedPlan == null ? null : byLabel(storedPlan.streamsOf(self)).keySet();
-        Survey survey = takeover.survey(takeover.foreign.streams().stream()
-                .filter(stream -> planned == null || planned.contains(stream.label()))
-                .toList());
-        if (!survey.unreadable().isEmpty()) {
-            throw new TakeoverException(
-                    survey.unreadable().get(0)); // it may be the only copy, and the plan is made once
-        }
+        Survey survey = store.survey(stream -> planned == null || planned.contains(stream.label()));
+        store.requireSpace(survey);
+        store.requireReadable(survey);
         streams = survey.streams();
-        withoutCopies = readMetaGroup(takeover.foreign.metaGroup());
-        takeover.files.begin(true);
-        takeover.files.sync();
+        withoutCopies = store.membership(self, loss -> takeover.setup.log().warn("JetStream: " + loss));
+        store.files.begin(true);
+        store.files.sync();
     }
 
-    private MemberReport readMetaGroup(@Nullable ForeignFolder metaGroup) throws IOException {
-        if (metaGroup == null) {
-            return new MemberReport(List.of(ShortHash.of(self)), null, List.of());
-        }
-        List<String> peers = ForeignCatalog.peersOf(metaGroup);
-        if (!peers.contains(ShortHash.of(self))) {
-            throw new TakeoverException(
-                    "'" + self + "' is not a member of the nats-server cluster in " + metaGroup.path()
-                            + ": use the server_name that nats-server had, or an empty store_dir if the server was removed");
-        }
-        try {
-            return new MemberReport(peers, ForeignCatalog.read(metaGroup), List.of());
-        } catch (ForeignDamageException e) {
-            takeover.setup
-                    .log()
-                    .warn("JetStream: " + e.getMessage()
-                            + ": streams and consumers that were deleted while this server was down may reappear");
-            return new MemberReport(peers, null, List.of());
-        }
+    /** The names and peer ids that the operator has decided to go on without. Thread-safe. */
+    public Set<String> skipped() {
+        return store.skipped.names();
+    }
+
+    /** Says who is awaited, and how to go on without them. Thread-safe. */
+    public String describe(List<AwaitedMember> awaited, Set<String> reported) {
+        return "JetStream waits for all members of the nats-server cluster to compare their copies, and has those of "
+                + reported + ", but not those of "
+                + awaited.stream().map(member -> member.describe(reported)).collect(Collectors.joining("; "))
+                + ": start each with its server_name. To go on without a lost one, add its peer id as a line to "
+                + store.skipped.file() + " on one server, and restart that";
     }
 
     /** The plan that an earlier run has accepted. Thread-safe. */
@@ -139,19 +137,19 @@ public final class MemberTakeover {
             ForeignStream stream, @Nullable AssignedStream assigned, Consumer<String> damage) throws IOException {
         List<ForeignConsumer> stored = ForeignConsumer.allOf(stream.folder(), damage);
         ForeignCatalog catalog = withoutCopies.catalog();
-        ForeignFolder metaGroup = takeover.foreign.metaGroup();
-        return assigned == null || catalog == null || metaGroup == null
+        return assigned == null || catalog == null
                 ? new AssignedStream(stream.folder().account(), stream.created(), stream.config(), stored)
-                : catalog.withStates(assigned, stored, metaGroup, damage);
+                : catalog.withStates(assigned, stored, store.metaGroup(), damage);
     }
 
     /** Stores the plan, and converts this member's file streams; returns those that the store did not have at the start. */
     public List<StreamReplica> convert(TakeoverPlan plan) throws IOException {
-        for (ForeignFolder stream : takeover.foreign.streams()) {
-            takeover.files.prepare(stream);
+        for (ForeignFolder stream : store.foreign.streams()) {
+            store.files.prepare(stream);
         }
-        takeover.files.writePlan(plan);
-        plan.remarks().forEach(remark -> takeover.setup.log().warn("JetStream: " + remark));
+        store.rollback.start();
+        store.files.writePlan(plan);
+        plan.remarks().forEach(remark -> takeover.setup.log().info("JetStream: " + remark));
         Map<String, AssignedStream> own = byLabel(plan.streamsOf(self));
         own.values().removeIf(AssignedStream::isInMemory);
         List<ForeignStream> sources = streams.stream()
@@ -164,7 +162,7 @@ public final class MemberTakeover {
         }
         List<StreamReplica> copies = new ArrayList<>();
         for (ForeignFolder stream : takeover.converted()) {
-            copies.add(imports.installReplica(takeover.files.staged(stream), stream.account(), stream.name()));
+            copies.add(imports.installReplica(store.files.staged(stream), stream.account(), stream.name()));
         }
         return copies;
     }
@@ -185,23 +183,38 @@ public final class MemberTakeover {
                 }));
     }
 
-    /** Records that the cluster serves all streams; returns what remains of the plan. */
-    public TakeoverPlan complete(TakeoverPlan plan) throws IOException {
-        takeover.files.writePlan(plan.completed());
-        announceEnd(plan);
-        return plan.completed();
+    /**
+     * Records that the takeover has ended; returns what remains of the plan.
+     *
+     * @param notArrived the labels of the planned streams that the cluster does not have
+     */
+    public TakeoverPlan complete(TakeoverPlan plan, List<String> notArrived) throws IOException {
+        TakeoverPlan completed = plan.completed(notArrived);
+        store.files.writePlan(completed);
+        end(completed);
+        takeover.review();
+        return completed;
     }
 
-    private void announceEnd(TakeoverPlan plan) {
-        if (plan.members().contains(self)) {
-            takeover.announceEnd(DELETABLE);
-        } else if (!takeover.foreign.isEmpty()) {
-            takeover.setup
-                    .log()
-                    .warn("JetStream: the cluster was taken over without this server's "
-                            + takeover.foreign.directories()
-                            + ". To save streams from them, start a standalone server on a copy, and take a backup");
+    /** What the operator has removed from the store since needs no decision. */
+    private void end(TakeoverPlan plan) {
+        Map<String, String> leftOut = new HashMap<>();
+        if (!store.foreign.isEmpty()) {
+            plan.missing().forEach(label -> leftOut.put(label, MISSING));
         }
+        Set<String> orphans = Set.copyOf(plan.orphans().getOrDefault(self, List.of()));
+        for (ForeignFolder stream : store.foreign.streams()) {
+            if (!plan.members().contains(self)) {
+                leftOut.put(stream.label(), LATE);
+            } else if (orphans.contains(stream.label())) {
+                leftOut.put(stream.label(), ORPHAN);
+            } else if (!plan.listsOmissions()
+                    && store.foreign.metaGroups().size() > 1
+                    && !store.files.isTaken(stream)) {
+                leftOut.put(stream.label(), UNCERTAIN);
+            }
+        }
+        takeover.end(leftOut);
     }
 
     /** How far the current step is. Thread-safe. */

@@ -42,6 +42,9 @@ final class ReplicaComparison {
     private final Map<String, List<Held>> copies = new TreeMap<>();
     private final Map<String, List<AssignedStream>> chosen = new TreeMap<>();
     private final List<String> remarks = new ArrayList<>();
+    private final Map<String, List<String>> orphans = new TreeMap<>();
+    private final List<String> missing = new ArrayList<>();
+    private final Map<String, List<String>> placement;
 
     ReplicaComparison(Map<String, MemberReport> all) {
         Set<String> peers = peersOf(all);
@@ -51,6 +54,7 @@ final class ReplicaComparison {
             }
         });
         newestCatalog(all).ifPresent(newest -> newest.streams().forEach(stream -> catalog.put(stream.label(), stream)));
+        placement = newestCatalog(all).map(ForeignCatalog::peers).orElse(Map.of());
         catalog.keySet().forEach(label -> copies.put(label, new ArrayList<>()));
         reports.forEach((server, report) -> report.copies()
                 .forEach(copy -> copies.computeIfAbsent(copy.stream().label(), label -> new ArrayList<>())
@@ -64,7 +68,7 @@ final class ReplicaComparison {
     }
 
     /** The members according to the newest catalogs, and to those whose age is unknown. */
-    static Set<String> peersOf(Map<String, MemberReport> reports) {
+    private static Set<String> peersOf(Map<String, MemberReport> reports) {
         Set<String> peers = new TreeSet<>();
         for (MemberReport report : reports.values()) {
             if (report.catalog() == null
@@ -77,9 +81,29 @@ final class ReplicaComparison {
         return peers;
     }
 
+    /** A majority has every committed entry of the catalog, so it knows who has nothing to contribute. */
+    static List<AwaitedMember> awaitedBy(Map<String, MemberReport> reports) {
+        Set<String> silent = peersOf(reports);
+        long catalogs = reports.entrySet().stream()
+                .filter(report -> report.getValue().catalog() != null && silent.contains(ShortHash.of(report.getKey())))
+                .count();
+        boolean hasMajority = catalogs > silent.size() / 2;
+        reports.keySet().forEach(server -> silent.remove(ShortHash.of(server)));
+        Optional<ForeignCatalog> newest = newestCatalog(reports);
+        return silent.stream()
+                .map(id -> new AwaitedMember(
+                        id, newest.map(catalog -> catalog.streamsOn(id)).orElse(List.of())))
+                .filter(member -> !hasMajority || !member.streams().isEmpty())
+                .toList();
+    }
+
+    String firstMember() {
+        return reports.firstKey();
+    }
+
     TakeoverPlan plan() {
         copies.forEach(this::decide);
-        return new TakeoverPlan(List.copyOf(reports.keySet()), chosen, remarks, false);
+        return new TakeoverPlan(List.copyOf(reports.keySet()), chosen, remarks, false, true, orphans, missing);
     }
 
     private void decide(String label, List<Held> all) {
@@ -87,15 +111,39 @@ final class ReplicaComparison {
         List<Held> current = all.stream()
                 .filter(held -> exists(held, held.stream().created(), assigned == null ? null : assigned.created()))
                 .toList();
-        if (assigned != null && assigned.isInMemory() && !reports.isEmpty()) {
-            choose(reports.firstKey(), assigned.with(consumersOf(assigned, List.of())));
+        all.stream().filter(held -> !current.contains(held)).forEach(held -> discard(label, held));
+        if (assigned != null && assigned.isInMemory()) {
+            choose(serverFor(label), assigned.with(consumersOf(assigned, List.of())));
         } else if (!current.isEmpty()) {
             Held best = best(current);
             choose(best.server, (assigned == null ? best.stream() : assigned).with(consumersOf(assigned, current)));
-        } else {
-            remarks.add("stream " + label + " is not taken over, because "
-                    + (assigned == null ? "the nats-server cluster had deleted it" : "no member has its files"));
+        } else if (assigned != null) {
+            missing.add(label);
         }
+    }
+
+    /** Only a copy that its member's older catalog lists is known to be deleted. Another may be from before the cluster, or its system account. */
+    private void discard(String label, Held held) {
+        ForeignCatalog own = Objects.requireNonNull(reports.get(held.server)).catalog();
+        if (own != null && own.lists(label)) {
+            remarks.add("the copy of stream " + label + " on '" + held.server
+                    + "' is not taken over, because the nats-server cluster had deleted it");
+        } else {
+            orphans.computeIfAbsent(held.server, server -> new ArrayList<>()).add(label);
+        }
+    }
+
+    /** A memory stream stays where nats-server has placed it, by its tags and the servers' limits. */
+    private String serverFor(String label) {
+        List<String> peers = placement.getOrDefault(label, List.of());
+        return Collections.min(
+                reports.keySet(),
+                Comparator.<String, Boolean>comparing(server -> !peers.contains(ShortHash.of(server)))
+                        .thenComparingInt(this::loadOf));
+    }
+
+    private int loadOf(String server) {
+        return chosen.getOrDefault(server, List.of()).size();
     }
 
     /** A member that was down may still have an asset that was deleted, or an earlier one of the same name. */
@@ -113,8 +161,7 @@ final class ReplicaComparison {
         long messages = longest.get((longest.size() - 1) / 2).copy.messages();
         return longest.stream()
                 .filter(held -> held.copy.messages() == messages)
-                .min(Comparator.comparingInt(
-                        held -> chosen.getOrDefault(held.server, List.of()).size()))
+                .min(Comparator.comparingInt(held -> loadOf(held.server)))
                 .orElseThrow();
     }
 

@@ -10,21 +10,23 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The streams of nats-server that are to be converted, checked before anything is written.
  *
  * @param streams those whose configuration is readable
- * @param unreadable a sentence for each of the others
+ * @param unreadable why each of the others is left out, by label
  * @param neededBytes an estimate of the space that the conversion takes
  */
-record Survey(List<ForeignStream> streams, List<String> unreadable, long neededBytes) {
+record Survey(List<ForeignStream> streams, SortedMap<String, String> unreadable, long neededBytes) {
     private static final long MIB = 1 << 20;
 
     /** @throws TakeoverException if a stream or a consumer has another key or a later version */
     static Survey of(List<ForeignFolder> folders) throws IOException {
         List<ForeignStream> streams = new ArrayList<>();
-        List<String> unreadable = new ArrayList<>();
+        SortedMap<String, String> unreadable = new TreeMap<>();
         long total = 0;
         long largestReplicated = 0;
         for (ForeignFolder folder : folders) {
@@ -36,9 +38,10 @@ record Survey(List<ForeignStream> streams, List<String> unreadable, long neededB
                 largestReplicated = Math.max(largestReplicated, stream.config().numReplicas() > 1 ? bytes : 0);
                 streams.add(stream);
             } catch (ForeignDamageException e) {
-                unreadable.add(
-                        "stream " + folder.label() + " of nats-server cannot be taken over, because " + e.getMessage()
-                                + ": restore the file, or delete meta.sum if meta.inf is right, or move the directory out of the store; then restart");
+                unreadable.put(
+                        folder.label(),
+                        "cannot be taken over, because " + e.getMessage()
+                                + ": restore the file, or delete meta.sum if meta.inf is right, and restart");
             }
         }
         // A converted stream stays until its replicas are complete.

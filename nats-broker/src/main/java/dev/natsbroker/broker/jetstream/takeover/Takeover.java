@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.takeover;
 
+import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
@@ -9,95 +10,85 @@ import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.takeover.format.AssignedStream;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignFolder;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignMessages;
-import dev.natsbroker.broker.jetstream.takeover.format.ForeignStore;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignStream;
 import dev.natsbroker.broker.jetstream.takeover.format.TakeoverException;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the streams that nats-server has left in the store directory, each exactly once. nats-server's files are only read. A server runs it
- * as a {@link StandaloneTakeover} or a {@link MemberTakeover}. Used by one thread at a time, which blocks on disk I/O.
+ * as a {@link StandaloneTakeover} or a {@link MemberTakeover}. Used by one thread at a time, which blocks on disk I/O, except where noted.
  */
-final class Takeover {
+public final class Takeover {
 
+    final JetStream engine;
     final JetStream.Setup setup;
-    final ForeignStore foreign;
-    final TakeoverFiles files;
+    final StoreInspection store;
     final TakeoverProgress progress;
 
-    private final JetStream engine;
-    private final Path root;
+    private final boolean inCluster;
+    private final boolean applies;
+    private final Set<String> damaged = new HashSet<>();
+    private volatile @Nullable TakeoverOutcome outcome;
 
-    /** @param plainDisk the file layer without this server's encryption */
-    Takeover(JetStream engine, Disk plainDisk) throws IOException {
+    /**
+     * Looks for nats-server's files, before any account is enabled.
+     *
+     * @param plainDisk the file layer without this server's encryption
+     * @throws TakeoverException if the server must not start
+     */
+    public Takeover(JetStream engine, Disk plainDisk, BrokerOptions options) throws IOException {
         this.engine = engine;
         this.setup = engine.setup();
-        this.root = setup.options().dataDirectory();
-        this.foreign = ForeignStore.find(plainDisk, root, setup.options().encryption());
-        this.files = new TakeoverFiles(setup.disk(), root);
+        this.store = new StoreInspection(plainDisk, setup.disk(), options, setup.options());
         this.progress = new TakeoverProgress(setup.clock(), setup.log());
-    }
-
-    /** Whether nats-server's files count. They do not if this server has stored data without them: its streams were moved another way, or deleted. */
-    boolean applies(boolean inCluster) {
-        boolean isInUse = engine.hasClusterData()
-                || !engine.waitingAccounts().isEmpty()
-                || !engine.unreadable().isEmpty();
-        if (foreign.isEmpty() || files.hasBegun(inCluster) || !isInUse && !files.hasBegun(!inCluster)) {
-            return !foreign.isEmpty();
-        }
-        setup.log()
-                .warn(
-                        "JetStream: nats-server's directories are not read, because this server already has data of its own. "
-                                + howToStartOver());
-        return false;
-    }
-
-    /** Fails if nats-server has run again, as after a rollback: each side may have messages that the other lacks. */
-    void requireUnchanged() throws IOException {
-        for (ForeignFolder stream : foreign.streams()) {
-            if ((files.isTaken(stream) || files.hasPlan()) && files.hasChanged(stream)) {
-                throw new TakeoverException(
-                        "nats-server has written to stream " + stream.label() + " after this server took it over. "
-                                + howToStartOver() + ". To keep this server's, remove just those");
-            }
+        this.inCluster = options.hasJetStreamCluster();
+        store.requireNoRollback();
+        this.applies = store.applies() || inCluster && store.files.hasPlan();
+        if (store.foreign.isEmpty()) {
+            stopDetectingRollback();
+        } else if (applies) {
+            store.requireSameBlocks();
+        } else {
+            end(store.unread());
         }
     }
 
-    private String howToStartOver() {
-        return "To use nats-server's data and discard this server's, delete everything in " + root
-                + ", including hidden directories, except " + foreign.directories();
+    private void stopDetectingRollback() throws IOException {
+        if (store.rollback.hasHappened()) {
+            setup.log()
+                    .warn("JetStream: nats-server has run on this store after the takeover, and none of its streams"
+                            + " is left. This server continues with its own data");
+        }
+        store.rollback.stop();
     }
 
-    /** Checks keys, versions and space for those of these streams that are not taken yet. */
-    Survey survey(List<ForeignFolder> streams) throws IOException {
-        Survey survey = Survey.of(
-                streams.stream().filter(stream -> !files.isTaken(stream)).toList());
-        long stagedBytes = 0;
-        for (ForeignStream stream : survey.streams()) {
-            stagedBytes += files.stagedBytes(stream.folder());
-        }
-        survey.less(stagedBytes).requireSpace(root, setup.disk().usableBytes(root));
-        return survey;
+    boolean applies() {
+        return applies;
     }
 
     /** Converts the messages of {@code source} into a staged stream with the configuration and consumers of {@code wanted}. */
     void convert(ForeignStream source, AssignedStream wanted) throws IOException {
         ForeignFolder folder = source.folder();
         try {
-            files.prepare(folder);
-            FileStreamStore store = engine.imports().stage(files.staged(folder), definitionOf(wanted));
-            ForeignMessages read = new StreamConversion(source, store, setup, damageLog(folder))
+            store.files.prepare(folder);
+            FileStreamStore staged = engine.imports().stage(store.files.staged(folder), definitionOf(wanted));
+            ForeignMessages read = new StreamConversion(source, staged, setup, damageLog(folder))
                     .run(definitionOf(wanted), wanted.consumers(), progress);
-            files.markTaken(folder);
+            if (damaged.contains(folder.label())) {
+                store.files.markDamaged(folder);
+            }
+            store.files.markTaken(folder);
             setup.log()
                     .info("  Took over stream "
                             + describe(folder, read, wanted.consumers().size()));
         } catch (DiskFullException | StoreFullException e) {
-            throw new TakeoverException("the disk of " + root
+            throw new TakeoverException("the disk of " + store.root
                     + " is full: enlarge the volume and restart, and the takeover continues with stream "
                     + folder.label());
         }
@@ -117,20 +108,48 @@ final class Takeover {
 
     /** The streams that are converted, but not in the store yet. */
     List<ForeignFolder> converted() {
-        return foreign.streams().stream()
-                .filter(stream -> files.isTaken(stream) && files.isStaged(stream))
+        return store.foreign.streams().stream()
+                .filter(stream -> store.files.isTaken(stream) && store.files.isStaged(stream))
                 .toList();
     }
 
     Consumer<String> damageLog(ForeignFolder stream) {
-        return loss -> setup.log().error("JetStream: stream " + stream.label() + ": " + loss);
+        return loss -> {
+            damaged.add(stream.label());
+            setup.log().error("JetStream: stream " + stream.label() + ": " + loss);
+        };
     }
 
-    void announceEnd(String condition) {
-        if (!foreign.isEmpty()) {
-            setup.log()
-                    .info("JetStream has taken over the store of nats-server. Delete " + foreign.directories()
-                            + " once " + condition);
+    /** @param leftOut the reason for each stream that is not taken over, by label */
+    void end(Map<String, String> leftOut) {
+        outcome = new TakeoverOutcome(store, engine, leftOut);
+    }
+
+    /** Called when accounts have been enabled, which may complete the takeover. Thread-safe; does not block. */
+    public void review() {
+        TakeoverOutcome ended = outcome;
+        if (ended != null && applies) {
+            ended.advise(inCluster);
         }
+    }
+
+    /** The accounts that have streams of nats-server, but no JetStream here. Thread-safe; does not block. */
+    public List<String> missingAccounts() {
+        TakeoverOutcome ended = outcome;
+        return ended == null
+                ? List.of()
+                : ended.streamsWithoutAccount()
+                        .map(ForeignFolder::account)
+                        .distinct()
+                        .toList();
+    }
+
+    /** The progress of a standalone server, or a stream that is left out; null if there is neither. Thread-safe; does not block. */
+    public @Nullable String problem() {
+        TakeoverOutcome ended = outcome;
+        if (ended != null) {
+            return ended.problem();
+        }
+        return applies && !inCluster ? progress.text() : null;
     }
 }

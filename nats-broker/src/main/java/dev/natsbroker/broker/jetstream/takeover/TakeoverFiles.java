@@ -17,13 +17,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a takeover stores, in a directory whose name no account can have. Blocks on disk I/O.
+ * What a takeover stores. Blocks on disk I/O.
  *
  * <pre>
  * .takeover/streams/ACCOUNT/STREAM/fingerprint   of nats-server's files when they were read
  *                                  staged/       the converted stream, until it moves into the store
  *                                  taken         the conversion is complete, and is never repeated
+ *                                  damaged       some of the stream was unreadable
  *           cluster/plan                         which member converts which stream
+ *           detects-rollback                     the {@link RollbackMarker} was written
  * </pre>
  */
 final class TakeoverFiles {
@@ -88,6 +90,28 @@ final class TakeoverFiles {
 
     void markTaken(ForeignFolder stream) throws IOException {
         write(folderOf(stream).resolve("taken"), ByteBuffer.allocate(0));
+    }
+
+    boolean isDamaged(ForeignFolder stream) {
+        return disk.exists(folderOf(stream).resolve("damaged"));
+    }
+
+    void markDamaged(ForeignFolder stream) throws IOException {
+        write(folderOf(stream).resolve("damaged"), ByteBuffer.allocate(0));
+    }
+
+    boolean detectsRollback() {
+        return disk.exists(directory.resolve("detects-rollback"));
+    }
+
+    void detectRollback(boolean detects) throws IOException {
+        Path file = directory.resolve("detects-rollback");
+        if (detects) {
+            write(file, ByteBuffer.allocate(0));
+        } else {
+            disk.delete(file);
+            disk.syncDirectory(directory);
+        }
     }
 
     /** Syncs what a killed process may have left unsynced, before anything is built on it. */

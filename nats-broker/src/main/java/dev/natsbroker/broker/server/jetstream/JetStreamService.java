@@ -21,6 +21,7 @@ import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
 import dev.natsbroker.broker.jetstream.takeover.StandaloneTakeover;
+import dev.natsbroker.broker.jetstream.takeover.Takeover;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.RelocatableHost;
 import dev.natsbroker.broker.link.LanePublisher;
@@ -55,7 +56,9 @@ public final class JetStreamService implements JetStreamView, Service {
     private final DefaultStore defaultStore;
     private final @Nullable Replication replication;
     private final @Nullable ClusterNode node;
-    private final @Nullable StandaloneTakeover takeover;
+    private final Takeover takeover;
+    private final @Nullable StandaloneTakeover conversion;
+    private final Consumer<String> accountLookup;
 
     private JetStreamService(ServerContext server, Supplier<Topology> topology, Consumer<String> accountLookup)
             throws IOException {
@@ -63,6 +66,7 @@ public final class JetStreamService implements JetStreamView, Service {
         BrokerOptions options = server.options();
         this.control = server.control().lane();
         this.accounts = server.view().accounts();
+        this.accountLookup = accountLookup;
         this.defaultStore = DefaultStore.of(options, environment.disk());
         JetStream.Setup setup;
         try {
@@ -76,13 +80,12 @@ public final class JetStreamService implements JetStreamView, Service {
                 ? new Replication(server, engine.setup().disk())
                 : null;
         try {
-            this.takeover = replication == null ? StandaloneTakeover.check(engine, environment.disk()) : null;
+            this.takeover = new Takeover(engine, environment.disk(), options);
+            this.conversion = replication == null ? StandaloneTakeover.check(takeover) : null;
             this.node = replication == null
                     ? null
                     : new ClusterNode(
-                            engine,
-                            replication.parts(topology, accountLookup),
-                            MemberTakeover.check(engine, environment.disk()));
+                            engine, replication.parts(topology, accountLookup), MemberTakeover.check(takeover));
         } catch (IOException | RuntimeException e) {
             if (replication != null) {
                 replication.close();
@@ -111,7 +114,7 @@ public final class JetStreamService implements JetStreamView, Service {
         }
         long begin = System.nanoTime();
         JetStreamService service = new JetStreamService(server, topology, accountLookup);
-        if (service.takeover == null) {
+        if (service.conversion == null) {
             service.apply(server.options());
         }
         Path store = service.engine.options().dataDirectory();
@@ -127,15 +130,15 @@ public final class JetStreamService implements JetStreamView, Service {
 
     /** Converts what nats-server has left in the store of a standalone server, and serves the accounts. A separate step, so that health can show its progress. */
     public void takeOver(BrokerOptions options) throws IOException {
-        if (takeover != null) {
-            takeover.run();
+        if (conversion != null) {
+            conversion.run();
             apply(options);
         }
     }
 
     @Override
     public @Nullable String takeoverProblem() {
-        return takeover == null ? null : takeover.problem();
+        return takeover.problem();
     }
 
     private static JetStream.Setup setupOf(ServerContext server, DefaultStore defaultStore) {
@@ -221,6 +224,7 @@ public final class JetStreamService implements JetStreamView, Service {
             @Override
             public void start() {
                 inCluster(ClusterNode::start);
+                takeover.missingAccounts().forEach(accountLookup);
             }
 
             @Override
@@ -256,6 +260,7 @@ public final class JetStreamService implements JetStreamView, Service {
             }
         }
         CompletableFuture.allOf(serving.toArray(CompletableFuture[]::new)).join();
+        takeover.review();
         if (node != null) {
             control.execute(node::accountsChanged);
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.runtime.Await;
+import io.nats.client.AuthHandler;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Message;
@@ -38,10 +39,36 @@ record AccountClient(Connection connection) implements AutoCloseable {
             "config/ack_policy config/ack_wait config/filter_subject config/deliver_policy delivered/consumer_seq"
                     + " delivered/stream_seq ack_floor/consumer_seq ack_floor/stream_seq num_ack_pending num_redelivered num_pending";
 
+    /** Connects a user. */
+    interface Login {
+        AccountClient at(int port, String user) throws IOException, InterruptedException;
+    }
+
     static AccountClient of(int port, String user) throws IOException, InterruptedException {
-        return new AccountClient(Nats.connect(Options.builder()
-                .server("nats://127.0.0.1:" + port)
-                .userInfo(user, user)
+        return connect(port, Options.builder().userInfo(user, user));
+    }
+
+    static AccountClient ofBearer(int port, String jwt) throws IOException, InterruptedException {
+        return connect(port, Options.builder().authHandler(new AuthHandler() {
+            @Override
+            public byte[] sign(byte[] nonce) {
+                return new byte[0];
+            }
+
+            @Override
+            public char[] getID() {
+                return new char[0];
+            }
+
+            @Override
+            public char[] getJWT() {
+                return jwt.toCharArray();
+            }
+        }));
+    }
+
+    private static AccountClient connect(int port, Options.Builder login) throws IOException, InterruptedException {
+        return new AccountClient(Nats.connect(login.server("nats://127.0.0.1:" + port)
                 .connectionTimeout(Await.LIMIT)
                 .noReconnect()
                 .errorListener(new ErrorListener() {})
@@ -50,9 +77,13 @@ record AccountClient(Connection connection) implements AutoCloseable {
 
     /** All streams, messages and consumers of the accounts of {@link Deployment}, by a name for each. */
     static Map<String, String> describeAll(int port) throws Exception {
+        return describeAll(port, AccountClient::of);
+    }
+
+    static Map<String, String> describeAll(int port, Login login) throws Exception {
         Map<String, String> all = new TreeMap<>();
         for (String user : List.of("a", "b")) {
-            try (AccountClient client = of(port, user)) {
+            try (AccountClient client = login.at(port, user)) {
                 for (JsonNode stream : client.api("STREAM.NAMES", "").path("streams")) {
                     all.putAll(client.describe(stream.asString()));
                 }

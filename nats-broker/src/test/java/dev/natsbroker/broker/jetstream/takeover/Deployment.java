@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
-/** Store directories on which both kinds of server run with the same configuration. Account {@code accounts} shares its directory with this server. */
+/** Store directories on which both kinds of server run with the same configuration. Account {@code accounts} is named like a directory of this server. */
 final class Deployment implements AutoCloseable {
     final Queue<String> log = new ConcurrentLinkedQueue<>();
 
@@ -23,6 +23,12 @@ final class Deployment implements AutoCloseable {
     private final List<ReferenceServer> references = new ArrayList<>();
     private final List<NatsBroker> brokers = new ArrayList<>();
     private String encryption = "";
+    private String accounts = """
+            accounts {
+              A { jetstream: enabled, users: [{ user: a, password: a }] }
+              accounts { jetstream: enabled, users: [{ user: b, password: b }] }
+            }
+            """;
     private boolean isCluster;
 
     Deployment(Path folder) {
@@ -32,6 +38,12 @@ final class Deployment implements AutoCloseable {
     /** @param keys the keys of the {@code jetstream} block */
     Deployment encrypted(String keys) {
         encryption = keys;
+        return this;
+    }
+
+    /** @param lines of nats.conf */
+    Deployment accounts(String lines) {
+        accounts = lines;
         return this;
     }
 
@@ -50,13 +62,11 @@ final class Deployment implements AutoCloseable {
                 .toList();
         return """
                 server_name: %s
+                server_tags: [%1$s]
                 listen: "127.0.0.1:-1"
                 jetstream { store_dir: '%s', max_file_store: 1G, %s }
-                accounts {
-                  A { jetstream: enabled, users: [{ user: a, password: a }] }
-                  accounts { jetstream: enabled, users: [{ user: b, password: b }] }
-                }
                 """.formatted(server, folder.resolve(server), encryption)
+                + accounts
                 + (isCluster ? "cluster { name: C, listen: '127.0.0.1:-1', routes: " + routes + " }" : "");
     }
 

@@ -19,16 +19,22 @@ final class History {
 
     private final Random random;
     private final int replicas;
+    private final AccountClient.Login login;
 
     History(long seed, int replicas) {
+        this(seed, replicas, AccountClient::of);
+    }
+
+    History(long seed, int replicas, AccountClient.Login login) {
+        this.login = login;
         this.random = new Random(seed);
         this.replicas = replicas;
     }
 
     /** A low {@code max_bytes} gives a stream small blocks. */
     void create(int port) throws Exception {
-        try (AccountClient a = AccountClient.of(port, "a");
-                AccountClient b = AccountClient.of(port, "b")) {
+        try (AccountClient a = login.at(port, "a");
+                AccountClient b = login.at(port, "b")) {
             stream(a, "ORDERS", "'subjects':['orders.*'],'max_bytes':120000,'duplicate_window':" + CENTURY_NANOS);
             stream(a, "JOBS", "'subjects':['jobs'],'retention':'workqueue'");
             stream(a, "EVENTS", "'subjects':['events.*'],'retention':'interest'");
@@ -69,8 +75,8 @@ final class History {
     }
 
     void play(int port, int steps) throws Exception {
-        try (AccountClient a = AccountClient.of(port, "a");
-                AccountClient b = AccountClient.of(port, "b")) {
+        try (AccountClient a = login.at(port, "a");
+                AccountClient b = login.at(port, "b")) {
             KeyValue bucket = b.connection().keyValue("settings");
             for (int step = 0; step < steps; step++) {
                 switch (random.nextInt(14)) {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConfigLoader;
-import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.MappingCheck;
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.disk.SimulatedDisk;
@@ -47,6 +46,7 @@ class StandaloneTakeoverTest {
     private final Deployment deployment = new Deployment(Path.of("/stores"));
     private final Path store = deployment.store("S");
     private final Path orders = store.resolve("A/streams/ORDERS");
+    private final Path home = store.resolve("$G/nats-broker");
     private SimulatedDisk disk = new SimulatedDisk(1);
 
     @AfterEach
@@ -271,7 +271,7 @@ class StandaloneTakeoverTest {
         replace(orders.resolve("msgs/99.blk"), new byte[30 << 20]);
 
         assertThatThrownBy(this::start).hasMessageContainingAll("need about 38", "enlarge the volume");
-        assertThat(disk.exists(store.resolve(".takeover"))).isFalse();
+        assertThat(disk.exists(home.resolve(".takeover"))).isFalse();
     }
 
     @Test
@@ -293,9 +293,132 @@ class StandaloneTakeoverTest {
         }
         given("2.15.1");
 
-        assertThat(AccountClient.describeAll(start().port())).containsOnlyKeys("OWN");
-        assertThat(deployment.log)
-                .anyMatch(line -> line.startsWith("WARN") && line.contains("already has data of its own"));
+        NatsBroker broker = start();
+
+        assertThat(AccountClient.describeAll(broker.port())).containsOnlyKeys("OWN");
+        assertThat(problemsOf(broker)).singleElement().asString().contains("already has data of its own");
+        assertThat(dryRun()).anyMatch(line -> line.startsWith("Left out: stream 'A > ORDERS'"));
+    }
+
+    @Test
+    void shouldNotStartAfterNatsServerHasRunUntilOneSideIsMovedAway() throws Exception {
+        KeptStore kept = given("2.15.1");
+        try (NatsBroker broker = start();
+                AccountClient client = AccountClient.of(broker.port(), "a")) {
+            client.api("STREAM.DELETE.LOG", "");
+        }
+        Folders.remove(disk, store.resolve(".snap-staging")); // as nats-server does when it starts
+
+        assertThatThrownBy(this::dryRun).hasMessageContaining("nats-server has run on this store");
+        assertThatThrownBy(this::start).hasMessageContainingAll("nats-server has run on this store", "'" + home + "'");
+        Folders.remove(disk, home);
+        AccountClient.assertServes(start().port(), kept.served());
+    }
+
+    @Test
+    void shouldKeepItsDataWhenTheDirectoriesThatItNamesAreDeleted() throws Exception {
+        KeptStore kept = given("2.15.1");
+        start().stop();
+        Folders.remove(disk, orders.getParent());
+        Folders.remove(disk, store.resolve("accounts/streams"));
+
+        NatsBroker broker = start();
+
+        AccountClient.assertServes(broker.port(), kept.served());
+        assertThat(problemsOf(broker)).isEmpty();
+        assertThat(disk.exists(store.resolve(".snap-staging"))).isFalse();
+    }
+
+    @Test
+    void shouldOpenAStoreThatAnEarlierReleaseHasTakenOverInPlace() throws Exception {
+        disk.capacity(64 << 20);
+        replace(
+                givenStream("'max_msgs':9").resolve("msgs/1.blk"),
+                new BlockBuilder("S", 1).add(1, "s", "old").bytes());
+        try (NatsBroker broker = start();
+                AccountClient client = AccountClient.of(broker.port(), "a")) {
+            client.publish("s", "new");
+        }
+        disk.delete(home.resolve(".takeover/detects-rollback"));
+        for (Path path : disk.list(home)) {
+            disk.move(path, store.resolve(path.getFileName()));
+        }
+        Folders.remove(disk, home.getParent());
+        Folders.remove(disk, store.resolve(".snap-staging"));
+
+        try (NatsBroker broker = start()) {
+            assertThat(AccountClient.describeAll(broker.port())).containsOnlyKeys("S", "S 1", "S 2");
+            assertThat(problemsOf(broker)).isEmpty();
+            assertThat(disk.exists(home)).isFalse();
+        }
+        Folders.make(disk, home);
+        assertThatThrownBy(this::start).hasMessageContaining("has this server's data twice");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lock", "reserve", "journal", "accounts", "cluster", ".hidden", "team/orders"})
+    void shouldServeAnAccountOfAnyName(String name) throws Exception {
+        disk.capacity(64 << 20);
+        Path stream = givenStream("'max_msgs':9");
+        replace(
+                stream.resolve("msgs/1.blk"),
+                new BlockBuilder("S", 1).add(1, "s", "old").bytes());
+        Folders.make(disk, store.resolve(name));
+        disk.move(stream.getParent(), store.resolve(name).resolve("streams"));
+        deployment.accounts("accounts { '" + name + "' { jetstream: enabled, users: [{ user: a, password: a }] } }");
+
+        for (int sequence = 2; sequence <= 3; sequence++) {
+            try (NatsBroker broker = start();
+                    AccountClient client = AccountClient.of(broker.port(), "a")) {
+                assertThat(client.publish("s", "").path("seq").asInt()).isEqualTo(sequence);
+                assertThat(problemsOf(broker)).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void shouldNotBeHealthyWithStreamsOfARemovedAccountUntilTheyAreSkipped() throws Exception {
+        given("2.15.1");
+        deployment.accounts("accounts { A { jetstream: enabled } }");
+        assertThat(dryRun()).anyMatch(line -> line.startsWith("Left out: stream 'accounts > OBJ_files'"));
+        try (NatsBroker broker = start()) {
+            assertThat(problemsOf(broker))
+                    .singleElement()
+                    .asString()
+                    .contains("'accounts > KV_settings'", "account is unknown", "takeover.skip");
+            assertThat(deployment.log).noneMatch(line -> line.contains("Delete"));
+        }
+        replace(
+                store.resolveSibling("takeover.skip"),
+                "accounts > KV_settings\n'accounts > OBJ_files'\n".getBytes(UTF_8));
+
+        assertThat(problemsOf(start())).isEmpty();
+        assertThat(deployment.log).anyMatch(line -> line.contains("Delete '" + orders.getParent() + "' once"));
+    }
+
+    @Test
+    void shouldNeedOnlyTheCompressedSizeOfACompressedStream() throws Exception {
+        disk.capacity(64 << 20);
+        BlockBuilder block = new BlockBuilder("S", 1);
+        for (int i = 1; i <= 30; i++) {
+            block.add(i, "s", "x".repeat(1 << 20));
+        }
+        replace(givenStream("'compression':'s2'").resolve("msgs/1.blk"), block.bytes());
+        disk.capacity(disk.usedBytes() + (25 << 20));
+
+        try (AccountClient client = AccountClient.of(start().port(), "a")) {
+            assertThat(client.state("S", "messages")).isEqualTo(30);
+        }
+    }
+
+    private List<String> dryRun() throws IOException {
+        List<String> report = new ArrayList<>();
+        new DryRun(disk, deployment.options("S"), report::add).run();
+        return report;
+    }
+
+    private static List<String> problemsOf(NatsBroker broker) {
+        return JetStreamProblems.describe(broker.view().jetStream());
     }
 
     @ParameterizedTest
@@ -307,6 +430,12 @@ class StandaloneTakeoverTest {
         assertThat(AccountClient.differences(AccountClient.describeAll(start().port()), kept.served()))
                 .containsOnlyKeys("OBJ_files", "OBJ_files 1");
         assertThat(deployment.errors()).anyMatch(line -> line.contains("1.blk has") && line.contains("damaged"));
+        assertThat(deployment.log)
+                .filteredOn(line -> line.contains("Delete"))
+                .singleElement()
+                .asString()
+                .contains("KV_settings'")
+                .doesNotContain("OBJ_files", "accounts/streams'");
     }
 
     @Test
@@ -360,13 +489,13 @@ class StandaloneTakeoverTest {
     @Test
     void shouldReportStreamsAndDamageInADryRun() throws Exception {
         given("2.15.1");
-        JetStreamOptions options = deployment.options("S").jetStream();
+        BrokerOptions options = deployment.options("S");
         List<Path> before = disk.files(file -> true);
         List<String> report = new ArrayList<>();
 
-        assertThat(new DryRun(report::add).run(disk, options)).isTrue();
+        assertThat(new DryRun(disk, options, report::add).run()).isTrue();
         disk.delete(orders.resolve("msgs/1.blk"));
-        assertThat(new DryRun(report::add).run(disk, options)).isFalse();
+        assertThat(new DryRun(disk, options, report::add).run()).isFalse();
 
         assertThat(report)
                 .contains("Stream 'accounts > OBJ_files': 2 messages up to sequence 2, 0 consumers")
@@ -381,13 +510,13 @@ class StandaloneTakeoverTest {
         SplittableRandom random = new SplittableRandom(seed);
         KeptStore kept = given(List.of("2.9.10", "2.15.1", "2.10.27-encrypted-later", "2.15.1-killed")
                 .get(Math.floorMod(seed, 4)));
-        JetStreamOptions options = deployment.encrypted(KEYS).options("S").jetStream();
+        BrokerOptions options = deployment.encrypted(KEYS).options("S");
         disk.capacity(1L << 30);
         for (Map.Entry<String, byte[]> file : kept.files().entrySet()) {
             replace(store.resolve(file.getKey()), damaged(file.getValue(), random));
             List<String> report = new ArrayList<>();
             try {
-                new DryRun(report::add).run(disk, options);
+                new DryRun(disk, options, report::add).run();
                 assertThat(report)
                         .as(file.getKey())
                         .filteredOn(line -> line.startsWith("Stream"))

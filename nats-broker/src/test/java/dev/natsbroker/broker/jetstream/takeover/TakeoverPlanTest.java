@@ -1,16 +1,22 @@
 package dev.natsbroker.broker.jetstream.takeover;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.jetstream.model.ShortHash;
+import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.takeover.format.AssignedStream;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignCatalog;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignConsumer;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignConsumerState;
+import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -30,7 +36,7 @@ class TakeoverPlanTest {
     private static MemberReport report(long index, AssignedStream stream, long last, long messages, boolean isDamaged) {
         return new MemberReport(
                 PEERS,
-                new ForeignCatalog(1, index, List.of(stream), Map.of()),
+                new ForeignCatalog(1, index, List.of(stream), Map.of(), Map.of(stream.label(), PEERS)),
                 List.of(new MemberReport.Copy(stream, last, messages, isDamaged)));
     }
 
@@ -67,13 +73,14 @@ class TakeoverPlanTest {
     @Test
     void shouldDropADeletedStreamUnlessItsMemberHasNoCatalog() {
         MemberReport stale = report(1, ORDERS, 1, 1, false);
-        MemberReport newer = new MemberReport(PEERS, new ForeignCatalog(1, 2, List.of(), Map.of()), List.of());
+        MemberReport newer = withoutCopies(Map.of());
 
         assertThat(plan(stale, newer, newer).streams()).isEmpty();
         assertThat(plan(stale, newer, newer).remarks())
                 .singleElement()
                 .asString()
                 .contains("had deleted it");
+        assertThat(plan(stale, newer, newer).orphans()).isEmpty();
         assertThat(plan(new MemberReport(PEERS, null, stale.copies()), newer, newer)
                         .streams())
                 .containsOnlyKeys("S1");
@@ -98,7 +105,61 @@ class TakeoverPlanTest {
     void shouldWaitForEveryMemberAndAcceptAnEmptyStoreForALostOne() {
         MemberReport report = report(1, ORDERS, 1, 1, false);
 
-        assertThat(TakeoverPlan.missingFrom(Map.of("S1", report, "S2", MemberReport.EMPTY, "NEW", MemberReport.EMPTY)))
-                .containsExactly(ShortHash.of("S3"));
+        Map<String, MemberReport> reports = Map.of("S1", report, "S2", MemberReport.EMPTY, "NEW", MemberReport.EMPTY);
+
+        assertThat(TakeoverPlan.missingFrom(reports, Set.of()))
+                .singleElement()
+                .extracting(member -> member.describe(reports.keySet()))
+                .isEqualTo("'S3', peer id " + PEERS.get(2) + ", with replicas of 'A > ORDERS'");
+        assertThat(TakeoverPlan.missingFrom(reports, Set.of("S3"))).isEmpty();
+        assertThat(TakeoverPlan.missingFrom(reports, Set.of(PEERS.get(2)))).isEmpty();
+    }
+
+    @Test
+    void shouldNotWaitForAMemberWithoutStreamsOnceAMajorityHasReported() {
+        MemberReport report = withoutCopies(Map.of(ORDERS, "S1"));
+
+        assertThat(TakeoverPlan.missingFrom(Map.of("S1", report), Set.of())).hasSize(2);
+        assertThat(TakeoverPlan.missingFrom(Map.of("S1", report, "S2", report), Set.of()))
+                .isEmpty();
+    }
+
+    @Test
+    void shouldListACopyThatNoCatalogKnowsAndAStreamWithoutCopies() {
+        MemberReport empty = withoutCopies(Map.of());
+        MemberReport unknown = new MemberReport(
+                PEERS, empty.catalog(), report(1, ORDERS, 1, 1, false).copies());
+        MemberReport listing = withoutCopies(Map.of(ORDERS, "S3"));
+
+        assertThat(plan(empty, unknown, empty).completed(List.of()).orphans())
+                .isEqualTo(Map.of("S2", List.of("'A > ORDERS'")));
+        assertThat(plan(listing, listing, MemberReport.EMPTY)
+                        .completed(List.of("'A > LATE'"))
+                        .missing())
+                .containsExactly("'A > ORDERS'", "'A > LATE'");
+    }
+
+    @Test
+    void shouldLeaveAMemoryStreamOnItsServer() {
+        StreamConfig config =
+                ORDERS.config().toBuilder().storage(StorageType.MEMORY).build();
+        MemberReport report = withoutCopies(Map.of(new AssignedStream("A", Instant.EPOCH, config, List.of()), "S3"));
+
+        assertThat(plan(report, report, report).streams()).containsOnlyKeys("S3");
+    }
+
+    @Test
+    void shouldReadThePlanOfAnEarlierRelease() {
+        byte[] stored = "{\"members\":[\"S1\"],\"streams\":{},\"remarks\":[],\"isComplete\":true}".getBytes(UTF_8);
+
+        assertThat(Codec.decode(ByteBuffer.wrap(stored), TakeoverPlan.class))
+                .isEqualTo(new TakeoverPlan(List.of("S1"), Map.of(), List.of(), true, false, Map.of(), List.of()));
+    }
+
+    private static MemberReport withoutCopies(Map<AssignedStream, String> servers) {
+        Map<String, List<String>> placement = new HashMap<>();
+        servers.forEach((stream, server) -> placement.put(stream.label(), List.of(ShortHash.of(server))));
+        return new MemberReport(
+                PEERS, new ForeignCatalog(1, 2, List.copyOf(servers.keySet()), Map.of(), placement), List.of());
     }
 }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JetStream's data directory, whose layout only this class and {@link OwnFiles} know:
+ * JetStream's data directory, whose layout only this class and {@link OwnFiles} know. After a takeover it is where {@link StoreHome} says:
  *
  * <pre>
  *   &lt;store_dir&gt;/jetstream/
@@ -48,7 +48,12 @@ public final class StoreRoot implements AutoCloseable {
      *
      * @throws IOException if that cannot be done, with a message for the operator
      */
-    public static StoreRoot open(Disk disk, Path root) throws IOException {
+    public static StoreRoot open(Disk disk, Path dataDirectory) throws IOException {
+        Path root = StoreHome.in(disk, dataDirectory);
+        if (!root.equals(dataDirectory)) {
+            disk.createDirectories(root);
+            disk.syncDirectory(dataDirectory);
+        }
         Path storeDirectory = Objects.requireNonNull(root.getParent());
         List<Path> parentsOfNew = Stream.iterate(
                         storeDirectory,
@@ -93,6 +98,11 @@ public final class StoreRoot implements AutoCloseable {
     }
 
     public Path stream(String account, String stream) {
+        return stream(root, account, stream);
+    }
+
+    /** The directory of a stream in a store that is not open. */
+    public static Path stream(Path root, String account, String stream) {
         return streams(root.resolve("accounts").resolve(StoreNames.encode(account)))
                 .resolve(StoreNames.encode(stream));
     }

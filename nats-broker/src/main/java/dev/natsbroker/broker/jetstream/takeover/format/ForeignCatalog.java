@@ -16,8 +16,14 @@ import java.util.function.Consumer;
  * @param term the term of the last entry
  * @param index the index of the last entry
  * @param groups the names of the consumers' Raft groups, by the label of the stream followed by the name of the consumer
+ * @param peers the short hashes of the members that have a replica, by the label of the stream
  */
-public record ForeignCatalog(long term, long index, List<AssignedStream> streams, Map<String, String> groups) {
+public record ForeignCatalog(
+        long term,
+        long index,
+        List<AssignedStream> streams,
+        Map<String, String> groups,
+        Map<String, List<String>> peers) {
     /** Orders the catalogs of the members, the newest last. */
     public static final Comparator<ForeignCatalog> AGE =
             Comparator.comparingLong(ForeignCatalog::term).thenComparingLong(ForeignCatalog::index);
@@ -27,6 +33,18 @@ public record ForeignCatalog(long term, long index, List<AssignedStream> streams
     /** Reads the last snapshot and the log after it. Blocks on disk I/O. */
     public static ForeignCatalog read(ForeignFolder metaGroup) throws IOException {
         return new MetaLogReplay(metaGroup).run();
+    }
+
+    public boolean lists(String label) {
+        return peers.containsKey(label);
+    }
+
+    /** The labels of the streams of which the member with this short hash has a replica. */
+    public List<String> streamsOn(String peer) {
+        return streams.stream()
+                .map(AssignedStream::label)
+                .filter(label -> peers.getOrDefault(label, List.of()).contains(peer))
+                .toList();
     }
 
     /**

@@ -6,27 +6,42 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * nats-server's directories in a store directory.
  *
  * @param streams each {@code ACCOUNT/streams/STREAM}
- * @param metaGroup {@code SYSTEM-ACCOUNT/_js_/_meta_}; null unless the server was a member of a cluster
+ * @param metaGroups each {@code ACCOUNT/_js_/_meta_}, by account: one for every system account that the server had as a member of a cluster
  */
-public record ForeignStore(
-        List<ForeignFolder> streams, @Nullable ForeignFolder metaGroup) {
+public record ForeignStore(List<ForeignFolder> streams, Map<String, ForeignFolder> metaGroups) {
     private static final String META_GROUP = "_meta_";
+    private static final Pattern NESTED = Pattern.compile("[\\w$-]+(/[\\w$-][\\w$.-]*)+");
 
-    /** Lists the directories, without reading a file. Blocks on disk I/O. */
-    public static ForeignStore find(Disk disk, Path root, EncryptionOptions secrets) throws IOException {
+    /**
+     * Lists the directories, without reading a file. Blocks on disk I/O.
+     *
+     * @param configured the names of the accounts; one with a slash has nested directories
+     */
+    public static ForeignStore find(Disk disk, Path root, Set<String> configured, EncryptionOptions secrets)
+            throws IOException {
+        Set<String> accounts = new TreeSet<>();
+        disk.list(root).forEach(path -> accounts.add(nameOf(path)));
+        configured.stream().filter(name -> NESTED.matcher(name).matches()).forEach(accounts::add);
         List<ForeignFolder> streams = new ArrayList<>();
-        ForeignFolder metaGroup = null;
-        for (Path account : directoriesIn(disk, root)) {
+        Map<String, ForeignFolder> metaGroups = new TreeMap<>();
+        for (String name : accounts) {
+            Path account = root.resolve(name);
             for (Path path : directoriesIn(disk, account.resolve("streams"))) {
-                var stream = new ForeignFolder(disk, path, nameOf(account), nameOf(path), secrets);
+                var stream = new ForeignFolder(disk, path, name, nameOf(path), secrets);
                 if (disk.exists(path.resolve(ForeignFolder.META))
                         || !ForeignBlock.allOf(stream).isEmpty()) {
                     streams.add(stream);
@@ -34,10 +49,10 @@ public record ForeignStore(
             }
             Path group = account.resolve("_js_").resolve(META_GROUP);
             if (disk.isDirectory(group)) {
-                metaGroup = new ForeignFolder(disk, group, META_GROUP, META_GROUP, secrets);
+                metaGroups.put(name, new ForeignFolder(disk, group, META_GROUP, META_GROUP, secrets));
             }
         }
-        return new ForeignStore(streams, metaGroup);
+        return new ForeignStore(streams, metaGroups);
     }
 
     /** A name that begins with a dot is that of a deleted stream. */
@@ -53,14 +68,31 @@ public record ForeignStore(
     }
 
     public boolean isEmpty() {
-        return streams.isEmpty() && metaGroup == null;
+        return streams.isEmpty() && metaGroups.isEmpty();
     }
 
     /** The directories that hold only nats-server's files. That of an account may also be one of this server. */
     public String directories() {
-        return Stream.concat(streams.stream(), Stream.ofNullable(metaGroup))
-                .map(folder -> "'" + folder.path().getParent() + "'")
+        return directoriesOf(stream -> true, true);
+    }
+
+    /** The fewest directories that hold the {@code wanted} streams and no others. */
+    public String directoriesOf(Predicate<ForeignFolder> wanted, boolean withRaftLogs) {
+        Set<String> mixed = streams.stream()
+                .filter(wanted.negate())
+                .map(ForeignFolder::account)
+                .collect(Collectors.toSet());
+        Stream<Path> ofStreams = streams.stream()
+                .filter(wanted)
+                .map(stream -> mixed.contains(stream.account()) ? stream.path() : parentOf(stream));
+        Stream<Path> ofLogs = withRaftLogs ? metaGroups.values().stream().map(ForeignStore::parentOf) : Stream.empty();
+        return Stream.concat(ofStreams, ofLogs)
+                .map(directory -> "'" + directory + "'")
                 .distinct()
                 .collect(Collectors.joining(", "));
+    }
+
+    private static Path parentOf(ForeignFolder folder) {
+        return Objects.requireNonNull(folder.path().getParent());
     }
 }

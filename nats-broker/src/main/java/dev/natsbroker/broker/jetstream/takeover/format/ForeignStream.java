@@ -1,8 +1,11 @@
 package dev.natsbroker.broker.jetstream.takeover.format;
 
 import dev.natsbroker.broker.jetstream.model.ShortHash;
+import dev.natsbroker.broker.jetstream.model.StoreCompression;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
+import dev.natsbroker.broker.jetstream.store.NewMessage;
+import dev.natsbroker.broker.jetstream.store.file.format.PayloadCompression;
 import dev.natsbroker.broker.json.GoJson;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,6 +21,8 @@ public record ForeignStream(ForeignFolder folder, Instant created, StreamConfig 
     private static final int EXTRA_BYTES_PER_MESSAGE = 24;
 
     private static final int SMALL_FILES_BYTES = 64 << 10;
+    private static final int SAMPLED_BLOCKS = 16;
+    private static final int SAMPLED_BYTES_PER_BLOCK = 256 << 10;
 
     /**
      * Reads the configuration.
@@ -65,18 +70,47 @@ public record ForeignStream(ForeignFolder folder, Instant created, StreamConfig 
     }
 
     /**
-     * Estimates the size of the stream in this server's format, without compression.
+     * Estimates the size of the stream in this server's format.
      *
      * @throws TakeoverException if the index has a later version
      */
     public long neededBytes() throws IOException {
         List<ForeignBlock> blocks = ForeignBlock.allOf(folder);
         ForeignIndex index = ForeignMessages.readIndex(folder, blocks, reportedLater -> {});
-        long bytes = SMALL_FILES_BYTES + index.bytes + index.messages * EXTRA_BYTES_PER_MESSAGE;
+        long bytes = index.bytes + index.messages * EXTRA_BYTES_PER_MESSAGE;
         for (ForeignBlock block : blocks) {
             bytes += block.number() > index.lastBlock ? block.plainSize() * 5 / 4 : 0;
         }
-        return bytes;
+        double share = config.compression() == StoreCompression.S2 ? compressedShare(blocks) : 1;
+        return SMALL_FILES_BYTES + (long) (bytes * share);
+    }
+
+    /** The size of the blocks says little: nats-server compresses them as a whole, and this server each payload by itself. */
+    private static double compressedShare(List<ForeignBlock> blocks) throws IOException {
+        PayloadCompression compression = new PayloadCompression();
+        compression.enabled(true);
+        long plain = 0;
+        long saved = 0;
+        for (int i = 0; i < blocks.size(); i += 1 + blocks.size() / SAMPLED_BLOCKS) {
+            try {
+                ForeignRecords records = blocks.get(i).records();
+                for (long end = plain + SAMPLED_BYTES_PER_BLOCK; plain < end && records.next(); ) {
+                    if (records.isMessage()) {
+                        NewMessage message = records.message();
+                        plain += ForeignRecords.LENGTH_MIN
+                                + EXTRA_BYTES_PER_MESSAGE
+                                + message.subjectLength
+                                + message.headersLength
+                                + message.payloadLength;
+                        saved += message.payloadLength - compression.storedLength(message);
+                    }
+                }
+            } catch (ForeignDamageException reportedLater) {
+                // The other blocks are sample enough.
+            }
+        }
+        compression.release();
+        return plain == 0 ? 1 : 1 - (double) saved / plain;
     }
 
     /** Where nats-server stages an atomic batch until all of it is in the stream. */

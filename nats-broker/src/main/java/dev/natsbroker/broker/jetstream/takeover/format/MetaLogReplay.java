@@ -28,6 +28,7 @@ final class MetaLogReplay implements ForeignRaftLog.StateMachine {
     private final Map<String, AssignedStream> streams = new TreeMap<>();
     private final Map<String, Map<String, ForeignConsumer>> consumers = new HashMap<>();
     private final Map<String, String> groups = new HashMap<>();
+    private final Map<String, List<String>> peers = new HashMap<>();
 
     MetaLogReplay(ForeignFolder folder) {
         this.folder = folder;
@@ -47,7 +48,8 @@ final class MetaLogReplay implements ForeignRaftLog.StateMachine {
                 streams.values().stream()
                         .map(stream -> stream.with(consumersOf(stream.label()).values()))
                         .toList(),
-                groups);
+                groups,
+                peers);
     }
 
     @Override
@@ -68,6 +70,7 @@ final class MetaLogReplay implements ForeignRaftLog.StateMachine {
             case REMOVE_STREAM -> {
                 streams.remove(labelOf(json));
                 consumers.remove(labelOf(json));
+                peers.remove(labelOf(json));
             }
             case ASSIGN_CONSUMER, ASSIGN_COMPRESSED_CONSUMER -> assignConsumer(labelOf(json), json);
             case REMOVE_CONSUMER ->
@@ -96,6 +99,14 @@ final class MetaLogReplay implements ForeignRaftLog.StateMachine {
                         ForeignFolder.timeOf(json.path("created")),
                         ForeignStream.configOf(json.path("stream")),
                         List.of()));
+        // A group that is being moved also lists the peers that it is to have.
+        peers.put(
+                labelOf(json),
+                json.path("group").findValues("peers").stream()
+                        .flatMap(JsonNode::valueStream)
+                        .map(peer -> peer.asString(""))
+                        .distinct()
+                        .toList());
     }
 
     private void assignConsumer(String stream, JsonNode json) {

@@ -112,6 +112,7 @@ class StoreEncryptionTest {
         for (int moment = 0; isInterrupted; moment++) {
             device = new SimulatedDisk(moment);
             write(device, THEIRS);
+            Folders.make(device, ROOT.resolve("accounts/a/streams")); // a store in use stays beside nats-server's
             write(open(rotates ? FIRST : EncryptionOptions.NONE).disk(), OURS);
 
             isInterrupted = interrupt(ROTATION, moment, powerCut);
@@ -153,7 +154,7 @@ class StoreEncryptionTest {
     void shouldNotBindAnUnusedStoreToItsKey() throws IOException {
         write(device, THEIRS);
         Map<Path, String> before = stored();
-        write(open(FIRST).disk(), List.of("journal/boot", "journal/lane-0/checkpoint"));
+        write(open(FIRST).disk(), List.of("$G/nats-broker/journal/boot", "$G/nats-broker/journal/lane-0/checkpoint"));
 
         assertThat(open(SECOND).cipher()).isEqualTo(StoreCipher.AES);
         assertThat(open(EncryptionOptions.NONE).disk()).isSameAs(device);

@@ -25,6 +25,12 @@ public final class PayloadCompression {
         enabled = compress;
     }
 
+    /** The bytes that the payload would take in a record. */
+    public int storedLength(NewMessage message) {
+        int length = compress(message, new byte[message.payloadLength], 0);
+        return length < 0 ? message.payloadLength : length;
+    }
+
     /** Writes the compressed payload at {@code at} and returns its length; -1 if it stays uncompressed. The target has space for the raw payload. */
     int compress(NewMessage message, byte[] target, int at) {
         if (!enabled || message.payloadLength < PAYLOAD_MIN) {
