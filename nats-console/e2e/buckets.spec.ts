@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { jetstream } from '@nats-io/jetstream';
+import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { Kvm } from '@nats-io/kv';
 import { Objm } from '@nats-io/obj';
 import type { Page } from '@playwright/test';
-import { expect, hostile, test, unique } from './support';
+import { act } from './jetstream';
+import { expect, expectAccessible, hostile, test, unique } from './support';
 
 const PATIENT = { timeout: 30_000 };
 
@@ -113,4 +114,54 @@ test('deletes no other objects for a forged description', async ({ page, signIn,
   await expect(page.getByRole('alert')).toContainText('refers to other objects');
   expect(await store.getBlob('kept')).toHaveLength(3);
   await store.destroy();
+});
+
+test('stops a cancelled upload, and removes only abandoned chunks', async ({ page, signIn, connectAs }) => {
+  const name = unique('files');
+  const jsm = await jetstreamManager(await connectAs('app'), PATIENT);
+  const store = await new Objm(jsm.jetstream()).create(name);
+  await store.putBlob({ name: 'kept' }, randomBytes(3));
+  const state = async () => (await jsm.streams.info(`OBJ_${name}`)).state;
+  await signIn('app', `/buckets/objects/${name}`);
+  // A disk that delivers the second half of the file only when the dialog has closed.
+  await page.evaluate(() => {
+    File.prototype.slice = function (start = 0, end) {
+      const piece = Blob.prototype.slice.call(this, start, end);
+      const arrayBuffer = async () => {
+        while (start > this.size / 2 && document.querySelector('dialog')) await new Promise(requestAnimationFrame);
+        return Blob.prototype.arrayBuffer.call(piece);
+      };
+      return Object.assign(piece, { arrayBuffer });
+    };
+  });
+  await button(page, 'Upload a file').click();
+  await page
+    .getByLabel('File', { exact: true })
+    .setInputFiles({ name: 'large', mimeType: 'text/plain', buffer: randomBytes(1 << 20) });
+  await button(page, 'Upload').click();
+  await expect.poll(async () => (await state()).messages).toBeGreaterThan(2);
+  await expect(page.getByRole('progressbar', { name: 'Upload' })).toBeVisible();
+  await button(page, 'Cancel').click();
+  await expect.poll(async () => (await state()).messages).toBe(2);
+
+  await jsm.jetstream().publish(`$O.${name}.C.lost`, 'chunk');
+  await page.getByRole('link', { name: 'Abandoned chunks' }).click();
+  await expect(page.locator('tbody code')).toHaveText([`$O.${name}.C.lost`]);
+  await expectAccessible(page);
+  await act(page, 'Remove', {}, `OBJ_${name}`);
+  await expect(page.getByText('No abandoned chunks')).toBeVisible();
+  expect(await store.getBlob('kept')).toHaveLength(3);
+  await store.destroy();
+});
+
+test('finds a key beyond those that the server lists at once', async ({ page, signIn, connectAs }) => {
+  const name = unique('many');
+  const nats = await connectAs('app');
+  const kv = await new Kvm(jetstream(nats, PATIENT)).create(name, { storage: 'memory' });
+  for (let i = 0; i < 100_000; i++) nats.publish(`$KV.${name}.a${i}`);
+  await kv.put('zebra', 'found');
+  await signIn('reader', `/buckets/kv/${name}?q=zebra`);
+
+  await expect(page.getByRole('row', { name: 'zebra found' })).toBeVisible();
+  await kv.destroy();
 });

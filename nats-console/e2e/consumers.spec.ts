@@ -1,5 +1,6 @@
+import { jetstream } from '@nats-io/jetstream';
 import { act, button, fillIn, link, sequences, test } from './jetstream';
-import { expect, hostile } from './support';
+import { expect, expectAccessible, hostile } from './support';
 
 test('creates, edits, pauses, resumes, resets and deletes a consumer', async ({ page, signIn, stream, jsm, fill }) => {
   await fill(['a', 'b', 'c'], { metadata: { 'broker.dead_letter': 'failed.{stream}' } });
@@ -48,4 +49,40 @@ test('a reader sees why a consumer is stuck, and on which messages', async ({ pa
   await link(page, 'Message 2').click();
   await expect(page.getByRole('dialog')).toContainText(hostile);
   await expect(button(page, 'Delete message')).toBeDisabled();
+});
+
+test('lists the consumers of all streams by lag, finds their clients, and resets one to a time', async ({
+  page,
+  signIn,
+  stream,
+  jsm,
+  fill,
+  connectAs,
+}) => {
+  await fill(['a', 'b', 'c']);
+  await jsm.streams.add({ name: `${stream}_empty` });
+  await jsm.consumers.add(`${stream}_empty`, { durable_name: 'idle', ack_policy: 'explicit' });
+  await jsm.consumers.add(stream, { durable_name: 'late', ack_policy: 'explicit' });
+  const worker = await connectAs('app', { name: 'the worker' });
+  await (await jetstream(worker).consumers.get(`${stream}_empty`, 'idle')).consume({ callback: () => {} });
+  (await connectAs('app', { name: 'an observer' })).subscribe('_INBOX.>');
+  const names = page.locator('tbody td:first-child');
+
+  await signIn('app', `/consumers?search=${stream}`);
+  await expect(names).toHaveText(['late', 'idle']);
+  await expectAccessible(page);
+  await button(page, 'Lag').click();
+  await expect(names).toHaveText(['idle', 'late']);
+
+  await link(page, 'idle').click();
+  await link(page, 'Clients').click();
+  await expect(names).toHaveText(['the worker']);
+  await expectAccessible(page);
+
+  await page.goto(`#/streams/${stream}/consumers/late`);
+  await act(page, 'Reset', { 'Or at time': '2200-01-01' }, 'late');
+  await expect(page.getByText('late continues at message 4')).toBeVisible();
+  await act(page, 'Reset', { 'Or at time': '1d' }, 'late');
+  await expect(page.getByText('late continues at message 1')).toBeVisible();
+  expect((await jsm.consumers.info(stream, 'late')).num_pending).toBe(3);
 });

@@ -7,8 +7,9 @@ import {
   encodeUser,
   fmtCreds,
 } from '@nats-io/jwt';
+import { wsconnect } from '@nats-io/transport-node';
 import { startProvider } from './identity-provider';
-import { expect, freePort, test, unique } from './support';
+import { expect, expectAccessible, freePort, test, unique } from './support';
 
 test('signs in by keyboard at the view of the URL, and stores nothing', async ({ page, context }) => {
   await page.goto('#/buckets');
@@ -83,4 +84,34 @@ test('gives a page of another origin no connection', async ({ page, ownServer })
   await page.goto(foreign.issuer);
   expect(await connects()).toBe(false);
   foreign.stop();
+});
+
+test('stays signed in over a reload if asked to, and stores the secret only meanwhile', async ({ page }) => {
+  await page.goto('#/buckets');
+  await page.getByLabel('Stay signed in').check();
+  await expectAccessible(page);
+  await page.getByLabel('User', { exact: true }).fill('app');
+  await page.keyboard.press('Tab');
+  await page.keyboard.type('app\n');
+  await expect(page.getByRole('heading', { name: 'Buckets' })).toBeVisible();
+
+  await page.reload();
+  await expect(page.getByRole('heading', { name: 'Buckets' })).toBeVisible();
+  expect(await page.evaluate(() => localStorage.length + sessionStorage.length)).toBe(0);
+  await page.getByRole('button', { name: 'Sign out' }).click();
+  await expect(page.getByLabel('Password')).toBeVisible();
+  await page.reload();
+  await expect(page.getByLabel('Password')).toBeVisible();
+});
+
+test('slows sign-ins after failures, and still admits the right password', async ({ ownServer, signIn }) => {
+  const server = await ownServer('authorization { user: app, password: app, timeout: 60 }');
+  const servers = new URL('ws', server.consoleUrl).href.replace(/^http/, 'ws');
+  const guess = () => expect(wsconnect({ servers, user: 'app', pass: 'guess' })).rejects.toThrow('Authorization');
+  for (let i = 0; i < 4; i++) await guess();
+
+  const start = performance.now();
+  await guess();
+  expect(performance.now() - start).toBeGreaterThan(450);
+  await signIn('app', '/publish', server);
 });

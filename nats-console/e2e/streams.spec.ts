@@ -1,5 +1,5 @@
 import { act, button, fillIn, link, sequences, test } from './jetstream';
-import { expect, hostile } from './support';
+import { expect, expectAccessible, hostile } from './support';
 
 test('creates and edits a stream without losing fields, digits or the changes of others', async ({
   page,
@@ -109,4 +109,34 @@ test('a reader searches and pages streams, and sees mirrors and replicas', async
   await link(page, `${stream}_mirror`).click();
   await page.getByRole('region', { name: 'Mirror of' }).getByRole('link').click();
   await expect(page.getByRole('table', { name: 'Replicas' }).getByText('Current')).toHaveCount(2);
+});
+
+test('sorts streams, opens one with any name, and changes its leader and its peers', async ({
+  page,
+  signIn,
+  stream,
+  jsm,
+  fill,
+}) => {
+  await fill([]);
+  const name = `${stream}%2F\u00a0#?`;
+  await jsm.streams.add({ name, subjects: [`other.${stream}`], num_replicas: 2 });
+  await jsm.jetstream().publish(`other.${stream}`);
+  const first = (await jsm.streams.info(name)).cluster?.leader ?? '';
+  await signIn('app', `/streams?search=${stream}`);
+  await button(page, 'Messages').click();
+  const top = page.locator('tbody a').first();
+  await expect(top).toHaveText(name);
+  await top.click();
+
+  await expect(page.getByRole('table', { name: 'Replicas' })).toContainText('Current');
+  await expectAccessible(page);
+  await act(page, 'Step down');
+  const former = page.getByRole('row', { name: first });
+  await expect(former).toContainText('Current');
+  await former.getByRole('button', { name: 'Remove' }).click();
+  await page.getByLabel(`Type ${first} to confirm`).fill(first);
+  await page.keyboard.press('Enter');
+  await expect(former).toHaveCount(0);
+  expect((await jsm.streams.info(name)).state.messages).toBe(1);
 });

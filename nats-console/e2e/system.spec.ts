@@ -1,4 +1,5 @@
-import { expect, hostile, test, unique } from './support';
+import { act, button } from './jetstream';
+import { expect, expectAccessible, freePort, hostile, test, unique } from './support';
 
 for (const user of ['admin', 'observer'] as const) {
   test(`${user} goes from the picture to a server and its connections`, async ({ page, signIn }) => {
@@ -63,4 +64,43 @@ test('a reader searches, pages and sorts the connections of its account only', a
 
   await visit('/servers');
   await expect(page.getByText('This page is for the system account')).toBeVisible();
+});
+
+test('charts begin before the page was opened, and the meta leader steps down', async ({ page, signIn }) => {
+  const opened = Date.now();
+  await signIn('admin', '/servers/east-2');
+  const since = page.getByRole('figure', { name: 'Memory use' }).locator('time');
+  await expect.poll(async () => Date.parse((await since.getAttribute('datetime')) ?? '')).toBeLessThan(opened);
+
+  const leader = page.getByRole('region', { name: 'JetStream' }).getByRole('link');
+  const former = await leader.innerText();
+  await leader.click();
+  await expect(page.getByRole('heading', { name: former })).toBeVisible();
+  await expectAccessible(page);
+  await act(page, 'Step down');
+  await expect(leader).not.toHaveText(former);
+});
+
+test('the operator of a cluster without accounts sees its servers and disks, and kicks', async ({
+  page,
+  signIn,
+  ownServer,
+  connectAs,
+}) => {
+  const ports = await Promise.all([freePort(), freePort()]);
+  const start = (index: number) =>
+    ownServer(`server_name: open-${index}
+      jetstream { store_dir: $STORE }
+      cluster { name: open, listen: "127.0.0.1:${ports[index]}", routes: ["nats://127.0.0.1:${ports[1 - index]}"] }`);
+  const [near, far] = await Promise.all([start(0), start(1)]);
+  const victim = await connectAs('app', { servers: far.natsUrl, name: 'victim', reconnect: false });
+
+  await signIn('app', '/servers/open-1', near);
+  await expect(page.getByRole('region', { name: 'JetStream' })).toContainText('Free on the disk');
+  await expect(page.getByRole('navigation', { name: 'Main' })).toContainText(/Servers.*Streams/);
+  await expectAccessible(page);
+  await page.getByRole('link', { name: 'Show connections' }).click();
+  await button(page, 'victim').click();
+  await act(page, 'Kick');
+  await victim.closed();
 });

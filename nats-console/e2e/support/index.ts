@@ -7,7 +7,7 @@ import { type Server, startServer } from './servers';
 export { accounts, freePort, type Server, startCluster, startServer } from './servers';
 export { expect };
 
-export type User = 'admin' | 'observer' | 'app' | 'reader' | 'watcher' | 'empty';
+export type User = 'admin' | 'observer' | 'app' | 'reader' | 'watcher' | 'empty' | 'device';
 
 /** Opens a dialog, and so fails the test, if a page treats it as HTML. */
 export const hostile = '<img src=x onerror=alert(1)>';

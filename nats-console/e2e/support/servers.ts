@@ -11,8 +11,11 @@ const repository = resolve(import.meta.dirname, '../../..');
 const command = process.env.NATS_SERVER_COMMAND ?? `"${join(repository, 'nats-server')}"`;
 const startup = { timeout: 180_000, intervals: [100] };
 
+/** MQTT leaves streams in its account. */
+const DEVICES = 'DEVICES { jetstream: enabled, users: [ { user: device, password: device } ] }';
+
 /** The accounts and users of the sample, as configuration text. */
-export const accounts = `${readFileSync(join(repository, 'samples/console/src/main/resources/accounts.conf'), 'utf8')}
+export const accounts = `${readFileSync(join(repository, 'samples/console/src/main/resources/accounts.conf'), 'utf8').replace('accounts {', `accounts { ${DEVICES}`)}
 authorization { timeout: 60 }`;
 
 export interface Server {
@@ -61,7 +64,7 @@ export async function startServer(config: string): Promise<Server> {
 }
 
 /** Starts the JetStream cluster `east-1` to `east-3`, and waits until it can place three replicas. */
-export async function startCluster(): Promise<[Server, Server, Server]> {
+export async function startCluster(mqttPort?: number): Promise<[Server, Server, Server]> {
   const ports = await Promise.all([freePort(), freePort(), freePort()]);
   const routes = ports.map((port) => `"nats://127.0.0.1:${port}"`);
   const start = (index: number) =>
@@ -69,6 +72,7 @@ export async function startCluster(): Promise<[Server, Server, Server]> {
       server_name: east-${index + 1}
       jetstream { store_dir: $STORE, max_file_store: 1GB, max_memory_store: 256MB }
       cluster { name: east, listen: "127.0.0.1:${ports[index]}", routes: [${routes}] }
+      ${mqttPort && index === 0 ? `mqtt { listen: "127.0.0.1:${mqttPort}" }` : ''}
       ${accounts}`);
   const servers = await Promise.all([start(0), start(1), start(2)]);
   await awaitJetStream(servers[0]);

@@ -1,9 +1,10 @@
 import { QueryClient, QueryClientProvider } from '@tanstack/react-query';
-import { useMemo, useState } from 'react';
+import { useEffect, useEffectEvent, useMemo, useState } from 'react';
 import { createHashRouter, Link, type RouteObject, useRouteError } from 'react-router';
 import { RouterProvider } from 'react-router/dom';
 import { explain, type Session, SessionContext } from '../nats';
 import { Empty, ErrorNotice, Page, Toasts } from '../ui';
+import { logIn, takeLogin } from './login';
 import { Shell } from './Shell';
 import { SignIn } from './SignIn';
 
@@ -21,6 +22,7 @@ const router = createHashRouter([
 export function App() {
   const [session, setSession] = useState<Session>();
   const [ended, setEnded] = useState('');
+  const [resumed, setResumed] = useState(takeLogin);
   // A cache for each session, so that no user sees what another has loaded. The server may be reachable while the browser is "offline".
   const { queries } = useMemo(
     () => ({
@@ -42,6 +44,21 @@ export function App() {
     setSession(undefined);
   }
 
+  const onResumed = useEffectEvent((opened: Session) => void run(opened));
+  useEffect(() => {
+    if (!resumed) return;
+    logIn(resumed)
+      .then(onResumed, (failure) => setEnded(`You were signed out. ${explain(failure)}`))
+      .finally(() => setResumed(undefined));
+  }, [resumed]);
+
+  if (resumed) {
+    return (
+      <main className="empty muted" aria-busy="true">
+        Signing in
+      </main>
+    );
+  }
   return (
     <QueryClientProvider client={queries}>
       {session ? (

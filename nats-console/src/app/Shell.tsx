@@ -11,6 +11,8 @@ import {
   Route,
   Send,
   Server,
+  Users,
+  Wifi,
 } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
 import { NavLink, Outlet, useLocation } from 'react-router';
@@ -25,8 +27,10 @@ const SERVERS = { to: '/servers', label: 'Servers', icon: Server };
 const CONNECTIONS = { to: '/connections', label: 'Connections', icon: Cable };
 const DATA = [
   { to: '/streams', label: 'Streams', icon: Layers },
+  { to: '/consumers', label: 'Consumers', icon: Users },
   { to: '/dead-letters', label: 'Dead letters', icon: MailWarning },
   { to: '/buckets', label: 'Buckets', icon: Database },
+  { to: '/mqtt', label: 'MQTT sessions', icon: Wifi },
 ];
 const MESSAGING = [
   { to: '/subscribe', label: 'Subscribe', icon: Radio },
@@ -36,6 +40,7 @@ const MESSAGING = [
 ];
 const OF_SYSTEM = { Monitoring: [OVERVIEW, SERVERS, CONNECTIONS], Messaging: MESSAGING };
 const OF_ACCOUNT = { Monitoring: [OVERVIEW, CONNECTIONS], JetStream: DATA, Messaging: MESSAGING };
+const OF_OPEN_SERVER = { ...OF_ACCOUNT, Monitoring: OF_SYSTEM.Monitoring };
 
 export function Shell() {
   const session = useSession();
@@ -57,16 +62,18 @@ export function Shell() {
             <img src={logo} alt="" /> NATS console
             <IconButton icon={Menu} label="Menu" aria-expanded={isMenuOpen} onClick={() => setMenuOpen(!isMenuOpen)} />
           </div>
-          {Object.entries(session.isSystem ? OF_SYSTEM : OF_ACCOUNT).map(([group, links]) => (
-            <div key={group} className="nav-group">
-              <span>{group}</span>
-              {links.map((link) => (
-                <NavLink key={link.to} to={link.to} onClick={() => setMenuOpen(false)}>
-                  <link.icon /> {link.label}
-                </NavLink>
-              ))}
-            </div>
-          ))}
+          {Object.entries(session.isSystem ? OF_SYSTEM : session.serverApi ? OF_OPEN_SERVER : OF_ACCOUNT).map(
+            ([group, links]) => (
+              <div key={group} className="nav-group">
+                <span>{group}</span>
+                {links.map((link) => (
+                  <NavLink key={link.to} to={link.to} onClick={() => setMenuOpen(false)}>
+                    <link.icon /> {link.label}
+                  </NavLink>
+                ))}
+              </div>
+            ),
+          )}
         </nav>
         <div className="identity">
           <div>

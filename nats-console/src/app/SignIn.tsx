@@ -1,14 +1,8 @@
-import {
-  type Authenticator,
-  credsAuthenticator,
-  nkeyAuthenticator,
-  tokenAuthenticator,
-  usernamePasswordAuthenticator,
-} from '@nats-io/nats-core';
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { useRef, useState } from 'react';
-import { openSession, type Session } from '../nats';
-import { Button, ErrorNotice, Field, Form, Notice, Segmented, textOf } from '../ui';
+import type { Session } from '../nats';
+import { Button, Checkbox, ErrorNotice, Field, Form, Notice, Segmented, textOf } from '../ui';
+import { type Credentials, logIn } from './login';
 import logo from './logo.svg';
 import { accessToken } from './oidc';
 import { loadSettings, type OidcSettings } from './settings';
@@ -20,17 +14,18 @@ const METHODS = { password: 'Password', token: 'Token', file: 'Credentials file'
 export function SignIn({ notice, onSignedIn }: { notice: string; onSignedIn: (session: Session) => void }) {
   const [method, setMethod] = useState<keyof typeof METHODS>('password');
   const [inboxPrefix, setInboxPrefix] = useState('');
+  const [staysSignedIn, setStaysSignedIn] = useState(false);
   const oidc = useQuery({ queryKey: ['settings'], queryFn: loadSettings }).data?.oidc;
   const attempt = useRef(new AbortController());
   const signIn = useMutation({
-    mutationFn: async (credentials: FormData | OidcSettings) => {
+    mutationFn: async (source: FormData | OidcSettings) => {
       attempt.current.abort();
       attempt.current = new AbortController();
-      const authenticator =
-        credentials instanceof FormData
-          ? await authenticatorOf(credentials)
-          : tokenAuthenticator(await accessToken(credentials, attempt.current.signal));
-      return openSession(authenticator, inboxPrefix.trim() || INBOX_PREFIX);
+      const credentials =
+        source instanceof FormData
+          ? await credentialsOf(source)
+          : { token: await accessToken(source, attempt.current.signal) };
+      return logIn({ credentials, inboxPrefix: inboxPrefix.trim() || INBOX_PREFIX, staysSignedIn });
     },
     onSuccess: onSignedIn,
   });
@@ -69,6 +64,11 @@ export function SignIn({ notice, onSignedIn }: { notice: string; onSignedIn: (se
               <input name="file" type="file" required />
             </Field>
           )}
+          <Checkbox
+            label="Stay signed in when this tab reloads"
+            checked={staysSignedIn}
+            onChange={(event) => setStaysSignedIn(event.target.checked)}
+          />
           <details>
             <summary>Advanced</summary>
             <Field label="Inbox prefix" hint={`If you may not subscribe to ${INBOX_PREFIX}.>`}>
@@ -89,7 +89,7 @@ export function SignIn({ notice, onSignedIn }: { notice: string; onSignedIn: (se
   );
 }
 
-async function authenticatorOf(form: FormData): Promise<Authenticator | undefined> {
+async function credentialsOf(form: FormData): Promise<Credentials> {
   const file = form.get('file');
   if (file instanceof File) {
     const text = await file.text();
@@ -97,14 +97,9 @@ async function authenticatorOf(form: FormData): Promise<Authenticator | undefine
     if (!seed) {
       throw new Error(`${file.name} has no user seed. Choose a .creds file or an NKey seed.`);
     }
-    const encoder = new TextEncoder();
-    return text.includes('NATS USER JWT')
-      ? credsAuthenticator(encoder.encode(`${text}\n`))
-      : nkeyAuthenticator(encoder.encode(seed));
+    return text.includes('NATS USER JWT') ? { creds: text } : { seed };
   }
-  if (form.has('token')) {
-    return tokenAuthenticator(textOf(form, 'token').trim());
-  }
-  const user = textOf(form, 'user');
-  return user ? usernamePasswordAuthenticator(user, textOf(form, 'password')) : undefined;
+  return form.has('token')
+    ? { token: textOf(form, 'token').trim() }
+    : { user: textOf(form, 'user'), password: textOf(form, 'password') };
 }

@@ -1,7 +1,7 @@
 import { SunMoon } from 'lucide-react';
 import { IconButton } from '../ui';
 
-/** The only thing that the console stores in the browser. */
+/** The only thing that the console keeps in the browser. */
 const KEY = 'theme';
 
 export function applyStoredTheme() {

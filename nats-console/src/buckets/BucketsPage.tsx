@@ -1,16 +1,20 @@
+import type { StreamInfo } from '@nats-io/jetstream';
 import { Kvm } from '@nats-io/kv';
 import { Objm } from '@nats-io/obj';
 import { Database, Plus } from 'lucide-react';
 import { useState } from 'react';
 import { Link, useNavigate } from 'react-router';
 import { type Session, useLive, useSession } from '../nats';
+import { useAllStreams } from '../streams/info-page';
 import {
   ActionButton,
   Ago,
   Badge,
   Card,
+  type Column,
   describeDuration,
   Empty,
+  ErrorNotice,
   Field,
   formatBytes,
   Loaded,
@@ -22,18 +26,53 @@ import {
   path,
   SearchBox,
   Segmented,
+  sorted,
   Table,
   textOf,
+  useSorting,
   useUrlState,
 } from '../ui';
 import { type Bucket, KINDS, listBuckets, streamOf } from './bucket';
 import { HISTORY_MAX } from './entries';
 
+const COLUMNS: Column<Bucket & { info?: StreamInfo }>[] = [
+  {
+    title: 'Name',
+    rank: ({ name }) => name,
+    cell: ({ kind, name }) => <Link to={path`/buckets/${kind}/${name}`}>{name}</Link>,
+  },
+  {
+    title: 'Kind',
+    cell: ({ kind }) => <Badge tone={kind === 'kv' ? 'info' : 'neutral'}>{KINDS[kind]}</Badge>,
+  },
+  { title: 'Description', kind: 'fill', optional: true, cell: ({ info }) => info?.config.description },
+  {
+    title: 'Size',
+    rank: ({ info }) => info?.state.bytes,
+    kind: 'number',
+    cell: ({ info }) => info && formatBytes(info.state.bytes),
+  },
+  { title: 'Replicas', kind: 'number', optional: true, cell: ({ info }) => info?.config.num_replicas },
+  {
+    title: 'Changed',
+    rank: ({ info }) => info && Date.parse(info.state.last_ts),
+    optional: true,
+    cell: ({ info }) => info && <Ago time={info.state.last_ts} />,
+  },
+];
+
 export function BucketsPage() {
   const [{ q, page }, setUrl] = useUrlState({ q: '', page: '1' });
   const buckets = useLive(['buckets'], listBuckets, { refreshMillis: 10_000 });
   const found = buckets.data?.filter(({ name }) => name.toLowerCase().includes(q.toLowerCase())) ?? [];
-  const shown = pageOf(found, page);
+  const sorting = useSorting('Name');
+  const all = useAllStreams(sorting.by !== 'Name');
+  const ordered = sorted(
+    found.map((bucket) => ({ ...bucket, info: all.data?.get(streamOf(bucket)) })),
+    COLUMNS,
+    sorting,
+  );
+  const shown = pageOf(ordered, page).map(({ kind, name }) => ({ kind, name }));
   const infos = useLive(['bucket infos', shown], ({ jsm }) =>
     Promise.all(shown.map((bucket) => jsm.streams.info(streamOf(bucket)).catch(() => undefined))),
   );
@@ -48,23 +87,15 @@ export function BucketsPage() {
           <SearchBox label="Search buckets" value={q} onChange={(text) => setUrl({ q: text, page: 1 }, 'replace')} />
         }
       >
+        <ErrorNotice error={all.error} />
         <Loaded query={buckets}>
           {() => (
             <Table
               label="Buckets"
               rows={shown.map((bucket, i) => ({ ...bucket, info: infos.data?.[i] }))}
               rowKey={streamOf}
-              columns={[
-                { title: 'Name', cell: ({ kind, name }) => <Link to={path`/buckets/${kind}/${name}`}>{name}</Link> },
-                {
-                  title: 'Kind',
-                  cell: ({ kind }) => <Badge tone={kind === 'kv' ? 'info' : 'neutral'}>{KINDS[kind]}</Badge>,
-                },
-                { title: 'Description', kind: 'fill', optional: true, cell: ({ info }) => info?.config.description },
-                { title: 'Size', kind: 'number', cell: ({ info }) => info && formatBytes(info.state.bytes) },
-                { title: 'Replicas', kind: 'number', optional: true, cell: ({ info }) => info?.config.num_replicas },
-                { title: 'Changed', optional: true, cell: ({ info }) => info && <Ago time={info.state.last_ts} /> },
-              ]}
+              columns={COLUMNS}
+              sorting={sorting}
               empty={
                 q ? (
                   <Empty title="No bucket matches" />

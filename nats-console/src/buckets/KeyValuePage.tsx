@@ -2,7 +2,7 @@ import type { StreamInfo } from '@nats-io/jetstream';
 import { Eye, KeyRound, Plus } from 'lucide-react';
 import { type ReactNode, useId, useRef } from 'react';
 import { useParams } from 'react-router';
-import { useLive } from '../nats';
+import { isSubject, useLive } from '../nats';
 import {
   ActionButton,
   Ago,
@@ -56,7 +56,7 @@ export function KeyValuePage() {
 function Keys({ info }: { info: StreamInfo }) {
   const [{ q, page }, setUrl] = useUrlState({ q: '', page: '1' });
   const isFilter = /[*>]/.test(q);
-  const keys = useSubjects(info, keyFilter(isFilter ? q : '>'));
+  const keys = useSubjects(info, keyFilter(isFilter ? q : '>'), !isFilter && isSubject(q) ? keyFilter(q) : undefined);
   const found =
     keys.data?.subjects.filter((subject) => isFilter || keyOf(subject).toLowerCase().includes(q.toLowerCase())) ?? [];
   const values = useLastMessages(info, pageOf(found, page));
@@ -83,7 +83,7 @@ function Keys({ info }: { info: StreamInfo }) {
             {total > subjects.length && (
               <Notice>
                 Only the first {formatCount(subjects.length)} of {formatCount(total)} keys are listed and searched. Use
-                a filter such as users.&gt; for the others.
+                the whole key, or a filter such as users.&gt;, for the others.
               </Notice>
             )}
             <Loaded query={values}>

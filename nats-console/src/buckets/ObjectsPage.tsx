@@ -24,15 +24,26 @@ import {
   path,
   SearchBox,
   Table,
+  Tabs,
   useAction,
   useUrlState,
 } from '../ui';
+import { AbandonedChunks } from './AbandonedChunks';
 import { BucketPage } from './BucketPage';
 import { useLastMessages, useSubjects } from './bucket';
-import { checkRemovable, nameOf, objectOf, readObject, type StoredObject } from './objects';
+import {
+  checkRemovable,
+  contentOf,
+  descriptionFilter,
+  nameOf,
+  objectOf,
+  readObject,
+  type StoredObject,
+} from './objects';
 
 export function ObjectsPage() {
   const { bucket = '' } = useParams();
+  const [{ tab }] = useUrlState({ tab: 'objects' });
   const [isUploading, setUploading] = useState(false);
   return (
     <BucketPage
@@ -45,7 +56,8 @@ export function ObjectsPage() {
     >
       {(info) => (
         <>
-          <Objects bucket={bucket} info={info} />
+          <Tabs tabs={{ objects: 'Objects', chunks: 'Abandoned chunks' }} current={tab} />
+          {tab === 'chunks' ? <AbandonedChunks stream={info.config.name} /> : <Objects bucket={bucket} info={info} />}
           {isUploading && <UploadDialog bucket={bucket} onClose={() => setUploading(false)} />}
         </>
       )}
@@ -56,7 +68,7 @@ export function ObjectsPage() {
 function Objects({ bucket, info }: { bucket: string; info: StreamInfo }) {
   const [{ q, page }, setUrl] = useUrlState({ q: '', page: '1' });
   const [deleting, setDeleting] = useState<string>();
-  const names = useSubjects(info, '$O.*.M.>');
+  const names = useSubjects(info, '$O.*.M.>', q ? descriptionFilter(q) : undefined);
   const found = (names.data?.subjects ?? [])
     .map((subject) => ({ subject, name: nameOf(subject).toLowerCase() }))
     .filter(({ name }) => name.includes(q.toLowerCase()))
@@ -111,7 +123,8 @@ function Objects({ bucket, info }: { bucket: string; info: StreamInfo }) {
             <>
               {total > subjects.length && (
                 <Notice>
-                  Only {formatCount(subjects.length)} of {formatCount(total)} objects are listed and searched.
+                  Only {formatCount(subjects.length)} of {formatCount(total)} objects are listed and searched. Enter the
+                  whole name for the others.
                 </Notice>
               )}
               <Table
@@ -157,15 +170,17 @@ function Objects({ bucket, info }: { bucket: string; info: StreamInfo }) {
 
 function UploadDialog({ bucket, onClose }: { bucket: string; onClose: () => void }) {
   const [replaced, setReplaced] = useState<string>();
+  const [sent, setSent] = useState<number>();
 
-  async function upload({ js }: Session, form: FormData) {
+  async function upload({ js }: Session, form: FormData, signal: AbortSignal) {
     const file = form.get('file') as File;
     const store = await new Objm(js).open(bucket);
     if ((await checkRemovable(store, file.name)) && replaced !== file.name) {
       setReplaced(file.name);
       throw new Error(`${file.name} exists already. Type its name to replace it.`);
     }
-    await store.put({ name: file.name }, file.stream());
+    const content = contentOf(file, signal, (bytes) => setSent(bytes / Math.max(1, file.size)));
+    await store.put({ name: file.name }, content).finally(() => setSent(undefined));
     return `Uploaded ${file.name} (${formatBytes(file.size)}).`;
   }
 
@@ -180,6 +195,7 @@ function UploadDialog({ bucket, onClose }: { bucket: string; onClose: () => void
       <Field label="File">
         <input name="file" type="file" required onChange={() => setReplaced(undefined)} />
       </Field>
+      {sent !== undefined && <progress className="share" aria-label="Upload" value={sent} />}
     </ActionDialog>
   );
 }

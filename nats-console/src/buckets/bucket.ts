@@ -1,6 +1,7 @@
 // Buckets are read by message get, not by the client's watchers: these create consumers, which a user who only reads may not.
 import type { StoredMsg, StreamInfo } from '@nats-io/jetstream';
 import { checkSubject, requestJson, type Session, useLive } from '../nats';
+import { apiSubject } from '../streams/api';
 
 export const KINDS = { kv: 'Key-value', objects: 'Objects' };
 
@@ -28,18 +29,29 @@ export function useBucketInfo(bucket: Bucket) {
   return useLive(['bucket', bucket], ({ jsm }) => jsm.streams.info(streamOf(bucket)));
 }
 
-/** The subjects that one response of the server holds, and the number of all that match. */
-export function useSubjects({ config, state }: StreamInfo, filter: string) {
-  return useLive(
+/** The subjects that one response of the server holds, with their numbers of messages, and the number of all that match. */
+export async function subjectsOf({ nc }: Session, stream: string, filter: string) {
+  const info = await requestJson<StreamInfo & { total: number }>(nc, apiSubject('STREAM.INFO', stream), {
+    subjects_filter: checkSubject(filter, 'filter'),
+  });
+  const counts = info.state.subjects ?? {};
+  return { counts, subjects: Object.keys(counts).sort(), total: info.total };
+}
+
+/** The subjects that match `filter`. Those that match `wanted` come first, also if the response for `filter` has no room for them. */
+export function useSubjects({ config, state }: StreamInfo, filter: string, wanted?: string) {
+  const listed = useLive(
     ['bucket subjects', config.name, filter],
-    async ({ nc }) => {
-      const info = await requestJson<StreamInfo & { total: number }>(nc, `$JS.API.STREAM.INFO.${config.name}`, {
-        subjects_filter: checkSubject(filter, 'filter'),
-      });
-      return { subjects: Object.keys(info.state.subjects ?? {}).sort(), total: info.total };
-    },
+    (session) => subjectsOf(session, config.name, filter),
     (state.num_subjects ?? 0) > LARGE_BUCKET_SUBJECTS ? { refreshMillis: 60_000 } : {},
   );
+  const named = useLive(
+    ['bucket subjects', config.name, wanted],
+    (session) => subjectsOf(session, config.name, wanted ?? filter),
+    { enabled: wanted !== undefined },
+  );
+  const subjects = [...new Set([...(named.data?.subjects ?? []), ...(listed.data?.subjects ?? [])])];
+  return { data: listed.data && { subjects, total: listed.data.total }, error: listed.error ?? named.error };
 }
 
 /** The last message of each subject, loaded again when the bucket has changed. */

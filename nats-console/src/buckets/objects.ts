@@ -4,6 +4,7 @@ import type { Session } from '../nats';
 import { messagesAfter, streamOf } from './bucket';
 
 const CHUNKS_AT_ONCE = 32;
+const PIECE_BYTES = 128 << 10;
 
 /** The description of an object (ADR-20). */
 export interface StoredObject {
@@ -18,6 +19,12 @@ export interface StoredObject {
 
 const fromBase64Url = (text: string) =>
   Uint8Array.from(atob(text.replaceAll('-', '+').replaceAll('_', '/')), (char) => char.charCodeAt(0));
+
+/** The subject of an object's description, in whichever bucket a mirror has it from. */
+export function descriptionFilter(name: string): string {
+  const base64 = btoa(String.fromCharCode(...new TextEncoder().encode(name)));
+  return `$O.*.M.${base64.replaceAll('+', '-').replaceAll('/', '_')}`;
+}
 
 /** The last token of a description's subject is the object's name. */
 export function nameOf(subject: string): string {
@@ -82,4 +89,18 @@ export async function readObject(session: Session, bucket: string, object: Store
 async function hasDigest(content: Blob, digest: string): Promise<boolean> {
   const actual = new Uint8Array(await crypto.subtle.digest('SHA-256', await content.arrayBuffer()));
   return actual.join() === fromBase64Url(digest.replace(/^sha-256=/i, '')).join();
+}
+
+/** The file in pieces. Once `signal` aborts it fails instead of ending, so that the client removes the chunks and stores no object. */
+export function contentOf(file: File, signal: AbortSignal, onProgress: (bytes: number) => void) {
+  let offset = 0;
+  const pull = async (stream: ReadableStreamDefaultController<Uint8Array>) => {
+    onProgress(offset);
+    const piece = new Uint8Array(await file.slice(offset, offset + PIECE_BYTES).arrayBuffer());
+    signal.throwIfAborted();
+    offset += piece.length;
+    if (piece.length > 0) stream.enqueue(piece);
+    else stream.close();
+  };
+  return new ReadableStream<Uint8Array>({ pull }, { highWaterMark: 0 });
 }

@@ -1,9 +1,21 @@
 import type { ConsumerInfo } from '@nats-io/jetstream';
 import { Pause, Play, RotateCcw, Trash2 } from 'lucide-react';
 import { useNavigate } from 'react-router';
-import { requestJson } from '../nats';
-import { apiSubject } from '../streams/api';
-import { type Action, ActionButton, Field, formatTime, path, plural, textOf } from '../ui';
+import { requestJson, type Session } from '../nats';
+import { apiSubject, streamInfo } from '../streams/api';
+import { getMessage } from '../streams/messages/stored';
+import {
+  type Action,
+  ActionButton,
+  describeMoment,
+  Field,
+  formatTime,
+  ParsedField,
+  parseMoment,
+  path,
+  plural,
+  textOf,
+} from '../ui';
 
 const PAUSE_MINUTES = { '5 minutes': 5, '1 hour': 60, '1 day': 1440, '1 week': 7 * 1440, '1 year': 365 * 1440 };
 
@@ -22,10 +34,11 @@ export function ConsumerActions({ info }: { info: ConsumerInfo }) {
     await requestJson(nc, subject('PAUSE'));
     return `Resumed ${name}.`;
   };
-  const reset: Action<FormData> = async ({ nc }, form) => {
-    const response = await requestJson<{ reset_seq: number }>(nc, subject('RESET'), {
-      seq: Number(textOf(form, 'seq')),
-    });
+  const reset: Action<FormData> = async (session, form) => {
+    const time = textOf(form, 'time').trim();
+    if (time && textOf(form, 'seq')) throw new Error('Enter a sequence or a time, not both.');
+    const seq = time ? await sequenceAt(session, stream, parseMoment(time)) : Number(textOf(form, 'seq'));
+    const response = await requestJson<{ reset_seq: number }>(session.nc, subject('RESET'), { seq });
     return `${name} continues at message ${response.reset_seq}.`;
   };
   const remove: Action<FormData> = async ({ nc }) => {
@@ -67,6 +80,12 @@ export function ConsumerActions({ info }: { info: ConsumerInfo }) {
         <Field label="Continue at sequence" hint="Leave it empty to continue at the first unacknowledged message.">
           <input name="seq" type="number" min={1} />
         </Field>
+        <ParsedField
+          label="Or at time"
+          name="time"
+          hint="Such as 2030-01-31 12:00, or 2h for two hours ago"
+          describe={(text) => describeMoment(parseMoment(text))}
+        />
       </ActionButton>
       <ActionButton
         title={`Delete ${name}`}
@@ -84,4 +103,11 @@ export function ConsumerActions({ info }: { info: ConsumerInfo }) {
       </ActionButton>
     </>
   );
+}
+
+/** The first message at or after a time. The end of the stream is read first, so that a message which arrives meanwhile is not skipped. */
+async function sequenceAt(session: Session, stream: string, time: Date): Promise<number> {
+  const { state } = await streamInfo(session, stream);
+  const first = await getMessage(session, stream, { start_time: time.toISOString(), next_by_subj: '>' });
+  return first?.seq ?? state.last_seq + 1;
 }

@@ -1,6 +1,7 @@
 import type { ConsumerInfo } from '@nats-io/jetstream';
 import { Link } from 'react-router';
 import { ratesOf, type Sample } from '../nats';
+import { useLastHour } from '../system/history';
 import {
   Ago,
   Card,
@@ -20,9 +21,16 @@ export function ConsumerOverview({ info, history }: { info: ConsumerInfo; histor
   const { config } = info;
   const { max_ack_pending: limit = -1, max_deliver: deliveries = -1 } = config;
   const deadLetters = config.metadata?.['broker.in_force.dead_letter'];
+  const samples = useLastHour(
+    { stream: info.stream_name, consumer: info.name },
+    history.map(({ time, value }) => ({
+      time,
+      value: [value.num_pending, value.num_ack_pending, value.delivered.consumer_seq],
+    })),
+  );
   const lag = {
-    'To deliver': history.map(({ value }) => value.num_pending),
-    'Ack pending': history.map(({ value }) => value.num_ack_pending),
+    'To deliver': samples.map(({ value: [pending = 0] }) => pending),
+    'Ack pending': samples.map(({ value: [, ackPending = 0] }) => ackPending),
   };
   return (
     <>
@@ -47,13 +55,13 @@ export function ConsumerOverview({ info, history }: { info: ConsumerInfo; histor
       </Stats>
       <div className="columns">
         <Card title="Lag in messages">
-          <Chart label="Lag over time" samples={history} series={lag} format={formatCompact} />
+          <Chart label="Lag over time" samples={samples} series={lag} format={formatCompact} />
         </Card>
         <Card title="Deliveries">
           <Chart
             label="Deliveries per second"
-            samples={history}
-            series={{ Delivered: ratesOf(history, ({ delivered }) => delivered.consumer_seq) }}
+            samples={samples}
+            series={{ Delivered: ratesOf(samples, ([, , deliveries = 0]) => deliveries) }}
             format={formatRate}
           />
         </Card>

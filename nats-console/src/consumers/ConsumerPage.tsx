@@ -4,13 +4,20 @@ import { consumerParents } from '../streams/links';
 import { isMissing, MissingPage } from '../streams/MissingPage';
 import { Loaded, Notice, Page, path, Tabs, useUrlState } from '../ui';
 import { ConsumerActions } from './ConsumerActions';
+import { ConsumerClients } from './ConsumerClients';
 import { EditConsumer } from './ConsumerEditors';
 import { ConsumerOverview } from './ConsumerOverview';
 import { diagnose } from './diagnosis';
 import { PendingMessages } from './PendingMessages';
 import { CONSUMER_STATES, StateBadge, trendStart } from './StateBadge';
 
-const TABS = { overview: 'Overview', pending: 'Pending', redelivered: 'Redelivered', config: 'Configuration' };
+const TABS = {
+  overview: 'Overview',
+  clients: 'Clients',
+  pending: 'Pending',
+  redelivered: 'Redelivered',
+  config: 'Configuration',
+};
 
 export function ConsumerPage({ stream, consumer }: { stream: string; consumer: string }) {
   const [{ tab }] = useUrlState({ tab: 'overview' });
@@ -38,6 +45,7 @@ export function ConsumerPage({ stream, consumer }: { stream: string; consumer: s
         {(info) => (
           <>
             {tab === 'overview' && <ConsumerOverview info={info} history={history} />}
+            {tab === 'clients' && <ConsumerClients info={info} />}
             {tab === 'pending' && <PendingMessages info={info} redelivered={false} />}
             {tab === 'redelivered' && <PendingMessages info={info} redelivered />}
             {tab === 'config' && <EditConsumer info={info} />}

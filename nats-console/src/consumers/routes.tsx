@@ -1,9 +1,14 @@
-import { type RouteObject, useParams } from 'react-router';
+import type { RouteObject } from 'react-router';
+import { useNames } from '../ui';
 import { ConsumerPage } from './ConsumerPage';
+import { ConsumersPage } from './ConsumersPage';
 
-export const routes: RouteObject[] = [{ path: '/streams/:stream/consumers/:consumer', Component: ConsumerRoute }];
+export const routes: RouteObject[] = [
+  { path: '/consumers', Component: ConsumersPage },
+  { path: '/streams/:stream/consumers/:consumer', Component: ConsumerRoute },
+];
 
 function ConsumerRoute() {
-  const { stream = '', consumer = '' } = useParams();
+  const { stream = '', consumer = '' } = useNames();
   return <ConsumerPage key={`${stream}.${consumer}`} stream={stream} consumer={consumer} />;
 }

@@ -8,10 +8,10 @@ import {
   wsconnect,
 } from '@nats-io/nats-core';
 import { createContext, use } from 'react';
-import { requestAll, TIMEOUT_MILLIS } from './requests';
+import { requestAll, requestJson, TIMEOUT_MILLIS } from './requests';
 import { permits, type SubjectRules } from './subjects';
 
-/** A signed-in user. Its credentials exist only within the connection. */
+/** A signed-in user. It does not hold the credentials. */
 export interface Session {
   nc: NatsConnection;
   js: JetStreamClient;
@@ -21,6 +21,8 @@ export interface Session {
   account: string;
   accountName: string;
   isSystem: boolean;
+  /** The beginning of the requests about servers, for a user who may see them. */
+  serverApi?: string;
   /** Only disables what would be denied: the server decides. */
   mayPublish(subject: string): boolean;
   newInbox(): string;
@@ -81,7 +83,19 @@ export async function openSession(authenticator: Authenticator | undefined, inbo
       return () => listeners.delete(listener);
     },
   };
-  return { ...session, ...(await identityOf(session)) };
+  const identified = { ...session, ...(await identityOf(session)) };
+  return { ...identified, serverApi: await serverApiOf(identified) };
+}
+
+/** A server without accounts and logins has no user of the system account, and shows itself to its console instead. */
+async function serverApiOf({ nc, isSystem, account }: Session): Promise<string | undefined> {
+  if (isSystem) return '$SYS.REQ.SERVER';
+  if (account !== '$G' || nc.info?.auth_required) return undefined;
+  const api = '$SYS.CONSOLE.SERVER';
+  return requestJson(nc, `${api}.PING.IDZ`).then(
+    () => api,
+    () => undefined,
+  );
 }
 
 /** A user may be denied this request, and still use the rest. A nats-server of the cluster responds too, without knowing the user. */

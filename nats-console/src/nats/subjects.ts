@@ -22,10 +22,16 @@ export function permits(rules: SubjectRules | undefined, subject: string): boole
   return isAllowed && !rules?.deny?.some((filter) => matches(filter, subject));
 }
 
+/** Whether it is a subject or a filter. Only the blanks of ASCII separate the parts of a protocol line. */
+export function isSubject(subject: string): boolean {
+  const tokens = subject.split('.');
+  return !/[ \t\r\n\f]/.test(subject) && !tokens.includes('') && !tokens.slice(0, -1).includes('>');
+}
+
 /** Returns the subject, or throws. Names from a URL or a message must not end a protocol line. */
 export function checkSubject(subject: string, wildcards: 'literal' | 'filter' = 'literal'): string {
   const tokens = subject.split('.');
-  if (/\s/.test(subject) || tokens.includes('') || tokens.slice(0, -1).includes('>')) {
+  if (!isSubject(subject)) {
     throw new Error(`“${subject}” is not a subject. Use tokens without blanks, separated by dots, such as orders.new.`);
   }
   if (wildcards === 'literal' && (tokens.includes('*') || tokens.includes('>'))) {

@@ -1,6 +1,8 @@
 import type { PeerInfo, StreamInfo, StreamSourceInfo } from '@nats-io/jetstream';
 import { Badge, Card, type Column, formatCount, formatNanos, Notice, plural, Table } from '../ui';
+import { apiSubject } from './api';
 import { StreamLink } from './links';
+import { RemovePeerButton, StepDownButton } from './PeerActions';
 
 type Replica = PeerInfo & { isLeader?: boolean };
 type Origin = StreamSourceInfo & { external?: { api: string }; filter_subject?: string };
@@ -50,15 +52,46 @@ const ORIGIN_COLUMNS: Column<Origin>[] = [
   { title: 'Last seen', kind: 'number', optional: true, cell: lastSeen },
 ];
 
+function Replicas({ info }: { info: StreamInfo }) {
+  const { name: stream, num_replicas } = info.config;
+  const leader = info.cluster?.leader;
+  const removal: Column<Replica> = {
+    title: 'Actions',
+    kind: 'number',
+    cell: ({ name }) => (
+      <RemovePeerButton subject={apiSubject('STREAM.PEER.REMOVE', stream)} group={stream} peer={name}>
+        Another server of the cluster takes its place and copies the stream. Without such a server, nothing changes.
+      </RemovePeerButton>
+    ),
+  };
+  const isReplicated = num_replicas > 1;
+  return (
+    <Card
+      title="Replicas"
+      actions={
+        isReplicated &&
+        leader && (
+          <StepDownButton subject={apiSubject('STREAM.LEADER.STEPDOWN', stream)} group={stream} leader={leader} />
+        )
+      }
+    >
+      <Table
+        label="Replicas"
+        columns={isReplicated ? [...REPLICA_COLUMNS, removal] : REPLICA_COLUMNS}
+        rows={replicasOf(info)}
+        rowKey={({ name }) => name}
+      />
+    </Card>
+  );
+}
+
 export function Replication({ info }: { info: StreamInfo }) {
   const origins: Origin[] = info.mirror ? [info.mirror] : (info.sources ?? []);
   const keyOf = (origin: Origin) => `${origin.name} ${origin.external?.api} ${filtersOf(origin)}`;
   const mirrors = info.mirror ? [] : (info.alternates ?? []).filter(({ name }) => name !== info.config.name);
   return (
     <div className="stack">
-      <Card title="Replicas">
-        <Table label="Replicas" columns={REPLICA_COLUMNS} rows={replicasOf(info)} rowKey={({ name }) => name} />
-      </Card>
+      <Replicas info={info} />
       {origins.length > 0 && (
         <Card title={info.mirror ? 'Mirror of' : 'Sources'}>
           {origins

@@ -2,6 +2,7 @@ import type { StreamInfo, StreamState } from '@nats-io/jetstream';
 import { Link } from 'react-router';
 import { DEAD_LETTER_KEY } from '../dead-letters/discovery';
 import { ratesOf, type Sample } from '../nats';
+import { useLastHour } from '../system/history';
 import { Card, Chart, Facts, formatBytes, formatCount, formatNanos, formatRate, formatTime, Stat, Stats } from '../ui';
 import { Replication } from './Replication';
 
@@ -13,6 +14,10 @@ const RETENTIONS = {
 
 export function StreamOverview({ info, history }: { info: StreamInfo; history: Sample<StreamState>[] }) {
   const { config, state } = info;
+  const samples = useLastHour(
+    { stream: config.name },
+    history.map(({ time, value }) => ({ time, value: [value.last_seq, value.bytes] })),
+  );
   const outOf = (limit: number, format = formatCount) => (limit > 0 ? `of ${format(limit)}` : 'No limit');
   return (
     <>
@@ -34,16 +39,16 @@ export function StreamOverview({ info, history }: { info: StreamInfo; history: S
         <Card title="New messages">
           <Chart
             label="New messages per second"
-            samples={history}
-            series={{ Stored: ratesOf(history, (each) => each.last_seq) }}
+            samples={samples}
+            series={{ Stored: ratesOf(samples, ([lastSeq = 0]) => lastSeq) }}
             format={formatRate}
           />
         </Card>
         <Card title="Size">
           <Chart
             label="Size over time"
-            samples={history}
-            series={{ Size: history.map(({ value }) => value.bytes) }}
+            samples={samples}
+            series={{ Size: samples.map(({ value: [, bytes = 0] }) => bytes) }}
             format={formatBytes}
             steps="binary"
           />

@@ -4,6 +4,7 @@ import { Loaded, Page, Tabs, useUrlState } from '../ui';
 import { useStreamInfo } from './api';
 import { STREAMS_LINK } from './links';
 import { isMissing, MissingPage } from './MissingPage';
+import { MessageSearch } from './messages/MessageSearch';
 import { Messages } from './messages/Messages';
 import { ReplicaBadge } from './Replication';
 import { DeleteStreamButton, PublishButton, PurgeButton } from './StreamActions';
@@ -14,6 +15,7 @@ import { SubjectTree } from './SubjectTree';
 const TABS = {
   overview: 'Overview',
   messages: 'Messages',
+  search: 'Search',
   subjects: 'Subjects',
   consumers: 'Consumers',
   config: 'Configuration',
@@ -45,6 +47,7 @@ export function StreamPage({ stream }: { stream: string }) {
           <>
             {tab === 'overview' && <StreamOverview info={info} history={history} />}
             {tab === 'messages' && <Messages info={info} />}
+            {tab === 'search' && <MessageSearch stream={stream} />}
             {tab === 'subjects' && <SubjectTree info={info} />}
             {tab === 'consumers' && <ConsumerList stream={stream} />}
             {tab === 'config' && <EditStream stream={stream} />}

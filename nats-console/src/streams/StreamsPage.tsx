@@ -8,6 +8,7 @@ import {
   Card,
   type Column,
   Empty,
+  ErrorNotice,
   formatBytes,
   formatCount,
   Loaded,
@@ -16,31 +17,50 @@ import {
   pageOf,
   plural,
   SearchBox,
+  sorted,
   Table,
+  useSorting,
   useUrlState,
 } from '../ui';
-import { apiSubject, listAll, streamInfo } from './api';
-import { type InfoRow, NAMES_REFRESH_MILLIS, searchNames, useInfoPage } from './info-page';
+import { apiSubject, isName, listAll, streamInfo } from './api';
+import { type InfoRow, NAMES_REFRESH_MILLIS, searchNames, useAllStreams, useInfoPage } from './info-page';
 import { StreamLink } from './links';
 import { ReplicaBadge } from './Replication';
 
 const COLUMNS: Column<InfoRow<StreamInfo>>[] = [
-  { title: 'Name', cell: ({ name }) => <StreamLink stream={name} /> },
+  { title: 'Name', rank: ({ name }) => name, cell: ({ name }) => <StreamLink stream={name} /> },
   {
     title: 'Subjects',
     kind: 'fill',
     optional: true,
     cell: ({ info, failure }) => (info ? <Inputs info={info} /> : failure),
   },
-  { title: 'Messages', kind: 'number', cell: ({ info }) => info && formatCount(info.state.messages) },
-  { title: 'Size', kind: 'number', optional: true, cell: ({ info }) => info && formatBytes(info.state.bytes) },
+  {
+    title: 'Messages',
+    rank: ({ info }) => info?.state.messages,
+    kind: 'number',
+    cell: ({ info }) => info && formatCount(info.state.messages),
+  },
+  {
+    title: 'Size',
+    rank: ({ info }) => info?.state.bytes,
+    kind: 'number',
+    optional: true,
+    cell: ({ info }) => info && formatBytes(info.state.bytes),
+  },
   {
     title: 'Consumers',
+    rank: ({ info }) => info?.state.consumer_count,
     kind: 'number',
     optional: true,
     cell: ({ info }) => info && formatCount(info.state.consumer_count),
   },
-  { title: 'Last message', optional: true, cell: ({ info }) => info && <Ago time={info.state.last_ts} /> },
+  {
+    title: 'Last message',
+    rank: ({ info }) => info && Date.parse(info.state.last_ts),
+    optional: true,
+    cell: ({ info }) => info && <Ago time={info.state.last_ts} />,
+  },
   {
     title: 'Replicas',
     cell: ({ info, failure }) =>
@@ -59,7 +79,18 @@ export function StreamsPage() {
     { refreshMillis: NAMES_REFRESH_MILLIS, keepPrevious: true },
   );
   const found = searchNames(names.data, subject ? '' : search);
-  const { rows } = useInfoPage('streams', pageOf(found, page), streamInfo);
+  const sorting = useSorting('Name');
+  const all = useAllStreams(sorting.by !== 'Name');
+  const ordered = sorted(
+    found.map((name) => ({ name, info: all.data?.get(name) })),
+    COLUMNS,
+    sorting,
+  );
+  const { rows } = useInfoPage(
+    'streams',
+    pageOf(ordered, page).map(({ name }) => name),
+    streamInfo,
+  );
   const empty = search ? (
     <Empty title="No stream matches">Search for a part of a name, or for a subject such as orders.new.</Empty>
   ) : (
@@ -84,10 +115,23 @@ export function StreamsPage() {
         />
         {found.length > 0 && <span className="muted">{plural(found.length, 'stream')}</span>}
       </div>
+      {names.error && isName(search.trim()) && (
+        <p>
+          Open the stream <StreamLink stream={search.trim()} /> without the list.
+        </p>
+      )}
+      <ErrorNotice error={all.error} />
       <Loaded query={names}>
         {() => (
           <Card>
-            <Table label="Streams" columns={COLUMNS} rows={rows} rowKey={({ name }) => name} empty={empty} />
+            <Table
+              label="Streams"
+              columns={COLUMNS}
+              rows={rows}
+              rowKey={({ name }) => name}
+              empty={empty}
+              sorting={sorting}
+            />
             <Pager page={page} total={found.length} onChange={(page) => setUrl({ page })} />
           </Card>
         )}

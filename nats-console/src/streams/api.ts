@@ -2,9 +2,11 @@ import type { ConsumerInfo, StreamInfo } from '@nats-io/jetstream';
 import { requestJson, type Session, TIMEOUT_MILLIS, useLive } from '../nats';
 import { isObject, type JsonObject, parseExact } from './config/exact-json';
 
+export const isName = (name: string) => /^[^ \t\r\n\f.*>/\\]+$/.test(name);
+
 /** Returns the name of a stream or consumer, or throws: with a dot it would address another endpoint. */
 export function checkName(name: unknown): string {
-  if (typeof name !== 'string' || !/^[^\s.*>/\\]+$/.test(name)) {
+  if (typeof name !== 'string' || !isName(name)) {
     throw new Error(`“${name ?? ''}” is not a name. Enter one without blanks, dots, wildcards or slashes.`);
   }
   return name;

@@ -1,4 +1,6 @@
+import type { StreamInfo } from '@nats-io/jetstream';
 import { explain, type Session, useLive } from '../nats';
+import { apiSubject, listAll } from './api';
 
 export const NAMES_REFRESH_MILLIS = 10_000;
 
@@ -32,4 +34,11 @@ export function useInfoPage<Info>(
   );
   const rows = names.map((name): InfoRow<Info> => query.data?.find((row) => row.name === name) ?? { name });
   return { query, rows };
+}
+
+/** The infos of all streams by name, for an order that the names alone do not give. */
+export function useAllStreams(enabled: boolean) {
+  const load = async (session: Session) =>
+    new Map((await listAll<StreamInfo>(session, apiSubject('STREAM.LIST'))).map((info) => [info.config.name, info]));
+  return useLive(['all streams'], load, { enabled, refreshMillis: NAMES_REFRESH_MILLIS });
 }

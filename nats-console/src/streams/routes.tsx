@@ -1,6 +1,6 @@
-import { type RouteObject, useParams } from 'react-router';
+import type { RouteObject } from 'react-router';
 import { NewConsumerPage } from '../consumers/ConsumerEditors';
-import { useUrlState } from '../ui';
+import { useNames, useUrlState } from '../ui';
 import { NewStreamPage } from './StreamEditors';
 import { StreamPage } from './StreamPage';
 import { StreamsPage } from './StreamsPage';
@@ -17,7 +17,7 @@ function StreamsRoute() {
 }
 
 function StreamRoute() {
-  const { stream = '' } = useParams();
+  const { stream = '' } = useNames();
   const [{ view }] = useUrlState({ view: '' });
   return view === 'new-consumer' ? <NewConsumerPage stream={stream} /> : <StreamPage key={stream} stream={stream} />;
 }

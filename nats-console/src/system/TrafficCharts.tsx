@@ -1,10 +1,12 @@
 import type { Sample } from '../nats';
 import { Card, Chart, formatBytes, formatRate } from '../ui';
+import { useTrafficOfLastHour } from './history';
 import type { Traffic } from './traffic';
 
 export const formatByteRate = (bytes: number) => `${formatBytes(bytes)}/s`;
 
-export function TrafficCharts({ samples }: { samples: Sample<{ rates?: Traffic }>[] }) {
+export function TrafficCharts({ server, samples: live }: { server?: string; samples: Sample<{ rates?: Traffic }>[] }) {
+  const samples = useTrafficOfLastHour(server, live);
   const series = (unit: 'msgs' | 'bytes') => ({
     'From clients': samples.map(({ value }) => value.rates?.[`in_${unit}`] ?? null),
     'To clients': samples.map(({ value }) => value.rates?.[`out_${unit}`] ?? null),

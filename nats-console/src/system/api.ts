@@ -57,7 +57,7 @@ export function nanosOf(duration = ''): number {
 
 /** The servers that respond to this user. */
 export async function discover(session: Session): Promise<ServerId[]> {
-  const responses = session.isSystem ? await ping(session) : await accountStatistics(session);
+  const responses = session.serverApi ? await ping(session) : await accountStatistics(session);
   return responses.map(({ server: { id, name, cluster } }) => ({ id, name, cluster })).sort(byName);
 }
 
@@ -66,7 +66,9 @@ export const useServerIds = () => useLive(['server-ids'], discover, { refreshMil
 async function ping(session: Session) {
   type Statsz = { server: ServerId; statsz?: { active_servers?: number } };
   const isComplete = (all: Statsz[]) => all.every(({ statsz }) => all.length >= (statsz?.active_servers ?? Infinity));
-  return some(await requestAll(session, '$SYS.REQ.SERVER.PING', undefined, { isComplete, waitMillis: PING_MILLIS }));
+  return some(
+    await requestAll(session, `${session.serverApi}.PING`, undefined, { isComplete, waitMillis: PING_MILLIS }),
+  );
 }
 
 /** An account is not told how many servers there are, so this waits for a fixed time. */
@@ -94,9 +96,11 @@ export async function askAll<T>(
   endpoint: string,
   options: object = {},
 ): Promise<Answers<T>> {
-  const responses = session.isSystem
+  const responses = session.serverApi
     ? (
-        await Promise.all(servers.map(({ id }) => askServer<T>(session, `$SYS.REQ.SERVER.${id}.${endpoint}`, options)))
+        await Promise.all(
+          servers.map(({ id }) => askServer<T>(session, `${session.serverApi}.${id}.${endpoint}`, options)),
+        )
       ).flat()
     : await askAsAccount<T>(session, servers, endpoint, options);
   const answers = responses.filter(({ data }) => data).sort((a, b) => byName(a.server, b.server));

@@ -21,7 +21,7 @@ export const routes: RouteObject[] = [
 ];
 
 function SystemOnly() {
-  return useSession().isSystem ? (
+  return useSession().serverApi ? (
     <Outlet />
   ) : (
     <Page title="System">

@@ -108,6 +108,11 @@ export function Chart({ label, samples, series, format, steps = 'decimal' }: Cha
             </span>
           );
         })}
+        {samples[0] && (
+          <span>
+            since <time dateTime={new Date(samples[0].time).toISOString()}>{formatClock(samples[0].time)}</time>
+          </span>
+        )}
       </figcaption>
     </figure>
   );

@@ -1,7 +1,8 @@
-import { ChevronLeft, ChevronRight } from 'lucide-react';
+import { ArrowDown, ArrowUp, ChevronLeft, ChevronRight } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { IconButton } from './controls';
 import { formatCount } from './format';
+import type { Sorting } from './sorting';
 
 export const PAGE_SIZE = 25;
 
@@ -12,6 +13,8 @@ export interface Column<Row> {
   kind?: 'number' | 'fill';
   /** Left out on narrow screens. */
   optional?: boolean;
+  /** What the column sorts by. */
+  rank?: (row: Row) => number | string | undefined;
 }
 
 interface TableProps<Row> {
@@ -20,9 +23,11 @@ interface TableProps<Row> {
   rows: Row[];
   rowKey: (row: Row) => string | number;
   empty?: ReactNode;
+  /** The caller sorts, since it may show only a page of its rows. */
+  sorting?: Sorting;
 }
 
-export function Table<Row>({ label, columns, rows, rowKey, empty }: TableProps<Row>) {
+export function Table<Row>({ label, columns, rows, rowKey, empty, sorting }: TableProps<Row>) {
   if (rows.length === 0) {
     return empty;
   }
@@ -31,10 +36,8 @@ export function Table<Row>({ label, columns, rows, rowKey, empty }: TableProps<R
       <table aria-label={label}>
         <thead>
           <tr>
-            {columns.map(({ title, kind, optional }) => (
-              <th key={title} scope="col" className={kind} data-optional={optional}>
-                {title}
-              </th>
+            {columns.map((column) => (
+              <Heading key={column.title} column={column} sorting={sorting} />
             ))}
           </tr>
         </thead>
@@ -51,6 +54,28 @@ export function Table<Row>({ label, columns, rows, rowKey, empty }: TableProps<R
         </tbody>
       </table>
     </div>
+  );
+}
+
+function Heading<Row>({
+  column: { title, kind, optional, rank },
+  sorting,
+}: {
+  column: Column<Row>;
+  sorting?: Sorting;
+}) {
+  const direction = sorting?.isDescending ? 'descending' : 'ascending';
+  const isSorted = sorting?.by === title;
+  return (
+    <th scope="col" className={kind} data-optional={optional} aria-sort={isSorted ? direction : undefined}>
+      {sorting && rank ? (
+        <button type="button" className="link" onClick={() => sorting.toggle(title, kind === 'number')}>
+          {title} {isSorted && (sorting.isDescending ? <ArrowDown /> : <ArrowUp />)}
+        </button>
+      ) : (
+        title
+      )}
+    </th>
   );
 }
 

@@ -1,5 +1,5 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query';
-import { createContext, type ReactNode, use, useEffect, useState } from 'react';
+import { createContext, type ReactNode, use, useEffect, useRef, useState } from 'react';
 import { type Session, useSession } from '../nats';
 import { Notice } from './states';
 
@@ -22,16 +22,21 @@ export function Toasts({ children }: { children: ReactNode }) {
   );
 }
 
-/** Changes something, and returns the sentence that confirms it. */
-export type Action<Input = void> = (session: Session, input: Input) => Promise<string>;
+/** Changes something, and returns the sentence that confirms it. `signal` aborts when its dialog or page is closed. */
+export type Action<Input = void> = (session: Session, input: Input, signal: AbortSignal) => Promise<string>;
 
 /** After the action, its sentence is shown and the page's data is loaded again. The caller shows its `error`. */
 export function useAction<Input = void>(action: Action<Input>, onDone?: () => void) {
   const session = useSession();
   const queries = useQueryClient();
   const toast = use(ToastContext);
+  const running = useRef<AbortController>(undefined);
+  useEffect(() => () => running.current?.abort(), []);
   return useMutation({
-    mutationFn: (input: Input) => action(session, input),
+    mutationFn: (input: Input) => {
+      running.current = new AbortController();
+      return action(session, input, running.current.signal);
+    },
     onSuccess: (text) => {
       toast({ text });
       onDone?.();

@@ -9,6 +9,7 @@ export * from './MessageView';
 export * from './ParsedField';
 export * from './payload';
 export * from './quantities';
+export * from './sorting';
 export * from './states';
 export * from './Table';
 export * from './url';

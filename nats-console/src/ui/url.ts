@@ -1,4 +1,4 @@
-import { useSearchParams } from 'react-router';
+import { useParams, useSearchParams } from 'react-router';
 
 /** A path whose values are encoded: path`/streams/${name}`. */
 export function path(parts: TemplateStringsArray, ...values: (string | number)[]): string {
@@ -29,4 +29,9 @@ export function useUrlState<K extends string>(
       setParams(next, { replace: history === 'replace' });
     },
   ];
+}
+
+/** The names in the path. The router turns a name's own `%2F` into a slash, which no stream or consumer has. */
+export function useNames(): Partial<Record<string, string>> {
+  return Object.fromEntries(Object.entries(useParams()).map(([key, name]) => [key, name?.replaceAll('/', '%2F')]));
 }

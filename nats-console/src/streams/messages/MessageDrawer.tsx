@@ -13,6 +13,7 @@ import {
   useUrlState,
 } from '../../ui';
 import { apiSubject } from '../api';
+import { ResendButton } from './ResendButton';
 import { bytesOf, getMessage, headersOf } from './stored';
 
 interface DrawerProps {
@@ -59,6 +60,7 @@ function Details({ stream, factsOf, seq, onDeleted }: DrawerProps & { seq: numbe
               }}
             />
             <div className="row end">
+              <ResendButton message={message} />
               <ActionButton
                 title={`Delete message ${seq}`}
                 verb="Delete message"

@@ -17,11 +17,12 @@ import {
   textOf,
 } from '../../ui';
 import { NO_POSITION, useBrowseState, useMessagePage } from './browse';
+import { ExportButton } from './ExportButton';
 import { MessageDrawer } from './MessageDrawer';
 import { MessageTable, SequenceLink } from './MessageTable';
 import type { MessageRow } from './stored';
 
-const COLUMNS: Column<MessageRow>[] = [
+export const MESSAGE_COLUMNS: Column<MessageRow>[] = [
   { title: 'Sequence', cell: ({ seq }) => <SequenceLink seq={seq} /> },
   { title: 'Time', optional: true, cell: ({ time }) => formatTime(time) },
   { title: 'Subject', cell: ({ subject }) => <code>{subject}</code> },
@@ -49,6 +50,7 @@ export function Messages({ info: { config } }: { info: StreamInfo }) {
               })
             }
           />
+          <ExportButton stream={config.name} rows={query.data?.rows ?? []} />
           <IconButton icon={RefreshCw} label="Refresh" busy={query.isPlaceholderData} onClick={() => query.refetch()} />
         </div>
       </div>
@@ -62,7 +64,7 @@ export function Messages({ info: { config } }: { info: StreamInfo }) {
         {(page) => (
           <MessageTable
             page={page}
-            columns={COLUMNS}
+            columns={MESSAGE_COLUMNS}
             empty={
               <Empty title="No messages">
                 {live ? 'New messages appear here.' : 'Publish one, or choose Live to wait for the next.'}

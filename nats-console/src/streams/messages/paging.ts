@@ -1,5 +1,8 @@
 import { CONCURRENCY } from '../concurrency';
 
+/** More than a page, within which the search for the last messages goes back and forth. */
+const KEPT_BEHIND = 64;
+
 /** Gets the first matching message at or after a sequence: the only search that a message get offers. */
 export type Next<M> = (sequence: number) => Promise<M | undefined>;
 
@@ -60,6 +63,9 @@ export function readingAhead<M>(next: Next<M>, high: number): Next<M> {
       request.catch(() => {}); // reported when it is asked for
       requests.set(ahead, request);
     }
-    return requests.get(sequence) ?? next(sequence);
+    const request = requests.get(sequence) ?? next(sequence);
+    // Each response may have megabytes, and a search reads the whole stream.
+    for (const earlier of requests.keys()) if (earlier < sequence - KEPT_BEHIND) requests.delete(earlier);
+    return request;
   };
 }

@@ -42,7 +42,10 @@ export async function getMessage({ nc }: Session, stream: string, selector: Sele
 
 export async function getRow(session: Session, stream: string, selector: Selector): Promise<MessageRow | undefined> {
   const message = await getMessage(session, stream, selector);
-  if (!message) return undefined;
+  return message && rowOf(message);
+}
+
+export function rowOf(message: StoredMessage): MessageRow {
   const { seq, subject, time, data = '' } = message;
   const padding = Number(data.endsWith('=')) + Number(data.endsWith('=='));
   const preview = previewOf(bytesOf(data.slice(0, PREVIEW_CHARACTERS)));

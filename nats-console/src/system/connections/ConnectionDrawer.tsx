@@ -58,7 +58,7 @@ export function ConnectionDrawer({ server, cid, onClose }: { server?: ServerId; 
 }
 
 function Details({ connection }: { connection: Connection }) {
-  const { isSystem } = useSession();
+  const { serverApi } = useSession();
   const [page, setPage] = useState(1);
   const subscriptions = (connection.subscriptions_list_detail ?? []).toSorted((a, b) =>
     a.subject.localeCompare(b.subject),
@@ -88,7 +88,7 @@ function Details({ connection }: { connection: Connection }) {
           'Delayed by rate limits': connection.throttled_time && formatNanos(nanosOf(connection.throttled_time)),
         }}
       />
-      {isSystem && !connection.stop && <Kick connection={connection} />}
+      {serverApi && !connection.stop && <Kick serverApi={serverApi} connection={connection} />}
       <Card title="Subscriptions">
         <Table
           label="Subscriptions"
@@ -103,8 +103,8 @@ function Details({ connection }: { connection: Connection }) {
   );
 }
 
-function Kick({ connection }: { connection: Connection }) {
-  const subject = `$SYS.REQ.SERVER.${connection.server.id}.KICK`;
+function Kick({ serverApi, connection }: { serverApi: string; connection: Connection }) {
+  const subject = `${serverApi}.${connection.server.id}.KICK`;
   return (
     <div className="row">
       <ActionButton

@@ -65,6 +65,9 @@ interface Request {
   offset?: number;
   search?: string;
   cid?: number;
+  /** Needs `acc`. */
+  filter_subject?: string;
+  acc?: string;
   subscriptions_detail?: boolean;
 }
 

@@ -1,6 +1,7 @@
 import { ServerOff } from 'lucide-react';
 import { Link, useParams } from 'react-router';
-import { useHistory, useLive } from '../../nats';
+import { useHistory, useLive, useSession } from '../../nats';
+import { RemovePeerButton, StepDownButton } from '../../streams/PeerActions';
 import {
   Ago,
   Card,
@@ -20,10 +21,11 @@ import {
 } from '../../ui';
 import { askAll } from '../api';
 import type { Jsz } from '../assets/jsz';
+import { useLastHour } from '../history';
 import { TrafficCharts } from '../TrafficCharts';
 import { LinksCard, serverLink } from './LinksCard';
 import { ServerBadges } from './ServerBadges';
-import { type Server, type System, useSystem } from './system';
+import { isMetaLeader, type MissingServer, type Server, type System, useSystem } from './system';
 import { certificatesOf } from './varz';
 
 const PROBLEMS_MAX = 5;
@@ -39,16 +41,41 @@ export function ServerPage() {
       title={name}
       parents={[{ to: '/servers', label: 'Servers' }]}
       badges={known && <ServerBadges server={known} />}
+      actions={known && <MetaActions server={known} />}
     >
       <Loaded query={query}>
         {(system) => (
           <>
-            {server ? <Running server={server} /> : <Absent name={name} system={system} />}
+            {server ? (
+              <Running server={server} loadedAt={query.dataUpdatedAt} />
+            ) : (
+              <Absent name={name} system={system} />
+            )}
             <LinksCard links={system.links.filter(({ from, to }) => (server ? from : to) === name)} />
           </>
         )}
       </Loaded>
     </Page>
+  );
+}
+
+function MetaActions({ server }: { server: Server | MissingServer }) {
+  const group = 'the JetStream cluster';
+  if (!useSession().isSystem) return null;
+  if ('varz' in server) {
+    return (
+      isMetaLeader(server) && (
+        <StepDownButton subject="$JS.API.META.LEADER.STEPDOWN" group={group} leader={server.name} />
+      )
+    );
+  }
+  return (
+    server.state === 'down' && (
+      <RemovePeerButton subject="$JS.API.SERVER.REMOVE" group={group} peer={server.name}>
+        Do this only if the server will not return. Other servers take over its replicas; a stream that only it has
+        stored is lost.
+      </RemovePeerButton>
+    )
   );
 }
 
@@ -69,13 +96,18 @@ function Absent({ name, system }: { name: string; system: System }) {
   );
 }
 
-function Running({ server }: { server: Server }) {
+function Running({ server, loadedAt }: { server: Server; loadedAt: number }) {
   const { name, varz, rates } = server;
-  const samples = useHistory(`server ${name}`, { data: varz, dataUpdatedAt: server.time }, ({ cpu, mem }) => ({
+  const samples = useHistory(`server ${name}`, { data: varz, dataUpdatedAt: loadedAt }, ({ cpu, mem }) => ({
     cpu,
     mem,
     rates,
   }));
+  const load = useLastHour(
+    { server: name },
+    samples.map(({ time, value }) => ({ time, value: [value.cpu, value.mem] })),
+    (values) => values.slice(-2),
+  );
   return (
     <>
       {server.problem && <Notice tone="bad">{server.problem}</Notice>}
@@ -93,21 +125,21 @@ function Running({ server }: { server: Server }) {
           detail={`of ${formatPercent(100 * varz.cores)} on ${plural(varz.cores, 'core')}`}
         />
       </Stats>
-      <TrafficCharts samples={samples} />
+      <TrafficCharts server={name} samples={samples} />
       <div className="columns">
         <Card title="CPU">
           <Chart
             label="CPU use"
-            samples={samples}
-            series={{ 'Of one core': samples.map(({ value }) => value.cpu) }}
+            samples={load}
+            series={{ 'Of one core': load.map(({ value: [cpu = 0] }) => cpu) }}
             format={formatPercent}
           />
         </Card>
         <Card title="Memory">
           <Chart
             label="Memory use"
-            samples={samples}
-            series={{ Resident: samples.map(({ value }) => value.mem) }}
+            samples={load}
+            series={{ Resident: load.map(({ value: [, mem = 0] }) => mem) }}
             format={formatBytes}
             steps="binary"
           />

@@ -1,0 +1,42 @@
+import { headers, type MsgHdrs } from '@nats-io/nats-core';
+import { Send } from 'lucide-react';
+import { checkSubject, publish } from '../../nats';
+import { type Action, ActionButton, Field, textOf } from '../../ui';
+import { apiSubject, listAll, streamInfo } from '../api';
+
+export function ResendButton({
+  message,
+}: {
+  message: { seq: number; subject: string; headers: string; data: Uint8Array };
+}) {
+  const resend: Action<FormData> = async (session, form) => {
+    const subject = checkSubject(textOf(form, 'subject').trim());
+    const options = { headers: applicationHeaders(message.headers) };
+    const [stream] = await listAll<string>(session, apiSubject('STREAM.NAMES'), { subject });
+    if (!stream || (await streamInfo(session, stream)).config.no_ack) {
+      await publish(session, subject, message.data, options);
+      return `Published to ${subject}, where no stream acknowledges it.`;
+    }
+    const ack = await session.js.publish(subject, message.data, options);
+    return `Stored as message ${ack.seq} of ${ack.stream}.`;
+  };
+  return (
+    <ActionButton title={`Resend message ${message.seq}`} verb="Resend" icon={Send} action={resend}>
+      <p>
+        This publishes a copy, for every subscriber and consumer of the subject. It has no headers that begin with
+        Nats-.
+      </p>
+      <Field label="Subject">
+        <input name="subject" className="mono" required autoCapitalize="none" defaultValue={message.subject} />
+      </Field>
+    </ActionButton>
+  );
+}
+
+/** The server would act on its own headers again: drop the copy as a duplicate, or purge the stream for a rollup. */
+function applicationHeaders(lines: string): MsgHdrs | undefined {
+  const kept = [...lines.matchAll(/^(?!nats-)([^:\n]+):(.*)$/gim)];
+  const copy = headers();
+  for (const [, name = '', value = ''] of kept) copy.append(name, value.trim());
+  return kept.length > 0 ? copy : undefined;
+}
