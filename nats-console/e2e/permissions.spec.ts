@@ -13,6 +13,7 @@ test('the reader changes no stream, whatever it requests and wherever it aims th
   await jsm.consumers.add(stream, { durable_name: 'worker', ack_policy: 'explicit' });
   const reader = await connectAs('reader', { inboxPrefix });
   const writes = [
+    `${stream}.new`,
     ...['DELETE', 'PURGE', 'MSG.DELETE'].map((operation) => `$JS.API.STREAM.${operation}.${stream}`),
     ...['DELETE', 'MSG.NEXT'].map((operation) => `$JS.API.CONSUMER.${operation}.${stream}.worker`),
   ];
@@ -26,7 +27,6 @@ test('the reader changes no stream, whatever it requests and wherever it aims th
       for (const body of ['', '{"seq":1}', '{"seq":2}']) reader.publish(subject, body, { reply });
     }
   }
-  reader.publish(`${stream}.new`);
   // The first response follows those above, and the second follows whatever they have caused.
   await reader.request(`$JS.API.STREAM.INFO.${stream}`, '', { timeout: 30_000 });
 

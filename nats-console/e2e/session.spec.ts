@@ -7,7 +7,6 @@ import {
   encodeUser,
   fmtCreds,
 } from '@nats-io/jwt';
-import { wsconnect } from '@nats-io/transport-node';
 import { startProvider } from './identity-provider';
 import { expect, expectAccessible, freePort, test, unique } from './support';
 
@@ -104,14 +103,19 @@ test('stays signed in over a reload if asked to, and stores the secret only mean
   await expect(page.getByLabel('Password')).toBeVisible();
 });
 
-test('slows sign-ins after failures, and still admits the right password', async ({ ownServer, signIn }) => {
+test('slows sign-ins after failures, and still admits the right password', async ({ page, ownServer, signIn }) => {
   const server = await ownServer('authorization { user: app, password: app, timeout: 60 }');
-  const servers = new URL('ws', server.consoleUrl).href.replace(/^http/, 'ws');
-  const guess = () => expect(wsconnect({ servers, user: 'app', pass: 'guess' })).rejects.toThrow('Authorization');
-  for (let i = 0; i < 4; i++) await guess();
+  await page.goto(server.consoleUrl);
+  const millisOfGuess = () =>
+    page.evaluate(async () => {
+      const start = performance.now();
+      const socket = new WebSocket('ws');
+      socket.onopen = () => socket.send('CONNECT {"user":"app","pass":"guess"}\r\n');
+      await new Promise((resolve) => socket.addEventListener('close', resolve));
+      return performance.now() - start;
+    });
+  for (let i = 0; i < 4; i++) await millisOfGuess();
 
-  const start = performance.now();
-  await guess();
-  expect(performance.now() - start).toBeGreaterThan(450);
+  expect(await millisOfGuess()).toBeGreaterThan(450);
   await signIn('app', '/publish', server);
 });
