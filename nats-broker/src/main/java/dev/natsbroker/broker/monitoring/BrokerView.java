@@ -102,6 +102,16 @@ public interface BrokerView {
         return null;
     }
 
+    /**
+     * What earlier checks for findings have seen.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default FindingHistory findingHistory() {
+        return new FindingHistory();
+    }
+
     /** Whether clients are accepted. */
     boolean isRunning();
 

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.server;
 
+import dev.natsbroker.broker.monitoring.FindingHistory;
+
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.connection.Clients;
@@ -36,6 +38,7 @@ final class BrokerState implements BrokerView, Service {
     private final MemoryWatch memory;
     private final UnaryOperator<String> accountTokens;
     private final Moment startedAt;
+    private final FindingHistory findingHistory = new FindingHistory();
     private volatile BrokerOptions options;
     private volatile Moment optionsLoadedAt;
     private volatile @Nullable InetSocketAddress clientAddress;
@@ -221,6 +224,11 @@ final class BrokerState implements BrokerView, Service {
     @Override
     public @Nullable String memoryTrouble() {
         return memory.trouble();
+    }
+
+    @Override
+    public FindingHistory findingHistory() {
+        return findingHistory;
     }
 
     @Override

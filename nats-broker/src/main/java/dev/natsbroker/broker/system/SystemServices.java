@@ -32,7 +32,7 @@ public final class SystemServices {
 
     /** The requests that every account may send; their responses reveal nothing about other accounts. */
     private static final List<byte[]> OF_ACCOUNTS =
-            subjectsOf(List.of("ACCOUNT.PING.CONNZ", "ACCOUNT.PING.STATZ", "SERVER.PING.CONNZ"));
+            subjectsOf(List.of("ACCOUNT.PING.CONNZ", "ACCOUNT.PING.STATZ", "ACCOUNT.PING.FINDINGSZ", "SERVER.PING.CONNZ"));
 
     /** The requests that only the requesting client's own server can answer. */
     private static final List<byte[]> USER_INFO = subjectsOf(List.of("USER.INFO"));
@@ -53,6 +53,7 @@ public final class SystemServices {
             "ACCOUNTZ",
             "JSZ",
             "HEALTHZ",
+            "FINDINGSZ",
             "EXPVARZ",
             "PROFILEZ",
             "IPQUEUESZ",
@@ -61,7 +62,7 @@ public final class SystemServices {
     private static final List<String> COMMANDS = List.of("RELOAD", "KICK", "LDM");
 
     private static final List<String> ABOUT_ACCOUNTS =
-            List.of("CONNZ", "SUBSZ", "LEAFZ", "JSZ", "INFO", "STATZ", "CONNS");
+            List.of("CONNZ", "SUBSZ", "LEAFZ", "JSZ", "INFO", "STATZ", "CONNS", "FINDINGSZ");
 
     /**
      * The threads and channels for requests and responses.

@@ -143,7 +143,7 @@ class AccountPagesTest {
                                   "conns": 1,
                                   "leafnodes": 0,
                                   "total_conns": 1,
-                                  "num_subscriptions": 6,
+                                  "num_subscriptions": 7,
                                   "sent": {
                                     "msgs": 2,
                                     "bytes": 6,

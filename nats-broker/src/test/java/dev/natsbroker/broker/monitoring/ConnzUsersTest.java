@@ -15,7 +15,7 @@ import tools.jackson.databind.JsonNode;
 /** {@code /connz}, {@code /subsz} and {@code /accountz} where clients belong to users and accounts. */
 class ConnzUsersTest {
     /** The subscriptions by which the server answers an account's requests about itself. */
-    private static final int OF_SERVER = 4;
+    private static final int OF_SERVER = 5;
 
     @AutoClose
     private final MonitoredBroker broker = MonitoredBroker.start(

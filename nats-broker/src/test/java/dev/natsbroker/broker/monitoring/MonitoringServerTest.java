@@ -197,7 +197,7 @@ class MonitoringServerTest {
                         .as(link.group(1))
                         .isIn(200, link.group(1).equals("/raftz") ? 404 : 200);
             }
-            assertThat(links).as("pages and style").isEqualTo(13);
+            assertThat(links).as("pages and style").isEqualTo(14);
         }
     }
 

@@ -38,6 +38,9 @@ public record ClusterFigures(
 
     static final String NO_META_LEADER = "JetStream has not established contact with a meta leader";
 
+    /** The problem of a stream whose group has no leader. */
+    public static final String NO_GROUP_LEADER = "its group has no leader";
+
     /** For a server that has not joined a cluster yet, or whose state is unknown. */
     public static final ClusterFigures UNFOUNDED =
             new ClusterFigures("", null, List.of(), NO_META_LEADER, 0, Map.of(), List.of(), List.of(), 0, 0, 0);

@@ -139,7 +139,7 @@ record ClusterMonitor(
             return "the replica " + group.status().problem();
         }
         if (group.leader().isEmpty()) {
-            return "its group has no leader";
+            return ClusterFigures.NO_GROUP_LEADER;
         }
         if (groups.isFull()) {
             return "the disk is full";

@@ -80,6 +80,7 @@ final class AckTracker {
     void settle() {
         if (hasAcked) {
             hasAcked = false;
+            context.progress.clientWorks(context.clock.nanoTime());
             context.state.ackedAt(context.clock.epochNanos());
         }
     }
@@ -121,15 +122,18 @@ final class AckTracker {
     }
 
     /** Acknowledges a message; returns whether the ack may be confirmed, which it is not for a message that was never delivered. */
-    private boolean acknowledge(long sequence, long consumerSequence, boolean mayBeSampled) {
+    private boolean acknowledge(long sequence, long consumerSequence, boolean hasSucceeded) {
         AckPolicy policy = context.config().ackPolicy();
         if (sequence >= context.cursor.position() && !context.config().flowControl() || policy == AckPolicy.NONE) {
             return false;
         }
         if (policy == AckPolicy.EXPLICIT) {
-            return acknowledgeOne(sequence, mayBeSampled);
+            return acknowledgeOne(sequence, hasSucceeded);
         } else if (consumerSequence > state.floorConsumer() && sequence > state.floorStream()) {
             acknowledgeAll(sequence, consumerSequence);
+            if (hasSucceeded) {
+                context.progress.succeeded();
+            }
         }
         return true;
     }
@@ -166,14 +170,15 @@ final class AckTracker {
         return pending.first() == PendingMessages.NONE ? Long.MAX_VALUE : pending.sequence(pending.first());
     }
 
-    private boolean acknowledgeOne(long sequence, boolean mayBeSampled) {
+    private boolean acknowledgeOne(long sequence, boolean hasSucceeded) {
         int entry = pending.find(sequence);
         if (entry != PendingMessages.NONE) {
             if (pending.isDeferred(entry) || pending.isDead(entry)) {
                 return false; // too early, or too late: its dead letter may be stored already
             }
-            if (mayBeSampled && pending.isPending(entry)) {
+            if (hasSucceeded && pending.isPending(entry)) {
                 sample(entry);
+                context.progress.succeeded();
             }
             context.settle(entry);
             hasAcked = true;
@@ -247,13 +252,19 @@ final class AckTracker {
         int entry = pending.find(reply.streamSequence);
         if (entry != PendingMessages.NONE && pending.awaitsAck(entry)) {
             state.progress(entry, context.pendingClock.now());
-            redelivery.delivered(pending.deliveries(entry), context.clock.nanoTime());
+            long now = context.clock.nanoTime();
+            redelivery.delivered(pending.deliveries(entry), now);
+            context.progress.clientWorks(now);
         }
     }
 
     private boolean terminate(String reason) {
         if (extensions.awaitsUpgrade()) {
             return false;
+        }
+        int entry = pending.find(reply.streamSequence);
+        if (entry != PendingMessages.NONE && pending.awaitsAck(entry)) {
+            context.progress.failed();
         }
         String discarded = state.isExtended() ? TermReason.ofDiscard(reason) : null;
         String shown = discarded == null ? reason : discarded;

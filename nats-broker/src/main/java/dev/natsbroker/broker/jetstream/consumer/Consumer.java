@@ -41,6 +41,7 @@ public final class Consumer implements StreamListener {
     private final ConsumerInbound inbound;
     private final ConsumerExtensions extensions;
     private final ConsumerSubscriptions interests;
+    private final ProgressReader progress;
     private final Runnable round = this::runRound;
     private boolean scheduled;
 
@@ -94,6 +95,7 @@ public final class Consumer implements StreamListener {
         this.inactivity = new Inactivity(context, requests, push, () -> lifecycle.inactive(this));
         this.pause = new Pause(context, this::pauseEnded);
         this.interests = new ConsumerSubscriptions(context, ackScope);
+        this.progress = new ProgressReader(context, requests, push, pendingCount, pause);
     }
 
     /** Sets the start position of a new consumer according to its deliver policy, and logs it. */
@@ -123,6 +125,7 @@ public final class Consumer implements StreamListener {
             state.lowerCeiling(last);
         }
         new StartPosition(context).resume();
+        progress.resumed();
         state.log(consumerStore);
         start();
     }
@@ -212,6 +215,11 @@ public final class Consumer implements StreamListener {
                 extensions.deadLetterError());
     }
 
+    /** How it has fared lately. */
+    public ConsumerProgress progress() {
+        return progress.read();
+    }
+
     /** Processes an ack whose subject names this consumer. */
     public void receiveAck(Message message) {
         inbound.receiveAck(message);
@@ -256,8 +264,10 @@ public final class Consumer implements StreamListener {
         if (consumerStore.hasFailed()) {
             return; // a change that cannot be logged must not be applied
         }
+        long now = context.clock.nanoTime();
+        progress.observe(now);
         if (inbound.takeHasAcks()) {
-            inactivity.acknowledged(context.clock.nanoTime());
+            inactivity.acknowledged(now);
             acks.settle();
         }
         Delivery.End end =
@@ -273,6 +283,7 @@ public final class Consumer implements StreamListener {
         } else if (end == Delivery.End.DRAINED || end == Delivery.End.NO_RECEIVER) {
             requests.drained();
         }
+        progress.endRound(now);
     }
 
     @Override

@@ -36,6 +36,7 @@ final class ConsumerContext {
     final Timers timers;
     final RandomGenerator random;
     final Nuid nuid;
+    final ProgressTracker progress;
 
     /** Whether the stream reports each matching message that it stores, and no others. */
     boolean isIndexed;
@@ -63,6 +64,7 @@ final class ConsumerContext {
         this.timers = stream.services().lane().timers();
         this.random = stream.services().random();
         this.nuid = new Nuid(random);
+        this.progress = new ProgressTracker(clock);
         this.config = config;
         this.filter = stream.filters().filterOf(config.filters());
     }

@@ -137,6 +137,7 @@ final class Redelivery {
         if (max <= 0 || pending.deliveries(entry) < max || extensions.awaitsUpgrade()) {
             return false;
         }
+        context.progress.failed();
         advisories.maxDeliveries(pending.sequence(entry), pending.deliveries(entry));
         if (!extensions.deadLetter(entry, TermReason.MAX_DELIVER)) {
             context.exhaust(entry);

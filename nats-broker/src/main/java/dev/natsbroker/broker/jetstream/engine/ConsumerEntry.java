@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.jetstream.consumer.ConsumerProgress;
+
 import dev.natsbroker.broker.jetstream.consumer.Consumer;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
@@ -51,6 +53,11 @@ public final class ConsumerEntry {
     /** The ConsumerInfo, showing this configuration. */
     public ConsumerInfo info(ConsumerConfig shown) {
         return consumer.info(shown);
+    }
+
+    /** How it has fared lately. */
+    public ConsumerProgress progress() {
+        return consumer.progress();
     }
 
     /** The messages that it tracks; callers must not modify them. */

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.monitoring.jetstream;
 
+import java.util.function.Supplier;
+
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.FollowedStream;
@@ -98,6 +100,11 @@ public final class LaneInquiry {
         List<FollowedStream> streams =
                 node == null ? null : await(node.followed(key -> wanted.test(key.account(), key.name())), CONTROL_LANE);
         return streams == null ? List.of() : streams;
+    }
+
+    /** The result of a query on the control lane; null if that does not respond. */
+    public <T> @Nullable T onControlLane(JetStream engine, Supplier<T> question) {
+        return await(engine.setup().control().ask(question), CONTROL_LANE);
     }
 
     /** The result; null if {@code lane} fails or times out. */

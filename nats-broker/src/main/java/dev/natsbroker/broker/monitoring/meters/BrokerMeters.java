@@ -23,6 +23,7 @@ import java.util.function.ToDoubleFunction;
 public final class BrokerMeters implements MeterBinder, AutoCloseable {
     private final BrokerView view;
     private final Queue<JetStreamMeters> ofJetStream = new ConcurrentLinkedQueue<>();
+    private final Queue<FindingMeters> ofFindings = new ConcurrentLinkedQueue<>();
     private final Queue<ExporterMeters> ofExporter = new ConcurrentLinkedQueue<>();
 
     /** Meters of {@code view}. */
@@ -36,6 +37,9 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
         bindTraffic(registry);
         new CertificateMeters(view, registry).bind();
         new ThrottleMeters(registry).bind(view);
+        FindingMeters findings = new FindingMeters(view, registry);
+        ofFindings.add(findings);
+        findings.bind();
         if (view.options().mqtt().enabled()) {
             new MqttMeters(view, registry).bind();
         }
@@ -57,11 +61,13 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
         }
     }
 
-    /** Removes the meters of JetStream, and those with the names of prometheus-nats-exporter, from the registries. */
+    /** Removes the meters of JetStream and of findings, and those with the names of prometheus-nats-exporter, from the registries. */
     @Override
     public void close() {
         ofJetStream.forEach(JetStreamMeters::close);
         ofJetStream.clear();
+        ofFindings.forEach(FindingMeters::close);
+        ofFindings.clear();
         ofExporter.forEach(ExporterMeters::close);
         ofExporter.clear();
     }

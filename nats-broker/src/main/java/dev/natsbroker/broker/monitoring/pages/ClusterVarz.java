@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.monitoring.pages;
 
+import dev.natsbroker.broker.monitoring.CertificateExpiry;
+
 import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.WriteTimeoutPolicy;

@@ -26,6 +26,7 @@ public final class IndexPage {
             new Link("/gatewayz", "Gateways"),
             new Link("/raftz", "Raft Groups"),
             new Link("/healthz", "Health Probe"),
+            new Link("/findingsz", "Findings"),
             new Link("/debug/vars", "Expvar"));
 
     private static final String STATUS = """

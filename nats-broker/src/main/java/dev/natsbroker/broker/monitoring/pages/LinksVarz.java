@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.monitoring.pages;
 
+import dev.natsbroker.broker.monitoring.CertificateExpiry;
+
 import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.LeafNodeOptions;
 import dev.natsbroker.broker.config.LeafRemoteOptions;

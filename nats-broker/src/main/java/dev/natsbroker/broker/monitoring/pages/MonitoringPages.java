@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.monitoring.pages;
 
+import dev.natsbroker.broker.monitoring.findings.FindingszSource;
+import java.util.function.UnaryOperator;
+
 import dev.natsbroker.broker.monitoring.BadQueryException;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Page;
@@ -48,6 +51,8 @@ public final class MonitoringPages implements Pages {
         addOthers(view);
         HealthCheck health = new HealthCheck(view, log);
         addCounted("/healthz", health::check);
+        FindingszSource findings = new FindingszSource(view, accountNames(view));
+        byPath.put("/findingsz", (query, counted) -> Page.json(findings.read(query)));
         addInternals(view);
     }
 
@@ -78,10 +83,13 @@ public final class MonitoringPages implements Pages {
         byPath.put("/routez", new RoutezSource(view)::read);
         addCounted("/gatewayz", new GatewayzSource(view)::read);
         addCounted("/leafz", new LeafzSource(view)::read);
-        JszSource jsz = new JszSource(
-                view, id -> AccountClaims.of(view.accountToken(id)).nameOr(id));
+        JszSource jsz = new JszSource(view, accountNames(view));
         addCounted("/jsz", query -> jsz.read(JszOptions.of(query)));
         byPath.put("/raftz", (query, counted) -> new RaftzSource(view).read(query));
+    }
+
+    private static UnaryOperator<String> accountNames(BrokerView view) {
+        return id -> AccountClaims.of(view.accountToken(id)).nameOr(id);
     }
 
     private void addInternals(BrokerView view) {

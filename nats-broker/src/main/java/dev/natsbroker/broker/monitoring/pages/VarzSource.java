@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.monitoring.pages;
 
+import dev.natsbroker.broker.monitoring.CertificateExpiry;
+
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.PeerTraffic;
 import dev.natsbroker.broker.config.BrokerOptions;

@@ -34,6 +34,7 @@ class BrokerMetersTest {
         registry.getMeters().stream().map(Meter::getId).forEach(id -> names.add(id.getName() + id.getTags()));
 
         assertThat(names)
+                .filteredOn(name -> !name.startsWith("nats.broker.findings["))
                 .containsExactlyInAnyOrder(
                         "nats.broker.connections[]",
                         "nats.broker.connections.accepted[]",

@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.monitoring.pages;
+package dev.natsbroker.broker.monitoring;
 
 import dev.natsbroker.broker.config.TlsOptions;
 import java.io.IOException;

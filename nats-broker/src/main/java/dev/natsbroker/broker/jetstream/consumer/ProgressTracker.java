@@ -1,0 +1,127 @@
+package dev.natsbroker.broker.jetstream.consumer;
+
+import dev.natsbroker.broker.runtime.BrokerClock;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Remembers how a consumer has fared since it started on this server. Its rounds and its readers drive it, so that it needs no timer, and
+ * an idle consumer costs nothing. Owned by the lane.
+ */
+final class ProgressTracker {
+    private static final long NEVER = Long.MIN_VALUE;
+    private static final long SAMPLE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** A backlog varies by about one batch even if the clients keep up. */
+    private static final long BATCH = 100;
+
+    /** One increase may be a burst. */
+    private static final int INCREASES_OF_A_TREND = 2;
+
+    private final BrokerClock clock;
+
+    private boolean hasClient;
+    private long clientSeenAt;
+    private long awaitsAckSince = NEVER;
+
+    private long sampledAt;
+    private long sampledBacklog;
+    private int increases;
+    private long growsSince;
+
+    /** A bit for each of the last messages that have ended, set if it failed; the latest is the lowest. */
+    private long outcomes;
+
+    private int outcomeCount;
+    private long failuresInRow;
+    private long failsSince = NEVER;
+    private long failedAt = NEVER;
+
+    ProgressTracker(BrokerClock clock) {
+        this.clock = clock;
+        this.clientSeenAt = clock.nanoTime();
+        this.sampledAt = clientSeenAt - SAMPLE_NANOS;
+    }
+
+    /** Notes whether a client subscribes or has a pull request open. */
+    void client(long now, boolean isThere) {
+        if (hasClient || isThere) {
+            clientSeenAt = now;
+        }
+        hasClient = isThere;
+    }
+
+    /** Notes whether any delivery waits for its ack. */
+    void awaitsAck(long now, boolean awaits) {
+        if (!awaits) {
+            awaitsAckSince = NEVER;
+        } else if (awaitsAckSince == NEVER) {
+            awaitsAckSince = now;
+        }
+    }
+
+    /** A client has acknowledged a message, or has said that it still works on one. */
+    void clientWorks(long now) {
+        clientSeenAt = now;
+        awaitsAckSince = now;
+    }
+
+    boolean isSampleDue(long now) {
+        return now - sampledAt >= SAMPLE_NANOS;
+    }
+
+    void sample(long now, long backlog) {
+        increases = sampledBacklog >= BATCH && backlog > sampledBacklog ? increases + 1 : 0;
+        if (increases == 1) {
+            growsSince = sampledAt;
+        }
+        sampledAt = now;
+        sampledBacklog = backlog;
+    }
+
+    void succeeded() {
+        ended(0);
+        failuresInRow = 0;
+    }
+
+    /** A message was terminated, or has used all its deliveries. */
+    void failed() {
+        ended(1);
+        failedAt = clock.nanoTime();
+        if (failuresInRow++ == 0) {
+            failsSince = failedAt;
+        }
+    }
+
+    /** Counts the failures that the stored state proves. */
+    void failedBeforeStart(int count) {
+        failuresInRow = count;
+        failsSince = clock.nanoTime();
+    }
+
+    private void ended(int outcome) {
+        outcomes = outcomes << 1 | outcome;
+        outcomeCount = Math.min(Long.SIZE, outcomeCount + 1);
+    }
+
+    ConsumerProgress figures(long now, long backlog, int oldestDeliveries) {
+        boolean grows = increases >= INCREASES_OF_A_TREND && backlog >= sampledBacklog - BATCH;
+        return new ConsumerProgress(
+                Duration.ofNanos(now - clientSeenAt),
+                Objects.requireNonNullElse(elapsed(awaitsAckSince, now), Duration.ZERO),
+                grows ? elapsed(growsSince, now) : null,
+                oldestDeliveries,
+                new ConsumerProgress.Failures(
+                        failuresInRow,
+                        Long.bitCount(outcomes),
+                        outcomeCount,
+                        failuresInRow == 0 ? null : elapsed(failsSince, now),
+                        elapsed(failedAt, now)));
+    }
+
+    private static @Nullable Duration elapsed(long since, long now) {
+        return since == NEVER ? null : Duration.ofNanos(now - since);
+    }
+}

@@ -1,0 +1,54 @@
+package dev.natsbroker.broker.monitoring.findings;
+
+import dev.natsbroker.broker.monitoring.CertificateExpiry;
+import java.util.concurrent.ConcurrentHashMap;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.monitoring.TlsPort;
+
+/** Checks when the certificates of the ports expire. Thread-safe. */
+final class CertificateChecks {
+    private static final Duration WARNING = Duration.ofDays(30);
+    private static final Duration PROBLEM = Duration.ofDays(7);
+
+    private final Map<TlsPort, CertificateExpiry> expiries = new ConcurrentHashMap<>();
+
+    void run(Inspection inspection) {
+        for (TlsPort port : TlsPort.values()) {
+            TlsOptions tls = port.tlsIn(inspection.view().options());
+            if (tls != null) {
+                Instant end = expiries.computeIfAbsent(port, key -> new CertificateExpiry()).of(tls);
+                check(inspection, port, end);
+            }
+        }
+    }
+
+    private static void check(Inspection inspection, TlsPort port, @Nullable Instant end) {
+        String name = port.label() + " certificate of " + inspection.view().serverName();
+        if (end == null) {
+            inspection.add(inspection
+                    .server()
+                    .unchecked("the " + name)
+                    .because("The server knows the expiry only of a cert_file.")
+                    .remedy("Check it where it is issued."));
+            return;
+        }
+        Duration left = Duration.between(inspection.now().date(), end);
+        if (left.compareTo(WARNING) < 0) {
+            inspection.add(inspection
+                    .server()
+                    .part(port.label())
+                    .called("The " + name)
+                    .finding(
+                            left.compareTo(PROBLEM) < 0 ? Severity.PROBLEM : Severity.WARNING,
+                            FindingKind.CERTIFICATE_EXPIRY,
+                            left.isNegative() ? "has expired" : "expires in " + Phrases.time(left))
+                    .because("Peers reject it after " + end + '.')
+                    .remedy("Replace the certificate, and reload the configuration.")
+                    .since(end.minus(WARNING)));
+        }
+    }
+}

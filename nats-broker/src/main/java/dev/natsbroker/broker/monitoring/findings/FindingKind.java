@@ -1,0 +1,63 @@
+package dev.natsbroker.broker.monitoring.findings;
+
+import java.util.Locale;
+
+/** What can be wrong, in the order of display. Alert rules and scripts depend on the labels. */
+public enum FindingKind {
+    SERVER_NOT_READY("servers"),
+    SERVER_OUT_OF_MEMORY("servers"),
+    SERVER_MISSING("servers"),
+    GATEWAY_MISSING("servers"),
+    HUB_MISSING("servers"),
+    SERVER_SLOW("servers"),
+    META_NO_LEADER("servers"),
+    META_NOT_CURRENT("servers"),
+    STORE_FAILED("servers"),
+    TAKEOVER_INCOMPLETE("servers"),
+    ACCOUNT_NOT_SERVED("servers"),
+    /** How an account learns of a problem of the system. */
+    JETSTREAM_IMPAIRED("servers"),
+    DISK_SPACE("limits"),
+    SERVER_STORAGE("limits"),
+    ACCOUNT_STORAGE("limits"),
+    ACCOUNT_LIMIT("limits"),
+    CONNECTION_LIMIT("limits"),
+    STREAM_LIMIT("limits"),
+    CERTIFICATE_EXPIRY("certificates"),
+    STREAM_NO_LEADER("streams"),
+    STREAM_FAILED("streams"),
+    REPLICA_OFFLINE("streams"),
+    REPLICA_LAGGING("streams"),
+    MOVE_STALLED("streams"),
+    SOURCE_FAILING("streams"),
+    SOURCE_LAGGING("streams"),
+    CONSUMER_FAILING("consumers"),
+    CONSUMER_NO_CLIENT("consumers"),
+    CONSUMER_STALLED("consumers"),
+    CONSUMER_REDELIVERING("consumers"),
+    CONSUMER_BEHIND("consumers"),
+    DEAD_LETTERS_NOT_STORED("consumers"),
+    DEAD_LETTERS("dead-letters"),
+    CLIENT_SLOW("connections"),
+    CLIENT_DROPPED("connections"),
+    PAYLOAD_TOO_LARGE("connections"),
+    LOGINS_FAILING("connections"),
+    LEAF_NODE_LOST("connections"),
+    NOT_CHECKED("servers");
+
+    private final String topic;
+
+    FindingKind(String topic) {
+        this.topic = topic;
+    }
+
+    /** Its name in pages and meters. */
+    public String label() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The heading under which it is shown. */
+    public String topic() {
+        return topic;
+    }
+}

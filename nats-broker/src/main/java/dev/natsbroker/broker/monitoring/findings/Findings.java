@@ -1,0 +1,40 @@
+package dev.natsbroker.broker.monitoring.findings;
+
+import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.JetStreamView;
+import java.util.List;
+import dev.natsbroker.broker.monitoring.ServersView;
+
+/** Judges the health of one server, and of the streams and consumers that it leads. Thread-safe; waits up to two seconds for the lanes. */
+public final class Findings {
+    private final BrokerView view;
+    private final CertificateChecks certificates = new CertificateChecks();
+
+    public Findings(BrokerView view) {
+        this.view = view;
+    }
+
+    /** The findings of the system and of all accounts, most urgent first. */
+    public List<Finding> ofSystem() {
+        return of("");
+    }
+
+    /** The findings that the users of an account may see; for the empty name, those of {@link #ofSystem}. */
+    public List<Finding> of(String account) {
+        Inspection inspection = new Inspection(view, account);
+        inspection.run("the server", new ServerChecks(inspection)::run);
+        inspection.run("connections", new ConnectionChecks(inspection)::run);
+        JetStreamView jetStream = view.jetStream();
+        if (jetStream != null) {
+            inspection.run("JetStream", new JetStreamChecks(inspection, jetStream)::run);
+        }
+        if (inspection.isOfSystem()) {
+            inspection.run("certificates", () -> certificates.run(inspection));
+            ServersView servers = view.servers();
+            if (servers != null) {
+                inspection.run("links to other servers", new LinkChecks(inspection, servers)::run);
+            }
+        }
+        return inspection.result();
+    }
+}

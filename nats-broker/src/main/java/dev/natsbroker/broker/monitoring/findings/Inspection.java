@@ -1,0 +1,109 @@
+package dev.natsbroker.broker.monitoring.findings;
+
+import dev.natsbroker.broker.monitoring.BrokerView;
+import java.time.Duration;
+import java.util.HashMap;
+import java.time.Instant;
+import dev.natsbroker.broker.monitoring.JetStreamView;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import dev.natsbroker.broker.runtime.Moment;
+import org.jspecify.annotations.Nullable;
+
+/** One run of the checks: whom it is for, and what it has found. Used by one thread. */
+final class Inspection {
+    /** For how long an event, such as a disconnect, is a finding. */
+    private static final Duration RECENT = Duration.ofMinutes(15);
+
+    private final BrokerView view;
+    private final String account;
+    private final Moment now;
+    private final Map<String, Finding> found = new LinkedHashMap<>();
+
+    /** @param account empty for the system, which sees everything */
+    Inspection(BrokerView view, String account) {
+        this.view = view;
+        this.account = account;
+        this.now = Moment.now(view.clients().clock());
+    }
+
+    BrokerView view() {
+        return view;
+    }
+
+    Moment now() {
+        return now;
+    }
+
+    Affected server() {
+        return Affected.server(view.serverName());
+    }
+
+    boolean isOfSystem() {
+        return account.isEmpty();
+    }
+
+    boolean covers(String owner) {
+        return isOfSystem() || account.equals(owner);
+    }
+
+    @Nullable
+    Instant ago(@Nullable Duration elapsed) {
+        return elapsed == null ? null : now.date().minus(elapsed);
+    }
+
+    boolean isRecent(@Nullable Instant event) {
+        return event != null && Duration.between(event, now.date()).compareTo(RECENT) < 0;
+    }
+
+    /** Keeps the first finding about the same thing, and none that the account may not see. */
+    void add(Finding finding) {
+        if (covers(finding.about().account())) {
+            found.putIfAbsent(finding.key(), finding);
+        }
+    }
+
+    /** Adds a finding of the system that keeps JetStream from serving its accounts. These learn of it without its details. */
+    void addImpairment(Finding finding) {
+        add(finding);
+        JetStreamView jetStream = view.jetStream();
+        if (!isOfSystem() && jetStream != null && jetStream.engine().account(account) != null) {
+            add(Affected.account(account)
+                    .on(view.serverName())
+                    .called("JetStream")
+                    .problem(FindingKind.JETSTREAM_IMPAIRED, "is impaired on server " + view.serverName())
+                    .because("Messages or requests of this account may be refused there.")
+                    .remedy("Ask the operator, who sees the cause in the findings of the system.")
+                    .since(finding.since()));
+        }
+    }
+
+    /** Runs a check; if it fails, that is a finding, and the other checks still run. */
+    void run(String what, Runnable check) {
+        try {
+            check.run();
+        } catch (RuntimeException e) {
+            skip(what, "The check has failed" + (isOfSystem() ? ": " + e : "") + '.');
+        }
+    }
+
+    void skip(String what, String cause) {
+        add(Affected.account(account)
+                .on(view.serverName())
+                .unchecked(what + " on " + view.serverName())
+                .because(cause)
+                .remedy("Check again. If it stays so, read the log of that server."));
+    }
+
+    /** The findings in the order of display, each with the time since when it is known. */
+    List<Finding> result() {
+        Map<String, String> accounts = new HashMap<>();
+        found.forEach((key, finding) -> accounts.put(key, finding.about().account()));
+        Map<String, Instant> firstSeen = view.findingHistory().firstSeen(accounts, this::covers, now);
+        return found.values().stream()
+                .map(finding -> finding.since() == null ? finding.since(firstSeen.get(finding.key())) : finding)
+                .sorted(Finding.ORDER)
+                .toList();
+    }
+}

@@ -1,0 +1,84 @@
+package dev.natsbroker.broker.monitoring.findings;
+
+import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
+import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
+import java.util.stream.Collectors;
+import java.time.Duration;
+import java.util.HashMap;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.monitoring.JetStreamView;
+import java.util.List;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import java.util.Map;
+import dev.natsbroker.broker.jetstream.meta.MetaContext;
+import org.jspecify.annotations.Nullable;
+import dev.natsbroker.broker.jetstream.engine.limits.StorageUsage;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.Usage;
+
+/**
+ * What accounts have on all servers, as far as this server knows. Immutable.
+ *
+ * @param streams the configurations of the streams, by account
+ * @param usage what the accounts use, by account
+ * @param placements the streams of a cluster, with their servers
+ * @param offline the members of the cluster that send no heartbeats, with the time since the last; zero if there was none
+ */
+record Inventory(
+        Map<String, List<StreamConfig>> streams,
+        Map<String, List<Usage>> usage,
+        List<StreamRecord> placements,
+        Map<String, Duration> offline) {
+
+    /** Called on the control lane, so it only copies. */
+    static Inventory of(JetStreamView view, List<JetStreamAccount> accounts) {
+        ClusterNode node = view.cluster();
+        ClusterMember member = node == null ? null : node.member();
+        return member == null ? ofStandalone(accounts) : ofCluster(member.meta());
+    }
+
+    private static Inventory ofStandalone(List<JetStreamAccount> accounts) {
+        Map<String, List<StreamConfig>> streams = new HashMap<>();
+        Map<String, List<Usage>> usage = new HashMap<>();
+        for (JetStreamAccount account : accounts) {
+            StorageUsage stored = account.resources().usage();
+            int consumers = account.resources().consumers();
+            streams.put(account.name(), account.configs().all());
+            usage.put(
+                    account.name(),
+                    List.of(new Usage(account.name(), 1, stored.used(true), stored.used(false), consumers)));
+        }
+        return new Inventory(streams, usage, List.of(), Map.of());
+    }
+
+    private static Inventory ofCluster(MetaContext meta) {
+        List<StreamRecord> all = List.copyOf(meta.catalog().streams());
+        LivePeers peers = meta.livePeers();
+        return new Inventory(
+                all.stream()
+                        .collect(Collectors.groupingBy(
+                                StreamRecord::account, Collectors.mapping(StreamRecord::config, Collectors.toList()))),
+                peers.usage().stream().collect(Collectors.groupingBy(Usage::account)),
+                all,
+                meta.catalog().serverNames(false).stream()
+                        .filter(server -> !peers.isOnline(server))
+                        .collect(Collectors.toMap(
+                                server -> server, server -> Duration.ofNanos(peers.silentNanos(server)))));
+    }
+
+    List<StreamConfig> streamsOf(String account) {
+        return streams.getOrDefault(account, List.of());
+    }
+
+    List<Usage> usageOf(String account) {
+        return usage.getOrDefault(account, List.of());
+    }
+
+    /** For how long a server has been offline; null if that is unknown. */
+    @Nullable
+    Duration silenceOf(String server) {
+        Duration silence = offline.get(server);
+        return silence == null || silence.isZero() ? null : silence;
+    }
+}

@@ -1,0 +1,139 @@
+package dev.natsbroker.broker.monitoring.findings;
+
+import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
+import java.util.Collection;
+import java.util.HashSet;
+import dev.natsbroker.broker.jetstream.engine.JetStream;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblem;
+import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
+import dev.natsbroker.broker.monitoring.JetStreamView;
+import dev.natsbroker.broker.jetstream.engine.LaneFigures;
+import dev.natsbroker.broker.monitoring.jetstream.LaneInquiry;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.monitoring.jetstream.StreamFigures;
+
+/** Collects JetStream's state from its lanes for the checks, and makes a finding of each problem that fails {@code /healthz}. */
+final class JetStreamChecks {
+    private final Inspection inspection;
+    private final JetStreamView view;
+    private final JetStream engine;
+    private final LaneInquiry inquiry = new LaneInquiry();
+
+    JetStreamChecks(Inspection inspection, JetStreamView view) {
+        this.inspection = inspection;
+        this.view = view;
+        this.engine = view.engine();
+    }
+
+    void run() {
+        ofServer(
+                JetStreamProblems.ofTakeover(view),
+                FindingKind.TAKEOVER_INCOMPLETE,
+                "does not serve all that nats-server has left",
+                "Read its log, which says what the takeover waits for.");
+        if (!inspection.view().isRunning()) {
+            inspection.skip("JetStream", "The server is starting or stopping.");
+            return;
+        }
+        List<JetStreamAccount> accounts = engine.accounts().stream()
+                .filter(account -> inspection.covers(account.name()))
+                .toList();
+        Collection<LaneFigures> lanes = inquiry.lanes(engine).values();
+        ClusterFigures cluster = inquiry.cluster(view);
+        Inventory inventory = inquiry.onControlLane(engine, () -> Inventory.of(view, accounts));
+        store(lanes);
+        if (inventory != null) {
+            new StorageChecks(inspection).accounts(accounts, inventory);
+            if (cluster != null) {
+                new ClusterChecks(inspection, cluster, inventory).run();
+            }
+            streams(accounts, inventory);
+        } else {
+            inspection.skip("streams and consumers", "The server did not list them in time.");
+        }
+        ofServer(
+                inquiry.silentLanes().stream().map(JetStreamProblems::silent).toList(),
+                FindingKind.STORE_FAILED,
+                "has streams that do not respond",
+                "Check its disk and its load. /stacksz shows what the thread does.");
+    }
+
+    private void store(Collection<LaneFigures> lanes) {
+        ofServer(
+                JetStreamProblems.failedWrites(engine),
+                FindingKind.STORE_FAILED,
+                "has failed to write to its disk",
+                "Check the disk, and restart the server.");
+        new StorageChecks(inspection)
+                .server(engine, !JetStreamProblems.fullDisk(lanes).isEmpty());
+        ofStreams(
+                JetStreamProblems.unreadable(engine, (account, stream) -> true),
+                "Its files are left untouched. Restore it from a backup, or start the version that wrote it.");
+        if (inspection.view().options().authorization().operator().resolver() == null) {
+            engine.waitingAccounts().forEach(this::notServed); // a resolver fetches an account when it is needed
+        }
+    }
+
+    private void notServed(String account) {
+        inspection.add(inspection
+                .server()
+                .part(account)
+                .warning(FindingKind.ACCOUNT_NOT_SERVED, "does not serve the streams of account " + account)
+                .because("They are stored, but no account of that name has JetStream.")
+                .remedy("If the account was renamed or has lost JetStream by mistake, restore its configuration."));
+    }
+
+    private void streams(List<JetStreamAccount> accounts, Inventory inventory) {
+        List<StreamEntry> entries = accounts.stream()
+                .flatMap(account -> account.snapshot().stream())
+                .filter(entry -> entry.stream() != null)
+                .toList();
+        Map<StreamEntry, LedStream> led = inquiry.ask(entries, LedStream::of);
+        Map<StreamEntry, StreamFigures> figures = new LinkedHashMap<>();
+        led.forEach((entry, stream) -> figures.put(entry, stream.figures()));
+        ofStreams(
+                JetStreamProblems.ofStreams(figures),
+                "Read the server's log, and check its disk. Restore lost messages from a backup.");
+        new StreamChecks(inspection, inventory, led).run();
+        for (JetStreamAccount account : accounts) {
+            Set<StreamEntry> unanswered = new HashSet<>(account.snapshot());
+            unanswered.removeAll(led.keySet());
+            if (!unanswered.isEmpty() && entries.stream().anyMatch(unanswered::contains)) {
+                inspection.skip("some streams and consumers", "They did not respond in time.");
+            }
+        }
+    }
+
+    private void ofServer(List<JetStreamProblem> problems, FindingKind kind, String what, String remedy) {
+        for (JetStreamProblem problem : problems) {
+            inspection.addImpairment(inspection
+                    .server()
+                    .part(what)
+                    .problem(kind, what)
+                    .because(causeOf(problem))
+                    .remedy(remedy));
+        }
+    }
+
+    private void ofStreams(List<JetStreamProblem> problems, String remedy) {
+        String server = inspection.view().serverName();
+        for (JetStreamProblem problem : problems) {
+            inspection.add(Affected.stream(problem.account(), problem.stream())
+                    .on(server)
+                    .problem(FindingKind.STREAM_FAILED, "is unhealthy on " + server)
+                    .because(causeOf(problem))
+                    .remedy(remedy));
+        }
+    }
+
+    /** Details name the server's files, which are not for an account to see. */
+    private String causeOf(JetStreamProblem problem) {
+        boolean hasDetail = inspection.isOfSystem() && !problem.detail().isEmpty();
+        return problem.error() + (hasDetail ? ": " + problem.detail() : "") + '.';
+    }
+}

@@ -1,0 +1,91 @@
+package dev.natsbroker.broker.monitoring.findings;
+
+import dev.natsbroker.broker.config.GatewayOptions;
+import dev.natsbroker.broker.cluster.leaf.LeafFigures;
+import dev.natsbroker.broker.config.LeafRemoteOptions;
+import java.util.List;
+import dev.natsbroker.broker.cluster.PeerFigures;
+import dev.natsbroker.broker.monitoring.ServersView;
+import java.util.Set;
+
+/** Checks routes, gateways and the connections to hubs. */
+record LinkChecks(Inspection inspection, ServersView servers) {
+    private static final String CHECK_PEER =
+            "Check that the other side runs, and the addresses and credentials. The log has the reason.";
+
+    void run() {
+        routes();
+        gateways();
+        hubs();
+        speed();
+    }
+
+    private void routes() {
+        for (String name : servers.missingServers()) {
+            inspection.add(Affected.server(name)
+                    .problem(FindingKind.SERVER_MISSING, "is unreachable")
+                    .because("Server " + inspection.view().serverName() + " has no route to it.")
+                    .remedy("Start it and check the network, or remove it from the routes."));
+        }
+    }
+
+    private void gateways() {
+        GatewayOptions options = inspection.view().options().gateway();
+        Set<String> connected = servers.gateways(false).outbound().keySet();
+        for (GatewayOptions.Remote remote : options.remotes()) {
+            if (!remote.name().equals(options.name()) && !connected.contains(remote.name())) {
+                inspection.add(inspection
+                        .server()
+                        .part(remote.name())
+                        .problem(FindingKind.GATEWAY_MISSING, "has no gateway to the cluster " + remote.name())
+                        .because("Its messages do not reach that cluster.")
+                        .remedy(CHECK_PEER));
+            }
+        }
+    }
+
+    /** The connection of a remote with {@code hub: true} cannot be told from an accepted one. */
+    private void hubs() {
+        List<LeafRemoteOptions> remotes = inspection.view().options().leafNodes().remotes();
+        List<LeafFigures> connections = servers.leafNodes(false);
+        long missing = Math.max(
+                remotes.size() - connections.size(),
+                remotes.stream().filter(remote -> !remote.hub()).count()
+                        - connections.stream().filter(LeafFigures::isSpoke).count());
+        if (missing > 0) {
+            inspection.add(inspection
+                    .server()
+                    .warning(
+                            FindingKind.HUB_MISSING,
+                            "has " + Phrases.count(missing, "leaf node remote") + " without a connection")
+                    .because("No messages pass between it and the other side.")
+                    .remedy(CHECK_PEER));
+        }
+    }
+
+    private void speed() {
+        String remedy = "Check the network between the servers, and the load of the receiver.";
+        for (PeerFigures peer : Peers.of(servers)) {
+            if (ConnectionChecks.isMuch(peer.pendingBytes(), inspection.view())) {
+                inspection.add(inspection
+                        .server()
+                        .part(peer.serverName())
+                        .warning(FindingKind.SERVER_SLOW, "sends faster than " + peer.serverName() + " receives")
+                        .because(Phrases.size(peer.pendingBytes()) + " are pending.")
+                        .remedy(remedy));
+            }
+        }
+        long closed = servers.slowPeers();
+        inspection
+                .view()
+                .findingHistory()
+                .lastSlowPeer(closed, inspection.now())
+                .filter(seen -> inspection.isRecent(seen.dateAt(inspection.now())))
+                .ifPresent(seen -> inspection.add(inspection
+                        .server()
+                        .warning(FindingKind.SERVER_SLOW, "has disconnected another server as a slow consumer")
+                        .because("That has happened " + Phrases.count(closed, "time")
+                                + " since its start, and loses messages. Its log names the servers.")
+                        .remedy(remedy)));
+    }
+}

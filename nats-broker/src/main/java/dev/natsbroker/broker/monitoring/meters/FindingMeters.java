@@ -1,0 +1,84 @@
+package dev.natsbroker.broker.monitoring.meters;
+
+import java.util.ArrayList;
+import dev.natsbroker.broker.monitoring.BrokerView;
+import java.time.Duration;
+import dev.natsbroker.broker.monitoring.findings.Finding;
+import dev.natsbroker.broker.monitoring.findings.FindingKind;
+import dev.natsbroker.broker.monitoring.findings.Findings;
+import java.util.List;
+import dev.natsbroker.broker.runtime.Moment;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.locks.ReentrantLock;
+import dev.natsbroker.broker.monitoring.findings.Severity;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+
+/** The number of findings by kind and severity, as {@code nats.broker.findings}. One check serves all meters of a scrape. Thread-safe. */
+final class FindingMeters implements AutoCloseable {
+    private static final Duration FRESH = Duration.ofSeconds(1);
+
+    private final BrokerView view;
+    private final Findings findings;
+    private final MeterRegistry registry;
+    private final List<Meter> meters = new ArrayList<>();
+    private final ReentrantLock checking = new ReentrantLock();
+    private List<Finding> found = List.of();
+    private @Nullable Moment checkedAt;
+
+    FindingMeters(BrokerView view, MeterRegistry registry) {
+        this.view = view;
+        this.findings = new Findings(view);
+        this.registry = registry;
+    }
+
+    void bind() {
+        for (FindingKind kind : FindingKind.values()) {
+            if (kind == FindingKind.NOT_CHECKED) {
+                bind(kind, Severity.UNCHECKED);
+            } else if (kind != FindingKind.JETSTREAM_IMPAIRED) {
+                bind(kind, Severity.PROBLEM);
+                bind(kind, Severity.WARNING);
+            }
+        }
+    }
+
+    private void bind(FindingKind kind, Severity severity) {
+        meters.add(Gauge.builder("nats.broker.findings", this, each -> each.count(kind, severity))
+                .description("Findings that /findingsz reports")
+                .tags("kind", kind.label(), "severity", severity.label())
+                .strongReference(true)
+                .register(registry));
+    }
+
+    private double count(FindingKind kind, Severity severity) {
+        return (double) current().stream()
+                .filter(finding -> finding.kind() == kind && finding.severity() == severity)
+                .count();
+    }
+
+    private List<Finding> current() {
+        checking.lock();
+        try {
+            if (checkedAt == null || checkedAt.until(now()).compareTo(FRESH) >= 0) {
+                found = findings.ofSystem();
+                checkedAt = now(); // afterwards, so that a slow check is not repeated for each meter
+            }
+            return found;
+        } finally {
+            checking.unlock();
+        }
+    }
+
+    private Moment now() {
+        return Moment.now(view.clients().clock());
+    }
+
+    /** Removes the meters. */
+    @Override
+    public void close() {
+        meters.forEach(registry::remove);
+    }
+}
