@@ -1,5 +1,6 @@
 package dev.natsbroker.app;
 
+import dev.natsbroker.app.doctor.DoctorCommand;
 import dev.natsbroker.app.migrate.MigrateCommand;
 import java.util.List;
 
@@ -10,12 +11,15 @@ public final class NatsServerApplication {
 
     /** Runs a server, or the command that the flags select, and exits with the same status as nats-server. */
     public static void main(String[] args) throws InterruptedException {
-        Console console = Console.ofThisProcess();
-        boolean migrates = args.length > 0 && args[0].equals("migrate");
-        System.exit(
-                migrates
-                        ? new MigrateCommand(console.out(), console::complain)
-                                .run(List.of(args).subList(1, args.length))
-                        : new ServerCommand(console).run(args));
+        System.exit(run(Console.ofThisProcess(), args));
+    }
+
+    private static int run(Console console, String[] args) throws InterruptedException {
+        List<String> rest = List.of(args).subList(Math.min(1, args.length), args.length);
+        return switch (args.length == 0 ? "" : args[0]) {
+            case "migrate" -> new MigrateCommand(console.out(), console::complain).run(rest);
+            case "doctor" -> new DoctorCommand(console.out(), console::complain).run(rest);
+            default -> new ServerCommand(console).run(args);
+        };
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.app.migrate;
 
+import dev.natsbroker.app.remote.EndpointException;
 import io.nats.client.Connection;
 import io.nats.client.api.ServerInfo;
 import java.io.PrintStream;
@@ -13,6 +14,7 @@ import java.util.function.Consumer;
 /** The command {@code nats-server migrate}. */
 public final class MigrateCommand {
 
+    private static final String NAME = "nats-server migrate";
     private static final int WRONG_USAGE = 2;
 
     /** Where a running command responds, in the old system. */
@@ -41,13 +43,13 @@ public final class MigrateCommand {
         MigrateOptions options;
         try {
             options = MigrateOptions.parse(arguments);
-        } catch (MigrationException e) {
+        } catch (MigrationException | EndpointException e) {
             problems.accept(e.getMessage() + "; see `nats-server migrate --help`");
             return WRONG_USAGE;
         }
         try {
             return connectAndRun(options) ? 0 : 1;
-        } catch (MigrationException e) {
+        } catch (MigrationException | EndpointException e) {
             problems.accept(String.valueOf(e.getMessage()));
             return 1;
         }
@@ -58,8 +60,8 @@ public final class MigrateCommand {
         Lock switching = new ReentrantLock(true);
         // On SIGINT and SIGTERM, the process ends after the switch in progress, and begins no other.
         Runtime.getRuntime().addShutdownHook(new Thread(switching::lock, "migrate-shutdown"));
-        try (Connection from = options.from().connect(problems);
-                Connection to = options.to().connect(problems)) {
+        try (Connection from = options.from().connect(NAME, problems);
+                Connection to = options.to().connect(NAME, problems)) {
             ApiClient old = new ApiClient("the old system", from, options.from().apiPrefix());
             ApiClient destination =
                     new ApiClient("the new system", to, options.to().apiPrefix());

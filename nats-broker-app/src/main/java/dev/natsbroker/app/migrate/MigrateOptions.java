@@ -1,5 +1,6 @@
 package dev.natsbroker.app.migrate;
 
+import dev.natsbroker.app.remote.Endpoint;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import java.time.Duration;
 import java.util.HashMap;

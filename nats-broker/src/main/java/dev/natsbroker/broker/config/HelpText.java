@@ -42,6 +42,7 @@ final class HelpText {
                                                  (default: nats/jetstream in the temporary directory)
                     --takeover_dry_run           Read nats-server's files in the store, report streams and damage, and exit
                 migrate --help                   Move the streams of a running system to this server
+                doctor --help                    Print what is wrong with running servers
 
             Authorization:
                     --user <user>                User that clients must authenticate as

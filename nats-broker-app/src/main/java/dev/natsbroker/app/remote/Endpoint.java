@@ -1,4 +1,4 @@
-package dev.natsbroker.app.migrate;
+package dev.natsbroker.app.remote;
 
 import dev.natsbroker.broker.jetstream.model.Names;
 import io.nats.client.Connection;
@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** How one of the two systems is reached. Immutable. */
-final class Endpoint {
+/** How a running system is reached. Immutable. */
+public final class Endpoint {
 
     /** Host and port are required, because jnats would fill in defaults. */
     private static final Pattern URL = Pattern.compile("(nats|tls)://(\\S+@)?[^\\s@/]+:\\d{1,5}");
@@ -36,38 +36,38 @@ final class Endpoint {
     }
 
     /** The system that {@code flag} and the flags that begin with it describe. */
-    static Endpoint of(String flag, Map<String, String> flags) {
+    public static Endpoint of(String flag, Map<String, String> flags) {
         List<String> urls = List.of(flags.getOrDefault(flag, "").split(",", -1));
         if (!urls.stream().allMatch(URL.asMatchPredicate())) {
-            throw new MigrationException(flag + " is required, as nats://HOST:PORT or tls://HOST:PORT");
+            throw new EndpointException(flag + " is required, as nats://HOST:PORT or tls://HOST:PORT");
         }
         if (flags.containsKey(flag + "-tlscert") != flags.containsKey(flag + "-tlskey")) {
-            throw new MigrationException(flag + "-tlscert and " + flag + "-tlskey need each other");
+            throw new EndpointException(flag + "-tlscert and " + flag + "-tlskey need each other");
         }
         if (flags.containsKey(flag + "-creds") && flags.containsKey(flag + "-nkey")) {
-            throw new MigrationException(flag + "-creds and " + flag + "-nkey exclude each other");
+            throw new EndpointException(flag + "-creds and " + flag + "-nkey exclude each other");
         }
         String domain = flags.get(flag + "-domain");
         if (domain != null && !Names.isValid(domain)) {
-            throw new MigrationException(flag + "-domain is " + domain + ", but must be one token of a subject");
+            throw new EndpointException(flag + "-domain is " + domain + ", but must be one token of a subject");
         }
         return new Endpoint(flag, urls, flags);
     }
 
     /** What the subjects of its JetStream API begin with. */
-    String apiPrefix() {
+    public String apiPrefix() {
         String domain = option("domain");
         return domain == null ? "$JS.API." : "$JS." + domain + ".API.";
     }
 
-    /** Connects; {@code problems} receives the errors of the connection, such as permission violations. */
-    Connection connect(Consumer<String> problems) throws InterruptedException {
+    /** Connects under {@code name}; {@code problems} receives the errors of the connection, such as permission violations. */
+    public Connection connect(String name, Consumer<String> problems) throws InterruptedException {
         try {
             Options.Builder options = Options.builder()
                     .servers(urls.toArray(String[]::new))
                     .ignoreDiscoveredServers()
                     .hostnameResolveMode(Options.HostnameResolveMode.Unresolved)
-                    .connectionName("nats-server migrate")
+                    .connectionName(name)
                     .connectionTimeout(Duration.ofSeconds(10))
                     .reconnectWait(Duration.ofMillis(100))
                     .maxReconnects(-1)
@@ -79,7 +79,7 @@ final class Endpoint {
             encrypt(options);
             return Nats.connect(options.build());
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
-            throw new MigrationException("cannot connect to " + flag + ": " + e);
+            throw new EndpointException("cannot connect to " + flag + ": " + e);
         }
     }
 

@@ -1,4 +1,4 @@
-package dev.natsbroker.app.migrate;
+package dev.natsbroker.app.remote;
 
 import java.net.Socket;
 import java.security.GeneralSecurityException;

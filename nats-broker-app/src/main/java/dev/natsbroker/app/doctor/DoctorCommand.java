@@ -1,0 +1,95 @@
+package dev.natsbroker.app.doctor;
+
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.io.PrintStream;
+
+import dev.natsbroker.app.remote.Endpoint;
+import dev.natsbroker.app.remote.EndpointException;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** The command {@code nats-server doctor}: prints the findings of running servers. */
+public final class DoctorCommand {
+
+    private static final String USAGE = """
+            Usage: nats-server doctor --server URL [options]
+                   nats-server doctor --monitor URL[,URL]
+
+            Prints what is wrong with running servers, with causes and remedies. The output has no credentials and no messages.
+
+                --server URL[,URL]       Asks all servers through one; nats://USER:PASSWORD@HOST:PORT, nats://TOKEN@HOST:PORT or
+                                         tls://... A user of the system account sees everything, any other only its account.
+                --server-creds FILE      Credentials file with JWT and seed
+                --server-nkey FILE       File with an NKey seed
+                --server-tlsca FILE      Authorities of the servers' certificates (default: those of Java)
+                --server-tlscert FILE    Client certificate, with --server-tlskey FILE
+                --server-tlsfirst        TLS handshake before the server's INFO
+                --monitor URL[,URL]      Asks the monitoring port of each of these servers; http://HOST:PORT or https://...
+
+            Exit status: 2 for a problem; else 3 if something was not checked, or for a wrong command line; else 1 for a warning; else 0.
+            """;
+
+    private static final Pattern WITH_VALUE = Pattern.compile("--(monitor|server(-(creds|nkey|tlsca|tlscert|tlskey))?)");
+
+    private final PrintStream out;
+    private final Consumer<String> problems;
+
+    /** A command that prints its report to {@code out}. The texts for {@code problems} may contain URLs with passwords. */
+    public DoctorCommand(PrintStream out, Consumer<String> problems) {
+        this.out = out;
+        this.problems = problems;
+    }
+
+    /** Runs with the arguments after {@code doctor}; returns the exit status. */
+    public int run(List<String> arguments) throws InterruptedException {
+        if (arguments.contains("--help") || arguments.contains("-h")) {
+            out.print(USAGE);
+            return 0;
+        }
+        Report report = new Report();
+        try {
+            Map<String, String> flags = parse(arguments);
+            String monitors = flags.get("--monitor");
+            if (monitors == null) {
+                new NatsInquiry(Endpoint.of("--server", flags), report).run();
+            } else if (flags.size() == 1) {
+                new HttpInquiry(monitors, report).run();
+            } else {
+                throw new EndpointException("--monitor excludes the flags that begin with --server");
+            }
+        } catch (EndpointException e) {
+            problems.accept(e.getMessage() + "; see `nats-server doctor --help`");
+            return Report.UNCHECKED;
+        }
+        report.print(out);
+        return report.exitStatus();
+    }
+
+    private static Map<String, String> parse(List<String> arguments) {
+        Map<String, String> flags = new HashMap<>();
+        for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
+            String[] flag = rest.next().split("=", 2);
+            if (flags.put(flag[0], valueOf(flag, rest)) != null) {
+                throw new EndpointException(flag[0] + " is given twice");
+            }
+        }
+        return flags;
+    }
+
+    private static String valueOf(String[] flag, Iterator<String> rest) {
+        if (flag.length == 1 && flag[0].equals("--server-tlsfirst")) {
+            return "";
+        }
+        if (!WITH_VALUE.matcher(flag[0]).matches()) {
+            throw new EndpointException("unknown argument " + flag[0]);
+        }
+        String value = flag.length > 1 ? flag[1] : rest.hasNext() ? rest.next() : "";
+        if (value.isBlank() || value.startsWith("--")) {
+            throw new EndpointException(flag[0] + " needs a value");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,67 @@
+package dev.natsbroker.app.doctor;
+
+import java.time.Duration;
+import dev.natsbroker.broker.json.GoJson;
+import java.io.IOException;
+import tools.jackson.databind.JsonNode;
+import java.util.List;
+import java.net.URI;
+
+import dev.natsbroker.app.remote.EndpointException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+
+/** Asks the monitoring ports of servers for their findings. */
+final class HttpInquiry {
+    private static final Pattern URL = Pattern.compile("https?://[\\w.:\\[\\]-]+(/[\\w./-]*)?");
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int OK = 200;
+
+    private final List<String> urls;
+    private final Report report;
+    private final HttpClient http = HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .connectTimeout(TIMEOUT)
+            .build();
+
+    /** @param urls separated by commas */
+    HttpInquiry(String urls, Report report) {
+        this.urls = List.of(urls.split(",", -1));
+        this.report = report;
+        if (!this.urls.stream().allMatch(URL.asMatchPredicate())) {
+            throw new EndpointException("--monitor must be http://HOST:PORT or https://HOST:PORT, with any base path");
+        }
+    }
+
+    void run() throws InterruptedException {
+        for (String url : urls) {
+            try {
+                ask(url);
+            } catch (IOException | IllegalArgumentException | JacksonException e) {
+                report.unchecked(
+                        url, "The request has failed: " + e, "Check that the server runs, and has this monitoring port.");
+            }
+        }
+        report.explainSilence(
+                "It is connected to the others, but has not reported.",
+                "Add its monitoring port to --monitor, or use --server with a user of the system account.");
+    }
+
+    private void ask(String url) throws IOException, InterruptedException {
+        URI page = URI.create(url + (url.endsWith("/") ? "" : "/") + "findingsz");
+        HttpResponse<byte[]> response = http.send(
+                HttpRequest.newBuilder(page).timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofByteArray());
+        JsonNode findings = response.statusCode() == OK ? GoJson.tree(response.body()) : null;
+        if (findings != null && findings.has("findings")) {
+            report.add(findings);
+        } else {
+            report.unchecked(
+                    url,
+                    "It has no findings (status " + response.statusCode() + "): it is older than 0.4.0, or no NATS server.",
+                    "Check the address. Upgrade the server, or read its /healthz and its log.");
+        }
+    }
+}

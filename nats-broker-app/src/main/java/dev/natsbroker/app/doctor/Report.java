@@ -1,0 +1,135 @@
+package dev.natsbroker.app.doctor;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.io.PrintStream;
+import java.util.TreeSet;
+
+import dev.natsbroker.broker.text.UrlSecrets;
+import java.util.SortedSet;
+import java.util.regex.Pattern;
+
+/** Merges the findings of several servers, and adds those about servers that have not reported. Used by one thread. */
+final class Report {
+    static final int UNCHECKED = 3;
+
+    private static final int WARNING = 1;
+    private static final int PROBLEM = 2;
+    private static final List<String> SEVERITIES = List.of("problem", "warning", "unchecked");
+
+    /** Clients choose their names, which must not steer a terminal. */
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Cf}]");
+
+    private record Entry(String severity, String title, String account, String since, String cause, String remedy) {
+        /** A severity of a later version counts as a problem. */
+        int rank() {
+            return Math.max(0, SEVERITIES.indexOf(severity));
+        }
+    }
+
+    private final Map<String, Entry> entries = new LinkedHashMap<>();
+    private final SortedSet<String> reported = new TreeSet<>();
+    private final SortedSet<String> expected = new TreeSet<>();
+    private String time = "";
+
+    /** Adds one server's {@code /findingsz}. */
+    void add(JsonNode page) {
+        String server = page.path("server_name").asString("");
+        reported.add(server);
+        time = page.path("now").asString("");
+        page.path("peers").forEach(peer -> expect(peer.asString("")));
+        for (JsonNode finding : page.path("findings")) {
+            entries.merge(
+                    finding.path("id").asString(""),
+                    entryOf(finding),
+                    (first, other) -> other.rank() < first.rank() ? other : first);
+        }
+        int omitted = page.path("total").asInt(0) - page.path("findings").size();
+        if (omitted > 0) {
+            unchecked(omitted + " more findings of " + server, "They are too many.", "Mend these, and check again.");
+        }
+    }
+
+    private static Entry entryOf(JsonNode finding) {
+        Function<String, String> field = name -> finding.path(name).asString("");
+        return new Entry(
+                field.apply("severity"),
+                field.apply("title"),
+                field.apply("account_name"),
+                field.apply("since"),
+                field.apply("cause"),
+                field.apply("remedy"));
+    }
+
+    /** Notes that a server exists. */
+    void expect(String server) {
+        expected.add(server);
+    }
+
+    boolean isComplete() {
+        return !reported.isEmpty() && reported.containsAll(expected);
+    }
+
+    /** Makes a finding of each server that exists and has not reported. */
+    void explainSilence(String cause, String remedy) {
+        expected.stream()
+                .filter(server -> !reported.contains(server))
+                .forEach(server -> unchecked("server " + server, cause, remedy));
+        if (reported.isEmpty() && entries.isEmpty()) {
+            unchecked("any server", cause, remedy);
+        }
+    }
+
+    void unchecked(String what, String cause, String remedy) {
+        entries.put(what, new Entry("unchecked", "Not checked: " + what, "", "", cause, remedy));
+    }
+
+    /** What was not checked may hide a problem, so it outweighs a warning. */
+    int exitStatus() {
+        if (count("problem") > 0) {
+            return PROBLEM;
+        }
+        if (count("unchecked") > 0) {
+            return UNCHECKED;
+        }
+        return entries.isEmpty() ? 0 : WARNING;
+    }
+
+    private long count(String severity) {
+        return entries.values().stream()
+                .filter(entry -> entry.rank() == SEVERITIES.indexOf(severity))
+                .count();
+    }
+
+    void print(PrintStream out) {
+        List<String> lines = new ArrayList<>();
+        lines.add(reported.isEmpty() ? "No server has reported." : "Findings of " + String.join(", ", reported) + " at " + time);
+        entries.values().stream().sorted(Comparator.comparingInt(Entry::rank)).forEach(entry -> describe(entry, lines));
+        lines.add("");
+        lines.add(
+                entries.isEmpty()
+                        ? "All is well."
+                        : "Problems: " + count("problem") + ", warnings: " + count("warning") + ", not checked: "
+                                + count("unchecked"));
+        lines.forEach(line -> out.println(CONTROL.matcher(UrlSecrets.hide(line)).replaceAll("?")));
+    }
+
+    private static void describe(Entry entry, List<String> lines) {
+        lines.add("");
+        lines.add(entry.severity.toUpperCase(Locale.ROOT) + "  " + entry.title);
+        if (!entry.account.isEmpty()) {
+            lines.add("  Account: " + entry.account);
+        }
+        if (!entry.since.isEmpty()) {
+            lines.add("  Since:   " + entry.since);
+        }
+        lines.add("  Cause:   " + entry.cause);
+        lines.add("  Remedy:  " + entry.remedy);
+    }
+}

@@ -1,0 +1,129 @@
+package dev.natsbroker.app.doctor;
+
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.ConfigLoader;
+import java.util.List;
+import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.broker.NatsBroker;
+import java.util.Objects;
+import java.nio.file.Path;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.api.DiscardPolicy;
+import io.nats.client.api.StreamConfiguration;
+import java.io.ByteArrayOutputStream;
+import java.net.InetSocketAddress;
+
+class DoctorCommandTest {
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private final PrintStream out = new PrintStream(output, true, StandardCharsets.UTF_8);
+
+    @TempDir
+    private Path store;
+
+    private NatsBroker start() {
+        String conf = """
+                server_name: one
+                listen: "127.0.0.1:-1"
+                http: "127.0.0.1:-1"
+                jetstream { store_dir: '%s' }
+                accounts {
+                  APP { jetstream: enabled, users: [{user: app, password: s3cr3t}] }
+                  SYS { users: [{user: sys, password: s3cr3t}] }
+                }
+                system_account: SYS
+                """.formatted(store);
+        return NatsBroker.builder()
+                .options(ConfigLoader.ofProcess(MappingCheck.NONE)
+                        .loadText(conf, BrokerOptions.defaults())
+                        .options())
+                .start();
+    }
+
+    private int doctor(String... arguments) throws InterruptedException {
+        output.reset();
+        return new DoctorCommand(out, out::println).run(List.of(arguments));
+    }
+
+    private String printed() {
+        return output.toString(StandardCharsets.UTF_8);
+    }
+
+    private static String url(NatsBroker broker, String login) {
+        return "nats://" + login + "@127.0.0.1:" + broker.port();
+    }
+
+    @Test
+    @SuppressWarnings("try") // closing a connection may be interrupted
+    void shouldExitByTheWorstSeverity() throws Exception {
+        try (NatsBroker broker = start();
+                Connection app = Nats.connect(url(broker, "app:s3cr3t"))) {
+            String monitor = "http://127.0.0.1:"
+                    + Objects.requireNonNull(broker.view().monitorAddress()).getPort();
+            app.jetStreamManagement()
+                    .addStream(StreamConfiguration.builder()
+                            .name("S")
+                            .maxMessages(5)
+                            .discardPolicy(DiscardPolicy.New)
+                            .build());
+            assertThat(doctor("--monitor", monitor)).as(this::printed).isZero();
+            assertThat(printed()).contains("Findings of one", "All is well.");
+
+            for (int i = 0; i < 4; i++) {
+                app.jetStream().publish("S", new byte[1]);
+            }
+            assertThat(doctor("--monitor", monitor)).as(this::printed).isEqualTo(1);
+
+            app.jetStream().publish("S", new byte[1]);
+            assertThat(doctor("--server", url(broker, "sys:s3cr3t")))
+                    .as(this::printed)
+                    .isEqualTo(2);
+            assertThat(printed())
+                    .contains("PROBLEM  Stream S uses 100% of its message limit", "Account: APP", "Remedy:")
+                    .doesNotContain("s3cr3t");
+        }
+    }
+
+    @Test
+    void shouldSayThatItCouldNotLogInWithoutThePassword() throws InterruptedException {
+        try (NatsBroker broker = start()) {
+            assertThat(doctor("--server", url(broker, "sys:wr0ng"))).isEqualTo(3);
+            assertThat(printed()).contains("Not checked: any server").doesNotContain("wr0ng", "All is well");
+        }
+    }
+
+    @Test
+    void shouldNotTakeAnOlderServerOrASilentPeerForHealthy() throws Exception {
+        HttpServer stub = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        stub.createContext("/new/findingsz", exchange -> {
+            byte[] page = "{\"server_name\":\"a\",\"peers\":[\"b\\u001b\"],\"findings\":[]}"
+                    .getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(200, page.length);
+            exchange.getResponseBody().write(page);
+            exchange.close();
+        });
+        stub.start();
+        try {
+            String url = "http://127.0.0.1:" + stub.getAddress().getPort();
+
+            assertThat(doctor("--monitor", url + "/new," + url + "/old")).isEqualTo(3);
+            assertThat(printed()).contains("Not checked: server b?", "status 404");
+        } finally {
+            stub.stop(0);
+        }
+    }
+
+    @Test
+    void shouldRequireAnAddress() throws InterruptedException {
+        assertThat(doctor()).isEqualTo(3);
+        assertThat(printed()).contains("--server is required");
+    }
+}
