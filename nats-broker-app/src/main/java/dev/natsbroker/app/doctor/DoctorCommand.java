@@ -1,13 +1,12 @@
 package dev.natsbroker.app.doctor;
 
+import dev.natsbroker.app.remote.Endpoint;
+import dev.natsbroker.app.remote.EndpointException;
+import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.io.PrintStream;
-
-import dev.natsbroker.app.remote.Endpoint;
-import dev.natsbroker.app.remote.EndpointException;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -32,7 +31,8 @@ public final class DoctorCommand {
             Exit status: 2 for a problem; else 3 if something was not checked, or for a wrong command line; else 1 for a warning; else 0.
             """;
 
-    private static final Pattern WITH_VALUE = Pattern.compile("--(monitor|server(-(creds|nkey|tlsca|tlscert|tlskey))?)");
+    private static final Pattern WITH_VALUE =
+            Pattern.compile("--(monitor|server(-(creds|nkey|tlsca|tlscert|tlskey))?)");
 
     private final PrintStream out;
     private final Consumer<String> problems;

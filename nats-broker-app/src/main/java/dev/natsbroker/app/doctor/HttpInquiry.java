@@ -1,18 +1,17 @@
 package dev.natsbroker.app.doctor;
 
-import java.time.Duration;
+import dev.natsbroker.app.remote.EndpointException;
 import dev.natsbroker.broker.json.GoJson;
 import java.io.IOException;
-import tools.jackson.databind.JsonNode;
-import java.util.List;
 import java.net.URI;
-
-import dev.natsbroker.app.remote.EndpointException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** Asks the monitoring ports of servers for their findings. */
 final class HttpInquiry {
@@ -42,7 +41,9 @@ final class HttpInquiry {
                 ask(url);
             } catch (IOException | IllegalArgumentException | JacksonException e) {
                 report.unchecked(
-                        url, "The request has failed: " + e, "Check that the server runs, and has this monitoring port.");
+                        url,
+                        "The request has failed: " + e,
+                        "Check that the server runs, and has this monitoring port.");
             }
         }
         report.explainSilence(
@@ -60,7 +61,8 @@ final class HttpInquiry {
         } else {
             report.unchecked(
                     url,
-                    "It has no findings (status " + response.statusCode() + "): it is older than 0.4.0, or no NATS server.",
+                    "It has no findings (status " + response.statusCode()
+                            + "): it is older than 0.4.0, or no NATS server.",
                     "Check the address. Upgrade the server, or read its /healthz and its log.");
         }
     }

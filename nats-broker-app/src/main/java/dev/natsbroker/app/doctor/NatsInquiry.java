@@ -1,18 +1,17 @@
 package dev.natsbroker.app.doctor;
 
-import java.time.Duration;
-import dev.natsbroker.broker.json.GoJson;
-import tools.jackson.databind.JsonNode;
-import java.nio.charset.StandardCharsets;
-
 import dev.natsbroker.app.remote.Endpoint;
 import dev.natsbroker.app.remote.EndpointException;
+import dev.natsbroker.broker.json.GoJson;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
 
 /** Asks all servers for their findings through a client connection. */
 record NatsInquiry(Endpoint endpoint, Report report) {
@@ -40,7 +39,8 @@ record NatsInquiry(Endpoint endpoint, Report report) {
                     "Upgrade it, or run this command against it, or read its /healthz and its log.");
         } else {
             report.explainSilence(
-                    String.join(". ", errors), "Use a user who may publish to $SYS.REQ.ACCOUNT.PING.* and get responses.");
+                    String.join(". ", errors),
+                    "Use a user who may publish to $SYS.REQ.ACCOUNT.PING.* and get responses.");
         }
     }
 

@@ -1,19 +1,18 @@
 package dev.natsbroker.app.doctor;
 
+import dev.natsbroker.broker.text.UrlSecrets;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.function.Function;
-import tools.jackson.databind.JsonNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.io.PrintStream;
-import java.util.TreeSet;
-
-import dev.natsbroker.broker.text.UrlSecrets;
 import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 
 /** Merges the findings of several servers, and adds those about servers that have not reported. Used by one thread. */
 final class Report {
@@ -109,7 +108,10 @@ final class Report {
 
     void print(PrintStream out) {
         List<String> lines = new ArrayList<>();
-        lines.add(reported.isEmpty() ? "No server has reported." : "Findings of " + String.join(", ", reported) + " at " + time);
+        lines.add(
+                reported.isEmpty()
+                        ? "No server has reported."
+                        : "Findings of " + String.join(", ", reported) + " at " + time);
         entries.values().stream().sorted(Comparator.comparingInt(Entry::rank)).forEach(entry -> describe(entry, lines));
         lines.add("");
         lines.add(

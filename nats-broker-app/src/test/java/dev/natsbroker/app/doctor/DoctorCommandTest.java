@@ -1,27 +1,28 @@
 package dev.natsbroker.app.doctor;
 
-import dev.natsbroker.broker.config.BrokerOptions;
-import dev.natsbroker.broker.config.ConfigLoader;
-import java.util.List;
-import dev.natsbroker.broker.config.MappingCheck;
-import dev.natsbroker.broker.NatsBroker;
-import java.util.Objects;
-import java.nio.file.Path;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.natsbroker.broker.NatsBroker;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.ConfigLoader;
+import dev.natsbroker.broker.config.MappingCheck;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.api.DiscardPolicy;
 import io.nats.client.api.StreamConfiguration;
 import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
+@Tag("full")
 class DoctorCommandTest {
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final PrintStream out = new PrintStream(output, true, StandardCharsets.UTF_8);
@@ -104,8 +105,8 @@ class DoctorCommandTest {
     void shouldNotTakeAnOlderServerOrASilentPeerForHealthy() throws Exception {
         HttpServer stub = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         stub.createContext("/new/findingsz", exchange -> {
-            byte[] page = "{\"server_name\":\"a\",\"peers\":[\"b\\u001b\"],\"findings\":[]}"
-                    .getBytes(StandardCharsets.UTF_8);
+            byte[] page =
+                    "{\"server_name\":\"a\",\"peers\":[\"b\\u001b\"],\"findings\":[]}".getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(200, page.length);
             exchange.getResponseBody().write(page);
             exchange.close();

@@ -1,16 +1,16 @@
 package dev.natsbroker.broker.monitoring;
 
-import java.time.Duration;
 import dev.natsbroker.broker.jetstream.engine.limits.Growth;
-import java.util.HashMap;
-import java.time.Instant;
-import java.util.Map;
 import dev.natsbroker.broker.runtime.Moment;
-import org.jspecify.annotations.Nullable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What earlier checks of a broker have seen, for findings whose source keeps no time. Thread-safe. */
 public final class FindingHistory {

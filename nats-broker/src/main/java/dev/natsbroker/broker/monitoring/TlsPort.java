@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.monitoring;
 
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.TlsOptions;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import dev.natsbroker.broker.config.TlsOptions;
 
 /** The ports that can have a certificate. */
 public enum TlsPort {

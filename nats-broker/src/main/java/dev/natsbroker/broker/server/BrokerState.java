@@ -1,12 +1,11 @@
 package dev.natsbroker.broker.server;
 
-import dev.natsbroker.broker.monitoring.FindingHistory;
-
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.FindingHistory;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.MonitoringServer;
 import dev.natsbroker.broker.monitoring.ServersView;

@@ -60,7 +60,9 @@ enum PageService {
                     .text("account", "account")
                     .text("stream", "stream")
                     .text("consumer", "consumer")),
-    FINDINGSZ("/findingsz", new Table().text("account", "acc").text("stream", "stream").numbers("limit")),
+    FINDINGSZ(
+            "/findingsz",
+            new Table().text("account", "acc").text("stream", "stream").numbers("limit")),
     EXPVARZ("/debug/vars", new Table()),
     IPQUEUESZ("/ipqueuesz", new Table().flags("all").text("filter", "queues")),
     PROFILEZ("/profilez", new Table().text("name", "name").numbers("debug", "duration")),

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class SystemServices {
 
     /** The requests that every account may send; their responses reveal nothing about other accounts. */
-    private static final List<byte[]> OF_ACCOUNTS =
-            subjectsOf(List.of("ACCOUNT.PING.CONNZ", "ACCOUNT.PING.STATZ", "ACCOUNT.PING.FINDINGSZ", "SERVER.PING.CONNZ"));
+    private static final List<byte[]> OF_ACCOUNTS = subjectsOf(
+            List.of("ACCOUNT.PING.CONNZ", "ACCOUNT.PING.STATZ", "ACCOUNT.PING.FINDINGSZ", "SERVER.PING.CONNZ"));
 
     /** The requests that only the requesting client's own server can answer. */
     private static final List<byte[]> USER_INFO = subjectsOf(List.of("USER.INFO"));

@@ -89,11 +89,11 @@ function jetStreamFigures(jetstream) {
 }
 
 async function showStatus() {
-  const [varz, routez, health] = await Promise.all(['varz', 'routez', 'healthz'].map(page));
+  const [varz, routez, health] = await Promise.all(['varz', 'routez', 'findingsz?limit=3'].map(page));
   const servers = serversOf(varz, routez);
   showServer(varz);
   showCluster(varz.cluster.name, servers);
-  showHealth(health, servers);
+  showHealth(health);
 }
 
 // A server has several routes. JetStream also knows members that this server has not seen since its start.
@@ -136,13 +136,11 @@ function showServer(varz) {
   ]);
 }
 
-// /healthz is a probe of this server alone, so it stays ok while others are missing.
-function showHealth(health, servers) {
-  const problem = health.error || (health.status === 'ok' ? '' : health.status);
-  const missing = servers.filter(server => server.missing).map(server => server.name).join(', ');
-  const findings = [problem && 'not healthy: ' + problem, missing && 'degraded: cannot reach ' + missing].filter(Boolean);
-  element('health').textContent = findings.join('; ') || 'healthy';
-  element('health').className = findings.length > 0 ? 'bad' : '';
+function showHealth({ status, total, findings }) {
+  const titles = findings.map(finding => finding.title);
+  const more = total > titles.length ? ['and ' + (total - titles.length) + ' more in /findingsz'] : [];
+  element('health').textContent = [...titles, ...more].join('; ') || 'healthy';
+  element('health').className = status === 'ok' ? '' : 'bad';
 }
 
 async function showConnections() {

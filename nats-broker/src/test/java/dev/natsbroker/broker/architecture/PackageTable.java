@@ -214,7 +214,8 @@ final class PackageTable {
         monitoringRow("monitoring");
         monitoringRow("monitoring.jetstream", "monitoring");
         monitoringRow("monitoring.findings", "monitoring.jetstream", "monitoring", "jetstream.peer");
-        monitoringRow("monitoring.meters", "monitoring.findings", "monitoring.pages", "monitoring.jetstream", "monitoring");
+        monitoringRow(
+                "monitoring.meters", "monitoring.findings", "monitoring.pages", "monitoring.jetstream", "monitoring");
         monitoringRow("monitoring.pages", "monitoring.findings", "monitoring.jetstream", "monitoring");
         monitoringRow("system", "jwt", "trace", "monitoring.pages", "monitoring.jetstream", "monitoring");
         serviceRow("server.service", "jetstream.engine");

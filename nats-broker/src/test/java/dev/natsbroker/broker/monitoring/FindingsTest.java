@@ -1,34 +1,33 @@
 package dev.natsbroker.broker.monitoring;
 
-import dev.natsbroker.broker.runtime.Await;
-import org.junit.jupiter.api.BeforeEach;
-import dev.natsbroker.broker.config.BrokerOptionsBuilder;
-import dev.natsbroker.broker.config.ConfigLoader;
-import dev.natsbroker.broker.disk.Disk;
-import java.time.Duration;
-import java.nio.file.Files;
-import dev.natsbroker.broker.json.GoJson;
-import java.io.IOException;
-import java.time.Instant;
-import tools.jackson.databind.JsonNode;
-import java.util.List;
-import dev.natsbroker.broker.config.MappingCheck;
-import java.util.Objects;
-import java.nio.file.Path;
-import dev.natsbroker.broker.disk.SimulatedDisk;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.config.BrokerOptionsBuilder;
+import dev.natsbroker.broker.config.ConfigLoader;
+import dev.natsbroker.broker.config.MappingCheck;
+import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.monitoring.meters.BrokerMeters;
+import dev.natsbroker.broker.runtime.Await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Causes the failures of one server, on a clock that stands still, and expects exactly their findings. */
 class FindingsTest {
@@ -428,7 +427,8 @@ class FindingsTest {
     void shouldFindACertificateThatExpires() throws IOException {
         String tls = "websocket { listen: '127.0.0.1:-1', tls { cert_file: '%s', key_file: '%s' } }";
         restart(tls.formatted(copy("server-cert.pem"), copy("server-key.pem")));
-        Instant end = new CertificateExpiry().of(TlsPort.WEBSOCKET.tlsIn(broker.view().options()));
+        Instant end =
+                new CertificateExpiry().of(TlsPort.WEBSOCKET.tlsIn(broker.view().options()));
         expect();
 
         broker.clock().setBy(Duration.between(MonitoredBroker.START, end).minusDays(20));
@@ -440,7 +440,8 @@ class FindingsTest {
 
     private Path copy(String name) throws IOException {
         try (InputStream resource = FindingsTest.class.getResourceAsStream(name)) {
-            return Files.write(folder.resolve(name), Objects.requireNonNull(resource).readAllBytes());
+            return Files.write(
+                    folder.resolve(name), Objects.requireNonNull(resource).readAllBytes());
         }
     }
 
@@ -457,7 +458,8 @@ class FindingsTest {
             try (MonitoredBroker lonely = MonitoredBroker.start(options -> configured(options, conf))) {
                 List<String> expected =
                         List.of("problem server_missing", "problem gateway_missing", "warning hub_missing");
-                Await.until("" + expected, () -> kindsOf(lonely.json("/findingsz")).equals(expected));
+                Await.until(
+                        "" + expected, () -> kindsOf(lonely.json("/findingsz")).equals(expected));
             }
         }
     }
@@ -489,8 +491,11 @@ class FindingsTest {
 
             assertThat(registry.get("nats.broker.findings").gauges())
                     .filteredOn(gauge -> gauge.value() > 0)
-                    .extracting(gauge ->
-                            gauge.getId().getTag("severity") + ' ' + gauge.getId().getTag("kind") + ' ' + gauge.value())
+                    .extracting(gauge -> gauge.getId().getTag("severity")
+                            + ' '
+                            + gauge.getId().getTag("kind")
+                            + ' '
+                            + gauge.value())
                     .containsExactly("problem consumer_failing 1.0");
         }
     }

@@ -21,6 +21,7 @@ public final class WireClient implements AutoCloseable {
         try {
             Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
             socket.setSoTimeout(Await.LIMIT_MILLIS);
+            socket.setTcpNoDelay(true);
             WireClient client = new WireClient(socket);
             client.readLine();
             return client.send("CONNECT {\"verbose\":false,\"pedantic\":false" + fields + "}\r\n");

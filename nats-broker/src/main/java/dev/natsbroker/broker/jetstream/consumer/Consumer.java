@@ -120,12 +120,7 @@ public final class Consumer implements StreamListener {
     /** Activates a recovered consumer. */
     public void resume() {
         redelivery.goneBefore(context.store.firstSequence());
-        long last = context.store.lastSequence();
-        if (state.deliveredConsumer() > 0 && state.deliveredStream() > last) {
-            state.lowerCeiling(last);
-        }
         new StartPosition(context).resume();
-        progress.resumed();
         state.log(consumerStore);
         start();
     }
@@ -264,8 +259,7 @@ public final class Consumer implements StreamListener {
         if (consumerStore.hasFailed()) {
             return; // a change that cannot be logged must not be applied
         }
-        long now = context.clock.nanoTime();
-        progress.observe(now);
+        long now = progress.beginRound();
         if (inbound.takeHasAcks()) {
             inactivity.acknowledged(now);
             acks.settle();

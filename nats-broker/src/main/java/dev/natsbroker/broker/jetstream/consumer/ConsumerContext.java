@@ -64,7 +64,7 @@ final class ConsumerContext {
         this.timers = stream.services().lane().timers();
         this.random = stream.services().random();
         this.nuid = new Nuid(random);
-        this.progress = new ProgressTracker(clock);
+        this.progress = new ProgressTracker(clock, state);
         this.config = config;
         this.filter = stream.filters().filterOf(config.filters());
     }

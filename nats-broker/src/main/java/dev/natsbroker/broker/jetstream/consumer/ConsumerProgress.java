@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
  * @param oldestDeliveries how often the oldest message that awaits its ack was delivered; 0 without one
  */
 public record ConsumerProgress(
-        Duration withoutClient, Duration withoutAck, @Nullable Duration growing, int oldestDeliveries, Failures failures) {
+        Duration withoutClient,
+        Duration withoutAck,
+        @Nullable Duration growing,
+        int oldestDeliveries,
+        Failures failures) {
 
     /**
      * The messages that were terminated or have used all their deliveries, with or without a dead letter.
@@ -23,5 +27,9 @@ public record ConsumerProgress(
      * @param sinceLast the time since the latest failure; null without any
      */
     public record Failures(
-            long inRow, int recent, int outOf, @Nullable Duration sinceFirst, @Nullable Duration sinceLast) {}
+            long inRow,
+            int recent,
+            int outOf,
+            @Nullable Duration sinceFirst,
+            @Nullable Duration sinceLast) {}
 }

@@ -6,14 +6,14 @@ import dev.natsbroker.broker.jetstream.store.PendingMessages;
 record ProgressReader(
         ConsumerContext context, PullRequests requests, PushDelivery push, PendingCount pendingCount, Pause pause) {
 
-    /** A consumer that has exhausted messages and no ack was failing before it was recovered. */
-    void resumed() {
-        if (context.state.lastAckNanos() == 0) {
-            context.progress.failedBeforeStart(context.state.pending().exhaustedCount());
-        }
+    /** Returns the time of the round. */
+    long beginRound() {
+        long now = context.clock.nanoTime();
+        observe(now);
+        return now;
     }
 
-    void observe(long now) {
+    private void observe(long now) {
         ProgressTracker progress = context.progress;
         progress.client(now, context.config().isPush() ? push.isOpen() : !requests.isEmpty());
         progress.awaitsAck(now, context.ackPending() > 0 && !pause.stopsDelivery());

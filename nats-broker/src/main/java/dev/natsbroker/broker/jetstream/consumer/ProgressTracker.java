@@ -1,10 +1,11 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers how a consumer has fared since it started on this server. Its rounds and its readers drive it, so that it needs no timer, and
@@ -36,13 +37,16 @@ final class ProgressTracker {
 
     private int outcomeCount;
     private long failuresInRow;
-    private long failsSince = NEVER;
+    private long failsSince;
     private long failedAt = NEVER;
 
-    ProgressTracker(BrokerClock clock) {
+    /** A recovered consumer that has exhausted messages and never got an ack was failing before. */
+    ProgressTracker(BrokerClock clock, ConsumerState state) {
         this.clock = clock;
         this.clientSeenAt = clock.nanoTime();
         this.sampledAt = clientSeenAt - SAMPLE_NANOS;
+        this.failuresInRow = state.lastAckNanos() == 0 ? state.pending().exhaustedCount() : 0;
+        this.failsSince = clientSeenAt;
     }
 
     /** Notes whether a client subscribes or has a pull request open. */
@@ -93,12 +97,6 @@ final class ProgressTracker {
         if (failuresInRow++ == 0) {
             failsSince = failedAt;
         }
-    }
-
-    /** Counts the failures that the stored state proves. */
-    void failedBeforeStart(int count) {
-        failuresInRow = count;
-        failsSince = clock.nanoTime();
     }
 
     private void ended(int outcome) {

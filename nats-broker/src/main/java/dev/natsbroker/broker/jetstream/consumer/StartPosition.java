@@ -40,6 +40,10 @@ final class StartPosition {
     /** Resumes from the recovered state. */
     void resume() {
         ConsumerState state = context.state;
+        long storedLast = context.store.lastSequence();
+        if (state.deliveredConsumer() > 0 && state.deliveredStream() > storedLast) {
+            state.lowerCeiling(storedLast);
+        }
         if (state.deliveredStream() >= state.skipUntil()) {
             context.cursor.moveTo(Math.max(state.deliveredStream() + 1, 1));
             return;

@@ -1,8 +1,7 @@
 package dev.natsbroker.broker.jetstream.engine;
 
-import dev.natsbroker.broker.jetstream.consumer.ConsumerProgress;
-
 import dev.natsbroker.broker.jetstream.consumer.Consumer;
+import dev.natsbroker.broker.jetstream.consumer.ConsumerProgress;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
 import dev.natsbroker.broker.jetstream.engine.storage.StoppedConsumer;

@@ -45,18 +45,18 @@ public record Affected(
     }
 
     Finding problem(FindingKind kind, String what) {
-        return finding(Severity.PROBLEM, kind, what);
+        return finding(FindingSeverity.PROBLEM, kind, what);
     }
 
     Finding warning(FindingKind kind, String what) {
-        return finding(Severity.WARNING, kind, what);
+        return finding(FindingSeverity.WARNING, kind, what);
     }
 
-    Finding finding(Severity severity, FindingKind kind, String what) {
+    Finding finding(FindingSeverity severity, FindingKind kind, String what) {
         return new Finding(kind, severity, this, label + ' ' + what, "", "", null);
     }
 
     Finding unchecked(String what) {
-        return called("Not checked:").part(what).finding(Severity.UNCHECKED, FindingKind.NOT_CHECKED, what);
+        return called("Not checked:").part(what).finding(FindingSeverity.UNCHECKED, FindingKind.NOT_CHECKED, what);
     }
 }

@@ -1,13 +1,13 @@
 package dev.natsbroker.broker.monitoring.findings;
 
+import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.monitoring.CertificateExpiry;
-import java.util.concurrent.ConcurrentHashMap;
+import dev.natsbroker.broker.monitoring.TlsPort;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import dev.natsbroker.broker.config.TlsOptions;
-import dev.natsbroker.broker.monitoring.TlsPort;
 
 /** Checks when the certificates of the ports expire. Thread-safe. */
 final class CertificateChecks {
@@ -20,7 +20,8 @@ final class CertificateChecks {
         for (TlsPort port : TlsPort.values()) {
             TlsOptions tls = port.tlsIn(inspection.view().options());
             if (tls != null) {
-                Instant end = expiries.computeIfAbsent(port, key -> new CertificateExpiry()).of(tls);
+                Instant end = expiries.computeIfAbsent(port, key -> new CertificateExpiry())
+                        .of(tls);
                 check(inspection, port, end);
             }
         }
@@ -43,7 +44,7 @@ final class CertificateChecks {
                     .part(port.label())
                     .called("The " + name)
                     .finding(
-                            left.compareTo(PROBLEM) < 0 ? Severity.PROBLEM : Severity.WARNING,
+                            left.compareTo(PROBLEM) < 0 ? FindingSeverity.PROBLEM : FindingSeverity.WARNING,
                             FindingKind.CERTIFICATE_EXPIRY,
                             left.isNegative() ? "has expired" : "expires in " + Phrases.time(left))
                     .because("Peers reject it after " + end + '.')

@@ -1,15 +1,15 @@
 package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
-import java.util.stream.Collectors;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import dev.natsbroker.broker.jetstream.meta.StreamKey;
-import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import java.util.stream.Collectors;
 
 /** Checks the meta group, and the servers of replicated streams. The catalog also names the streams that no running server has. */
-record ClusterChecks(Inspection inspection, ClusterFigures cluster, Inventory inventory) {
+record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInventory inventory) {
     private static final Duration STALLED_MOVE = Duration.ofMinutes(1);
 
     void run() {
@@ -50,7 +50,8 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, Inventory in
         inspection.add(Affected.server(server)
                 .problem(FindingKind.SERVER_MISSING, "is down")
                 .because("It is a member of the JetStream cluster, and sends no heartbeats.")
-                .remedy("Start it, or repair the network. If it is gone for good, use `nats server cluster peer-remove`.")
+                .remedy(
+                        "Start it, or repair the network. If it is gone for good, use `nats server cluster peer-remove`.")
                 .since(inspection.ago(inventory.silenceOf(server))));
     }
 

@@ -1,17 +1,17 @@
 package dev.natsbroker.broker.monitoring.findings;
 
-import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.cluster.leaf.ClosedLeafNode;
+import dev.natsbroker.broker.cluster.leaf.LeafFigures;
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.connection.ClientSnapshot;
-import dev.natsbroker.broker.protocol.CloseReason;
 import dev.natsbroker.broker.connection.ClosedClient;
-import dev.natsbroker.broker.cluster.leaf.ClosedLeafNode;
-import java.util.stream.Collectors;
-import dev.natsbroker.broker.cluster.leaf.LeafFigures;
+import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.protocol.CloseReason;
 import java.util.List;
 import java.util.Objects;
-import dev.natsbroker.broker.monitoring.ServersView;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Checks the open connections of clients, and those of clients and leaf nodes that were closed lately. */
 record ConnectionChecks(Inspection inspection) {
@@ -75,7 +75,8 @@ record ConnectionChecks(Inspection inspection) {
                     .warning(FindingKind.LOGINS_FAILING, "has rejected " + Phrases.count(rejected.size(), "login"))
                     .because("Their credentials were wrong or missing; the last came from "
                             + last.client().traffic().ip() + '.')
-                    .remedy("Find the clients among the closed connections, and correct their credentials or block them.")
+                    .remedy(
+                            "Find the clients among the closed connections, and correct their credentials or block them.")
                     .since(rejected.get(0).stop()));
         }
     }

@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.monitoring.findings;
 
-import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
-import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.consumer.ConsumerProgress;
+import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -104,8 +104,8 @@ final class ConsumerDiagnosis {
         if (info.numPending() == 0 || !haveAcksStopped()) {
             return Optional.empty();
         }
-        Finding stuck = consumer.problem(FindingKind.CONSUMER_STALLED, "is stuck")
-                .since(inspection.ago(progress.withoutAck()));
+        Finding stuck =
+                consumer.problem(FindingKind.CONSUMER_STALLED, "is stuck").since(inspection.ago(progress.withoutAck()));
         if (reachesLimit(info.numDeferred())) {
             return Optional.of(stuck.because("Unacknowledged messages block " + Phrases.messages(info.numDeferred())
                             + " with the same keys, and no more may be deferred.")
@@ -126,7 +126,7 @@ final class ConsumerDiagnosis {
         String remedy = "Look at the redelivered messages. Raise ack_wait if the work takes longer"
                 + (isEndless ? ", or set max_deliver." : ".");
         if (progress.oldestDeliveries() > 1 && progress.withoutAck().compareTo(PATIENCE) > 0) {
-            Severity severity = isEndless ? Severity.PROBLEM : Severity.WARNING;
+            FindingSeverity severity = isEndless ? FindingSeverity.PROBLEM : FindingSeverity.WARNING;
             return Optional.of(consumer.finding(severity, FindingKind.CONSUMER_REDELIVERING, "gets no acks")
                     .because("It keeps redelivering " + Phrases.messages(info.numAckPending())
                             + " that no client acknowledges.")

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.monitoring.findings;
 
-import java.util.Comparator;
 import java.time.Instant;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Finding(
         FindingKind kind,
-        Severity severity,
+        FindingSeverity severity,
         Affected about,
         String title,
         String cause,

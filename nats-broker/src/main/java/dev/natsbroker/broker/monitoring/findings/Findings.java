@@ -2,8 +2,8 @@ package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
-import java.util.List;
 import dev.natsbroker.broker.monitoring.ServersView;
+import java.util.List;
 
 /** Judges the health of one server, and of the streams and consumers that it leads. Thread-safe; waits up to two seconds for the lanes. */
 public final class Findings {

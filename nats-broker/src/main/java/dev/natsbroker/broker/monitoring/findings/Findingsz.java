@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.monitoring.findings;
 
+import dev.natsbroker.broker.json.OmitEmpty;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import dev.natsbroker.broker.json.OmitEmpty;
 
 /**
  * The page {@code /findingsz}.
@@ -13,7 +13,13 @@ import dev.natsbroker.broker.json.OmitEmpty;
  * @param total the number of findings before the limit
  */
 public record Findingsz(
-        String serverId, String serverName, Instant now, String status, List<String> peers, int total, List<Row> findings) {
+        String serverId,
+        String serverName,
+        Instant now,
+        String status,
+        List<String> peers,
+        int total,
+        List<Row> findings) {
 
     /**
      * A {@link Finding}.

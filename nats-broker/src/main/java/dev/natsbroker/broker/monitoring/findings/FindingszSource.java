@@ -1,13 +1,13 @@
 package dev.natsbroker.broker.monitoring.findings;
 
+import dev.natsbroker.broker.cluster.PeerFigures;
 import dev.natsbroker.broker.monitoring.BadQueryException;
 import dev.natsbroker.broker.monitoring.BrokerView;
-import java.util.List;
-import java.util.Objects;
-import dev.natsbroker.broker.cluster.PeerFigures;
 import dev.natsbroker.broker.monitoring.Query;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.subject.Subjects;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /** Collects {@link Findingsz} from a running broker. Thread-safe. */
@@ -35,7 +35,7 @@ public final class FindingszSource {
         List<Finding> all = findings.of(account).stream()
                 .filter(finding -> stream.isEmpty()
                         || stream.equals(finding.about().stream())
-                        || finding.severity() == Severity.UNCHECKED)
+                        || finding.severity() == FindingSeverity.UNCHECKED)
                 .toList();
         return new Findingsz(
                 view.serverId(),
@@ -44,7 +44,10 @@ public final class FindingszSource {
                 all.isEmpty() ? "ok" : all.get(0).severity().label(),
                 peers(account.isEmpty()),
                 all.size(),
-                all.stream().limit(limit > 0 ? limit : DEFAULT_LIMIT).map(this::row).toList());
+                all.stream()
+                        .limit(limit > 0 ? limit : DEFAULT_LIMIT)
+                        .map(this::row)
+                        .toList());
     }
 
     /** Beyond its cluster, an account need not exist. */
@@ -53,7 +56,7 @@ public final class FindingszSource {
         if (servers == null) {
             return List.of();
         }
-        return (ofSystem ? Peers.of(servers) : Peers.ofCluster(servers))
+        return (ofSystem ? ConnectedServers.of(servers) : ConnectedServers.ofCluster(servers))
                 .stream().map(PeerFigures::serverName).distinct().sorted().toList();
     }
 

@@ -1,14 +1,14 @@
 package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.monitoring.BrokerView;
-import java.time.Duration;
-import java.util.HashMap;
-import java.time.Instant;
 import dev.natsbroker.broker.monitoring.JetStreamView;
+import dev.natsbroker.broker.runtime.Moment;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import dev.natsbroker.broker.runtime.Moment;
 import org.jspecify.annotations.Nullable;
 
 /** One run of the checks: whom it is for, and what it has found. Used by one thread. */

@@ -1,21 +1,21 @@
 package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
-import java.util.Collection;
-import java.util.HashSet;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.engine.LaneFigures;
+import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblem;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
-import dev.natsbroker.broker.monitoring.JetStreamView;
-import dev.natsbroker.broker.jetstream.engine.LaneFigures;
 import dev.natsbroker.broker.monitoring.jetstream.LaneInquiry;
+import dev.natsbroker.broker.monitoring.jetstream.StreamFigures;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import dev.natsbroker.broker.jetstream.engine.StreamEntry;
-import dev.natsbroker.broker.monitoring.jetstream.StreamFigures;
 
 /** Collects JetStream's state from its lanes for the checks, and makes a finding of each problem that fails {@code /healthz}. */
 final class JetStreamChecks {
@@ -45,7 +45,7 @@ final class JetStreamChecks {
                 .toList();
         Collection<LaneFigures> lanes = inquiry.lanes(engine).values();
         ClusterFigures cluster = inquiry.cluster(view);
-        Inventory inventory = inquiry.onControlLane(engine, () -> Inventory.of(view, accounts));
+        AssetInventory inventory = inquiry.onControlLane(engine, () -> AssetInventory.of(view, accounts));
         store(lanes);
         if (inventory != null) {
             new StorageChecks(inspection).accounts(accounts, inventory);
@@ -88,7 +88,7 @@ final class JetStreamChecks {
                 .remedy("If the account was renamed or has lost JetStream by mistake, restore its configuration."));
     }
 
-    private void streams(List<JetStreamAccount> accounts, Inventory inventory) {
+    private void streams(List<JetStreamAccount> accounts, AssetInventory inventory) {
         List<StreamEntry> entries = accounts.stream()
                 .flatMap(account -> account.snapshot().stream())
                 .filter(entry -> entry.stream() != null)

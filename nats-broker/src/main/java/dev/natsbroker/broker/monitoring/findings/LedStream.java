@@ -1,15 +1,15 @@
 package dev.natsbroker.broker.monitoring.findings;
 
-import dev.natsbroker.broker.jetstream.info.ClusterInfo;
-import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
-import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.consumer.ConsumerProgress;
-import java.util.List;
-import dev.natsbroker.broker.jetstream.info.PeerInfo;
-import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
-import dev.natsbroker.broker.monitoring.jetstream.StreamFigures;
+import dev.natsbroker.broker.jetstream.info.ClusterInfo;
+import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
+import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.monitoring.jetstream.StreamFigures;
+import java.util.List;
 
 /**
  * The state of a stream that this server leads. Immutable.

@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.monitoring.findings;
 
-import dev.natsbroker.broker.config.GatewayOptions;
-import dev.natsbroker.broker.cluster.leaf.LeafFigures;
-import dev.natsbroker.broker.config.LeafRemoteOptions;
-import java.util.List;
 import dev.natsbroker.broker.cluster.PeerFigures;
+import dev.natsbroker.broker.cluster.leaf.LeafFigures;
+import dev.natsbroker.broker.config.GatewayOptions;
+import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.monitoring.ServersView;
+import java.util.List;
 import java.util.Set;
 
 /** Checks routes, gateways and the connections to hubs. */
@@ -46,7 +46,8 @@ record LinkChecks(Inspection inspection, ServersView servers) {
 
     /** The connection of a remote with {@code hub: true} cannot be told from an accepted one. */
     private void hubs() {
-        List<LeafRemoteOptions> remotes = inspection.view().options().leafNodes().remotes();
+        List<LeafRemoteOptions> remotes =
+                inspection.view().options().leafNodes().remotes();
         List<LeafFigures> connections = servers.leafNodes(false);
         long missing = Math.max(
                 remotes.size() - connections.size(),
@@ -65,7 +66,7 @@ record LinkChecks(Inspection inspection, ServersView servers) {
 
     private void speed() {
         String remedy = "Check the network between the servers, and the load of the receiver.";
-        for (PeerFigures peer : Peers.of(servers)) {
+        for (PeerFigures peer : ConnectedServers.of(servers)) {
             if (ConnectionChecks.isMuch(peer.pendingBytes(), inspection.view())) {
                 inspection.add(inspection
                         .server()

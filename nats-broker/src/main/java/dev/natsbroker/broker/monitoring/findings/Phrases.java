@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.monitoring.findings;
 
+import dev.natsbroker.broker.jetstream.engine.disk.StartReport;
 import java.time.Duration;
 import java.util.Locale;
-import dev.natsbroker.broker.jetstream.engine.disk.StartReport;
 
 /** Figures as findings word them. */
 final class Phrases {

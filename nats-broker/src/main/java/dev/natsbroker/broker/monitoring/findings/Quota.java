@@ -2,8 +2,8 @@ package dev.natsbroker.broker.monitoring.findings;
 
 import java.time.Duration;
 import java.time.Instant;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The use of one limit.
@@ -30,7 +30,7 @@ record Quota(String name, long used, long limit, boolean isBytes) {
 
     /** For a limit whose refusals are not recorded, so that being next to it is a problem. */
     Optional<Finding> judge(Affected owner, FindingKind kind) {
-        Severity severity = percent() < PROBLEM_PERCENT ? Severity.WARNING : Severity.PROBLEM;
+        FindingSeverity severity = percent() < PROBLEM_PERCENT ? FindingSeverity.WARNING : FindingSeverity.PROBLEM;
         return percent() < WARNING_PERCENT
                 ? Optional.empty()
                 : Optional.of(owner.part(name).finding(severity, kind, uses()).because(usage(null)));

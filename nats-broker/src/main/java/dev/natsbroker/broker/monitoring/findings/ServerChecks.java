@@ -23,7 +23,10 @@ record ServerChecks(Inspection inspection) {
                     .because(memory + '.')
                     .remedy("Give it more memory, or lower max_memory_store and max_pending, and restart it."));
         }
-        connections(inspection.server(), view.clients().openCount(), view.options().limits().maxConnections());
+        connections(
+                inspection.server(),
+                view.clients().openCount(),
+                view.options().limits().maxConnections());
         for (Account account : view.accounts().all()) {
             connections(
                     Affected.account(account.name()),
@@ -35,8 +38,9 @@ record ServerChecks(Inspection inspection) {
     private void connections(Affected owner, int open, int limit) {
         Quota.ofCount("connections", open, limit)
                 .judge(owner, FindingKind.CONNECTION_LIMIT)
-                .map(finding -> finding.remedy(
-                        "At the limit, clients are rejected. Raise max_connections, or find those that leak connections."))
+                .map(
+                        finding -> finding.remedy(
+                                "At the limit, clients are rejected. Raise max_connections, or find those that leak connections."))
                 .ifPresent(inspection::add);
     }
 }

@@ -1,17 +1,17 @@
 package dev.natsbroker.broker.monitoring.findings;
 
+import dev.natsbroker.broker.config.JetStreamAccountOptions;
+import dev.natsbroker.broker.jetstream.engine.JetStream;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.engine.StorageWatch;
+import dev.natsbroker.broker.jetstream.engine.limits.StorageOutlook;
+import dev.natsbroker.broker.jetstream.engine.limits.Tier;
+import dev.natsbroker.broker.jetstream.model.Usage;
+import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import java.time.Duration;
 import java.time.Instant;
-import dev.natsbroker.broker.jetstream.engine.JetStream;
-import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import java.util.List;
-import dev.natsbroker.broker.jetstream.engine.limits.StorageOutlook;
-import dev.natsbroker.broker.jetstream.engine.StorageWatch;
-import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
-import dev.natsbroker.broker.jetstream.engine.limits.Tier;
-import dev.natsbroker.broker.jetstream.model.Usage;
 
 /** Checks the disk, and the JetStream limits of the server and of accounts. */
 record StorageChecks(Inspection inspection) {
@@ -35,7 +35,8 @@ record StorageChecks(Inspection inspection) {
 
     /** Other files may fill the disk long before JetStream reaches its limit. */
     private void disk(StorageOutlook outlook, boolean isFull) {
-        Affected disk = inspection.server().called("The disk of " + inspection.view().serverName());
+        Affected disk =
+                inspection.server().called("The disk of " + inspection.view().serverName());
         String remedy = "Enlarge the disk, remove other files from it, or purge, limit or move the largest streams.";
         long free = outlook.limitBytes() - outlook.usedBytes();
         Quota quota = Quota.ofBytes("disk", outlook.usedBytes(), outlook.limitBytes());
@@ -52,7 +53,7 @@ record StorageChecks(Inspection inspection) {
         }
     }
 
-    void accounts(List<JetStreamAccount> accounts, Inventory inventory) {
+    void accounts(List<JetStreamAccount> accounts, AssetInventory inventory) {
         for (JetStreamAccount account : accounts) {
             JetStreamAccountOptions limits = account.resources().limits();
             if (limits.tiers().isEmpty()) {
@@ -68,7 +69,7 @@ record StorageChecks(Inspection inspection) {
         }
     }
 
-    private void tier(JetStreamAccount account, Tier tier, Inventory inventory) {
+    private void tier(JetStreamAccount account, Tier tier, AssetInventory inventory) {
         String prefix = tier.replicas() == 0 ? "" : "R" + tier.replicas() + ' ';
         List<Usage> usage = inventory.usageOf(account.name());
         storage(account, Quota.ofBytes(prefix + "file storage", tier.used(usage, false), tier.bytesMax(false)), false);
@@ -91,8 +92,10 @@ record StorageChecks(Inspection inspection) {
         // Refusals are recorded for the whole account, and a tier with room has not caused them.
         boolean mayRefuse = account.resources().limits().tiers().isEmpty()
                 || quota.limit() - quota.used() < view.options().limits().maxPayloadBytes();
-        Instant refusingSince =
-                account.resources().usage().refusals(memory).since(view.clients().clock());
+        Instant refusingSince = account.resources()
+                .usage()
+                .refusals(memory)
+                .since(view.clients().clock());
         quota.judge(
                         Affected.account(account.name()),
                         FindingKind.ACCOUNT_STORAGE,

@@ -1,22 +1,22 @@
 package dev.natsbroker.broker.monitoring.findings;
 
+import dev.natsbroker.broker.jetstream.engine.StreamEntry;
+import dev.natsbroker.broker.jetstream.info.PeerInfo;
+import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
 import dev.natsbroker.broker.jetstream.model.ApiError;
-import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.model.DiscardPolicy;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
+import dev.natsbroker.broker.monitoring.jetstream.StreamFigures;
+import dev.natsbroker.broker.subject.SubjectSet;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import java.util.Set;
-import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.engine.StreamEntry;
-import dev.natsbroker.broker.monitoring.jetstream.StreamFigures;
-import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
-import dev.natsbroker.broker.subject.SubjectSet;
+import org.jspecify.annotations.Nullable;
 
 /** Checks the streams that this server leads: their limits, replicas, origins, dead letters and consumers. */
 final class StreamChecks {
@@ -27,11 +27,11 @@ final class StreamChecks {
     private static final Duration SILENCE = Duration.ofSeconds(30);
 
     private final Inspection inspection;
-    private final Inventory inventory;
+    private final AssetInventory inventory;
     private final Map<StreamEntry, LedStream> streams;
     private final Map<String, SubjectSet> deadLetterSubjects = new HashMap<>();
 
-    StreamChecks(Inspection inspection, Inventory inventory, Map<StreamEntry, LedStream> streams) {
+    StreamChecks(Inspection inspection, AssetInventory inventory, Map<StreamEntry, LedStream> streams) {
         this.inspection = inspection;
         this.inventory = inventory;
         this.streams = streams;
@@ -40,7 +40,8 @@ final class StreamChecks {
     static Finding lagging(Affected stream, String server) {
         return stream.part(server)
                 .warning(FindingKind.REPLICA_LAGGING, "has a lagging replica on " + server)
-                .remedy("If it does not catch up, check the disk and the network there. Restart no other server meanwhile.");
+                .remedy(
+                        "If it does not catch up, check the disk and the network there. Restart no other server meanwhile.");
     }
 
     void run() {
@@ -67,8 +68,8 @@ final class StreamChecks {
                 Quota.ofBytes("size limit", figures.bytes(), config.maxBytes()),
                 Quota.ofCount("message limit", figures.messages(), config.maxMsgs()))) {
             quota.judge(stream, FindingKind.STREAM_LIMIT)
-                    .map(finding ->
-                            finding.remedy("At the limit it rejects new messages. Raise the limit, or remove messages."))
+                    .map(finding -> finding.remedy(
+                            "At the limit it rejects new messages. Raise the limit, or remove messages."))
                     .ifPresent(inspection::add);
         }
     }
@@ -84,13 +85,18 @@ final class StreamChecks {
 
     private void origin(Affected stream, StreamSourceInfo origin, Instant created) {
         Duration silence = origin.activeNanos() < 0
-                ? Duration.between(latestOf(created, inspection.view().startedAt()), inspection.now().date())
+                ? Duration.between(
+                        latestOf(created, inspection.view().startedAt()),
+                        inspection.now().date())
                 : Duration.ofNanos(origin.activeNanos());
         ApiError error = origin.error();
         if (error != null || silence.compareTo(SILENCE) > 0) {
             inspection.add(stream.part(origin.name())
                     .problem(FindingKind.SOURCE_FAILING, "gets nothing from " + origin.name())
-                    .because(error == null ? "The origin does not respond." : "The error is: " + error.description() + '.')
+                    .because(
+                            error == null
+                                    ? "The origin does not respond."
+                                    : "The error is: " + error.description() + '.')
                     .remedy("Check that this origin exists and can be reached.")
                     .since(inspection.ago(silence)));
         } else if (origin.lag() > SOURCE_LAG_MAX) {
@@ -154,7 +160,9 @@ final class StreamChecks {
         SubjectSet target = SubjectSet.of(List.of(subject));
         if (entry.account().snapshot().stream().noneMatch(led -> led.subjects().overlaps(target))) {
             inspection.add(Affected.consumer(
-                            entry.account().name(), entry.name(), consumer.info().name())
+                            entry.account().name(),
+                            entry.name(),
+                            consumer.info().name())
                     .warning(FindingKind.DEAD_LETTERS, "has written dead letters")
                     .because("It gave up on messages, and sent them to " + subject + '.')
                     .remedy("Look at the causes, then redrive or delete them."));

@@ -1,14 +1,13 @@
 package dev.natsbroker.broker.monitoring.meters;
 
-import dev.natsbroker.broker.monitoring.CertificateExpiry;
-import java.util.List;
-import dev.natsbroker.broker.monitoring.TlsPort;
-
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.CertificateExpiry;
+import dev.natsbroker.broker.monitoring.TlsPort;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The expiry of each port's certificate file. A port without one has the value NaN, since a reload may add it. */

@@ -1,20 +1,19 @@
 package dev.natsbroker.broker.monitoring.meters;
 
-import java.util.ArrayList;
 import dev.natsbroker.broker.monitoring.BrokerView;
-import java.time.Duration;
 import dev.natsbroker.broker.monitoring.findings.Finding;
 import dev.natsbroker.broker.monitoring.findings.FindingKind;
+import dev.natsbroker.broker.monitoring.findings.FindingSeverity;
 import dev.natsbroker.broker.monitoring.findings.Findings;
-import java.util.List;
 import dev.natsbroker.broker.runtime.Moment;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.locks.ReentrantLock;
-import dev.natsbroker.broker.monitoring.findings.Severity;
-
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /** The number of findings by kind and severity, as {@code nats.broker.findings}. One check serves all meters of a scrape. Thread-safe. */
 final class FindingMeters implements AutoCloseable {
@@ -37,15 +36,15 @@ final class FindingMeters implements AutoCloseable {
     void bind() {
         for (FindingKind kind : FindingKind.values()) {
             if (kind == FindingKind.NOT_CHECKED) {
-                bind(kind, Severity.UNCHECKED);
+                bind(kind, FindingSeverity.UNCHECKED);
             } else if (kind != FindingKind.JETSTREAM_IMPAIRED) {
-                bind(kind, Severity.PROBLEM);
-                bind(kind, Severity.WARNING);
+                bind(kind, FindingSeverity.PROBLEM);
+                bind(kind, FindingSeverity.WARNING);
             }
         }
     }
 
-    private void bind(FindingKind kind, Severity severity) {
+    private void bind(FindingKind kind, FindingSeverity severity) {
         meters.add(Gauge.builder("nats.broker.findings", this, each -> each.count(kind, severity))
                 .description("Findings that /findingsz reports")
                 .tags("kind", kind.label(), "severity", severity.label())
@@ -53,7 +52,7 @@ final class FindingMeters implements AutoCloseable {
                 .register(registry));
     }
 
-    private double count(FindingKind kind, Severity severity) {
+    private double count(FindingKind kind, FindingSeverity severity) {
         return (double) current().stream()
                 .filter(finding -> finding.kind() == kind && finding.severity() == severity)
                 .count();

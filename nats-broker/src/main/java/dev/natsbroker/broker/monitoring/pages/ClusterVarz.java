@@ -1,12 +1,11 @@
 package dev.natsbroker.broker.monitoring.pages;
 
-import dev.natsbroker.broker.monitoring.CertificateExpiry;
-
 import dev.natsbroker.broker.config.ClusterOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.WriteTimeoutPolicy;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.CertificateExpiry;
 import dev.natsbroker.broker.monitoring.ReportedCluster;
 import dev.natsbroker.broker.monitoring.ServersView;
 import java.net.InetSocketAddress;

@@ -1,7 +1,5 @@
 package dev.natsbroker.broker.monitoring.pages;
 
-import dev.natsbroker.broker.monitoring.CertificateExpiry;
-
 import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.LeafNodeOptions;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
@@ -9,6 +7,7 @@ import dev.natsbroker.broker.config.ServerUrl;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.CertificateExpiry;
 import dev.natsbroker.broker.monitoring.ServersView;
 import java.net.InetSocketAddress;
 import java.time.Duration;

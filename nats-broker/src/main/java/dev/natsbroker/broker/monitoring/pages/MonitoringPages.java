@@ -1,14 +1,12 @@
 package dev.natsbroker.broker.monitoring.pages;
 
-import dev.natsbroker.broker.monitoring.findings.FindingszSource;
-import java.util.function.UnaryOperator;
-
 import dev.natsbroker.broker.monitoring.BadQueryException;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Page;
 import dev.natsbroker.broker.monitoring.Pages;
 import dev.natsbroker.broker.monitoring.ProcessStats;
 import dev.natsbroker.broker.monitoring.Query;
+import dev.natsbroker.broker.monitoring.findings.FindingszSource;
 import dev.natsbroker.broker.monitoring.jetstream.JszOptions;
 import dev.natsbroker.broker.monitoring.jetstream.JszSource;
 import dev.natsbroker.broker.monitoring.jetstream.RaftzSource;
@@ -16,6 +14,7 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 

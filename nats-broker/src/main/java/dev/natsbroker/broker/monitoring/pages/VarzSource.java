@@ -1,7 +1,5 @@
 package dev.natsbroker.broker.monitoring.pages;
 
-import dev.natsbroker.broker.monitoring.CertificateExpiry;
-
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.cluster.PeerTraffic;
 import dev.natsbroker.broker.config.BrokerOptions;
@@ -13,6 +11,7 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.WriteTimeoutPolicy;
 import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.CertificateExpiry;
 import dev.natsbroker.broker.monitoring.LostConnections;
 import dev.natsbroker.broker.monitoring.ProcessStats;
 import dev.natsbroker.broker.monitoring.ServersView;

@@ -1,10 +1,9 @@
 package dev.natsbroker.broker.monitoring.pages;
 
-import dev.natsbroker.broker.monitoring.CertificateExpiry;
-
 import dev.natsbroker.broker.config.WebSocketOptions;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.CertificateExpiry;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;

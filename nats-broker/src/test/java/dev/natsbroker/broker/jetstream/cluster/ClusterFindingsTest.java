@@ -1,12 +1,12 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import java.util.List;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The findings of three real servers: busy, and then stopping one by one. */
 @Tag("full")
@@ -36,7 +36,8 @@ class ClusterFindingsTest {
                 app.consumeUpTo("jobs", "worker", last);
                 for (String server : cluster.names()) {
                     // A loaded machine may cause an election, which is a finding while it lasts.
-                    cluster.await("no findings", () -> titles(cluster, server, "").isEmpty());
+                    cluster.await(
+                            "no findings", () -> titles(cluster, server, "").isEmpty());
                 }
             }
             assertThat(cluster.page("S1", "/findingsz").path("peers").toString())
@@ -51,8 +52,10 @@ class ClusterFindingsTest {
 
             // when the majority is lost, then
             cluster.stop("S2");
-            cluster.await("no quorum", () -> titles(cluster, "S1", "")
-                    .containsAll(List.of("Server S1 has no meta leader", "Stream jobs has no leader")));
+            cluster.await(
+                    "no quorum",
+                    () -> titles(cluster, "S1", "")
+                            .containsAll(List.of("Server S1 has no meta leader", "Stream jobs has no leader")));
         }
     }
 }

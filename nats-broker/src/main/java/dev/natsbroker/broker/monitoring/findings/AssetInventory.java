@@ -2,20 +2,20 @@ package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
-import java.util.stream.Collectors;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.engine.limits.StorageUsage;
+import dev.natsbroker.broker.jetstream.meta.MetaContext;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.model.Usage;
+import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import dev.natsbroker.broker.monitoring.JetStreamView;
 import java.time.Duration;
 import java.util.HashMap;
-import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.monitoring.JetStreamView;
 import java.util.List;
-import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import java.util.Map;
-import dev.natsbroker.broker.jetstream.meta.MetaContext;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import dev.natsbroker.broker.jetstream.engine.limits.StorageUsage;
-import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.meta.StreamRecord;
-import dev.natsbroker.broker.jetstream.model.Usage;
 
 /**
  * What accounts have on all servers, as far as this server knows. Immutable.
@@ -25,20 +25,20 @@ import dev.natsbroker.broker.jetstream.model.Usage;
  * @param placements the streams of a cluster, with their servers
  * @param offline the members of the cluster that send no heartbeats, with the time since the last; zero if there was none
  */
-record Inventory(
+record AssetInventory(
         Map<String, List<StreamConfig>> streams,
         Map<String, List<Usage>> usage,
         List<StreamRecord> placements,
         Map<String, Duration> offline) {
 
     /** Called on the control lane, so it only copies. */
-    static Inventory of(JetStreamView view, List<JetStreamAccount> accounts) {
+    static AssetInventory of(JetStreamView view, List<JetStreamAccount> accounts) {
         ClusterNode node = view.cluster();
         ClusterMember member = node == null ? null : node.member();
         return member == null ? ofStandalone(accounts) : ofCluster(member.meta());
     }
 
-    private static Inventory ofStandalone(List<JetStreamAccount> accounts) {
+    private static AssetInventory ofStandalone(List<JetStreamAccount> accounts) {
         Map<String, List<StreamConfig>> streams = new HashMap<>();
         Map<String, List<Usage>> usage = new HashMap<>();
         for (JetStreamAccount account : accounts) {
@@ -49,13 +49,13 @@ record Inventory(
                     account.name(),
                     List.of(new Usage(account.name(), 1, stored.used(true), stored.used(false), consumers)));
         }
-        return new Inventory(streams, usage, List.of(), Map.of());
+        return new AssetInventory(streams, usage, List.of(), Map.of());
     }
 
-    private static Inventory ofCluster(MetaContext meta) {
+    private static AssetInventory ofCluster(MetaContext meta) {
         List<StreamRecord> all = List.copyOf(meta.catalog().streams());
         LivePeers peers = meta.livePeers();
-        return new Inventory(
+        return new AssetInventory(
                 all.stream()
                         .collect(Collectors.groupingBy(
                                 StreamRecord::account, Collectors.mapping(StreamRecord::config, Collectors.toList()))),

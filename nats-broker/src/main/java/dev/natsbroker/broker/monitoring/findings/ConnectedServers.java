@@ -1,14 +1,14 @@
 package dev.natsbroker.broker.monitoring.findings;
 
-import java.util.ArrayList;
-import java.util.List;
 import dev.natsbroker.broker.cluster.PeerFigures;
 import dev.natsbroker.broker.cluster.route.RouteFigures;
 import dev.natsbroker.broker.monitoring.ServersView;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Lists the servers that one is connected to. */
-final class Peers {
-    private Peers() {}
+final class ConnectedServers {
+    private ConnectedServers() {}
 
     /** The connections on which it sends: routes, outbound gateways and leaf nodes. */
     static List<PeerFigures> of(ServersView servers) {

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.monitoring.findings;
 import java.util.Locale;
 
 /** How urgent a finding is, most urgent first. */
-public enum Severity {
+public enum FindingSeverity {
     /** Something does not work, or is about to stop. */
     PROBLEM,
     /** Something needs attention. */
