@@ -1,4 +1,5 @@
 # Prometheus rules for servers that are scraped as the job nats. The chart replaces that selector with one for its pods.
+# The servers judge their own health: apart from the first two, the rules only say which finding alerts whom, and how soon.
 groups:
   - name: nats
     rules:
@@ -19,121 +20,147 @@ groups:
           description: >-
             Check that the servers are scheduled, and that Prometheus scrapes them with the labels in this rule.
       - alert: NatsServerMissing
-        expr: nats_broker_servers_missing{job="nats"} > 0 or nats_broker_jetstream_cluster_peers_offline{job="nats"} > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="server_missing"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: Server {{ $labels.instance }} cannot reach all servers of its cluster
-          description: >-
-            Its status page names them. Start them, or repair the network. Remove a server that is gone for good from the routes, and
-            with `nats server cluster peer-remove`.
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsLinkMissing
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"gateway_missing|hub_missing|leaf_node_lost"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Server {{ $labels.instance }} lacks a gateway or leaf node connection
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsNoMetaLeader
-        expr: nats_broker_jetstream_cluster_meta_leaderless{job="nats"} > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="meta_no_leader"}) > 0
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: Server {{ $labels.instance }} knows no meta leader
-          description: >-
-            Streams cannot be created or changed. Bring back a majority of the servers, and check their routes.
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsStreamsWithoutLeader
-        expr: nats_broker_jetstream_cluster_groups_leaderless{job="nats"} > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="stream_no_leader"}) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: Streams on {{ $labels.instance }} have no leader
-          description: >-
-            They accept no messages. Bring back a majority of their replicas; /raftz names the servers.
+          summary: Server {{ $labels.instance }} knows streams without a leader
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsReplicasLagging
-        expr: nats_broker_jetstream_cluster_lag{job="nats"} > 1000 or nats_broker_jetstream_cluster_catching_up{job="nats"} > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"replica_lagging|replica_offline|meta_not_current|move_stalled"}) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Replicas on {{ $labels.instance }}, or their followers, are behind
-          description: >-
-            Find the slow server in /raftz, and check its disk and network. Do not restart another server until it is current.
+          summary: Server {{ $labels.instance }} knows replicas that are behind
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsStoreProblem
-        expr: nats_broker_jetstream_problems{job="nats"} > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"store_failed|stream_failed|takeover_incomplete|disk_space",severity="problem"}) > 0
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: JetStream on {{ $labels.instance }} reports a problem
-          description: >-
-            Read /healthz?details=1. Free space on a full disk; after a failed write, check the disk and restart the server.
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsStorageFull
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"server_storage|account_storage",severity="problem"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Server {{ $labels.instance }} refuses messages at a storage limit
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsStorageNearLimit
-        expr: >-
-          nats_broker_jetstream_used_bytes{job="nats"}
-          / (nats_broker_jetstream_max_bytes{job="nats"} > 0) > 0.85
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"server_storage|account_storage",severity="warning"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Streams on {{ $labels.instance }} use over 85% of their {{ $labels.storage }} storage
-          description: >-
-            At the limit, messages are rejected. Raise max_file_store or max_memory_store, or limit the largest streams by max_age or
-            max_bytes.
+          summary: A storage limit on {{ $labels.instance }} is nearly reached, or will be within four hours
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsDiskFilling
-        expr: >-
-          predict_linear(nats_broker_jetstream_disk_free_bytes{job="nats"}[1h], 4 * 3600) < 0
-          or nats_broker_jetstream_disk_free_bytes{job="nats"}
-          < ignoring (storage) 0.1 * nats_broker_jetstream_used_bytes{job="nats",storage="file"}
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="disk_space",severity="warning"}) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: The disk of {{ $labels.instance }} is nearly full, or will be within four hours
-          description: >-
-            Enlarge the volume, remove other files from it, or purge or limit the largest streams.
-      - alert: NatsConsumerStuck
-        expr: >-
-          nats_broker_jetstream_consumer_pending{job="nats"} + nats_broker_jetstream_consumer_ack_pending{job="nats"} > 0
-          and changes(nats_broker_jetstream_consumer_ack_floor{job="nats"}[5m]) == 0
-          and nats_broker_jetstream_consumer_paused{job="nats", stream!="$MQTT_msgs"} == 0
-        for: 10m
-        labels: {severity: warning}
-        annotations:
-          summary: Consumer {{ $labels.consumer }} of {{ $labels.account }}/{{ $labels.stream }} makes no progress
-          description: >-
-            Its oldest message stays unacknowledged. Check that its application runs and acknowledges; set max_deliver for messages that
-            always fail.
-      - alert: NatsConsumerFallingBehind
-        expr: >-
-          nats_broker_jetstream_consumer_pending{job="nats"} > 1000
-          and deriv(nats_broker_jetstream_consumer_pending{job="nats"}[10m]) > 0
-          and nats_broker_jetstream_consumer_paused{job="nats", stream!="$MQTT_msgs"} == 0
-        for: 15m
-        labels: {severity: warning}
-        annotations:
-          summary: Consumer {{ $labels.consumer }} of {{ $labels.account }}/{{ $labels.stream }} is falling behind
-          description: >-
-            Messages arrive faster than it handles them. Add workers, or raise max_ack_pending or the batch size.
-      - alert: NatsSlowConsumers
-        expr: >-
-          increase(nats_broker_slow_consumers_total{job="nats"}[10m]) > 0
-          or increase(nats_broker_servers_slow_total{job="nats"}[10m]) > 0
-        labels: {severity: warning}
-        annotations:
-          summary: Server {{ $labels.instance }} has disconnected slow consumers
-          description: >-
-            They have missed messages; the log names them. Spread their load over a queue group, or read from a stream. For another
-            server, check the network.
-      - alert: NatsDeadLetters
-        expr: increase(nats_broker_jetstream_dead_letters_total{job="nats"}[15m]) > 0
-        labels: {severity: warning}
-        annotations:
-          summary: Consumers on {{ $labels.instance }} have written dead letters
-          description: >-
-            Look up their cause under Dead letters in the console, fix it, and redrive them.
-      - alert: NatsDeadLettersNotStored
-        expr: nats_broker_jetstream_consumer_dead_letters_held{job="nats"} > 0
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsLimitNear
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"stream_limit|account_limit|connection_limit"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Consumer {{ $labels.consumer }} of {{ $labels.account }}/{{ $labels.stream }} cannot store its dead letters
-          description: >-
-            The consumer's info has the reason. Create a stream for its dead letter subject, or make room in that stream.
-      - alert: NatsCertificateExpiring
-        expr: nats_broker_certificate_expiry_seconds{job="nats"} < 14 * 86400
+          summary: A limit of streams or connections on {{ $labels.instance }} is reached, or nearly
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsSourceBehind
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"source_failing|source_lagging"}) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The {{ $labels.port }} certificate of {{ $labels.instance }} has less than 14 days left
-          description: >-
-            Renew the certificate, and reload the server.
+          summary: Mirrors or sources on {{ $labels.instance }} fail or lag
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsConsumerFailing
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="consumer_failing"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Consumers on {{ $labels.instance }} fail all or most of their messages
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsConsumerStuck
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"consumer_no_client|consumer_stalled|consumer_redelivering"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: Consumers on {{ $labels.instance }} make no progress
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsConsumerFallingBehind
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="consumer_behind"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Consumers on {{ $labels.instance }} are falling behind
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsSlowConsumers
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"client_dropped|client_slow|server_slow"}) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Server {{ $labels.instance }} has slow consumers, or has disconnected some
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsClientsRejected
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"payload_too_large|logins_failing"}) > 0
+        for: 5m
+        labels: {severity: info}
+        annotations:
+          summary: Server {{ $labels.instance }} rejects logins or messages of clients
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsDeadLetters
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="dead_letters"}) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Server {{ $labels.instance }} has dead letters
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsDeadLettersNotStored
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="dead_letters_not_stored"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Consumers on {{ $labels.instance }} cannot store their dead letters
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsCertificateExpiring
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="certificate_expiry"}) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: A certificate of {{ $labels.instance }} has less than 30 days left
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsServerUnhealthy
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"server_not_ready|server_out_of_memory|account_not_served"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Server {{ $labels.instance }} is not ready, is out of memory, or does not serve an account
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
+      - alert: NatsNotChecked
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind="not_checked"}) > 0
+        for: 15m
+        labels: {severity: info}
+        annotations:
+          summary: Server {{ $labels.instance }} cannot check everything
+          description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.

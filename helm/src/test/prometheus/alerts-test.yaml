@@ -20,16 +20,32 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_jetstream_cluster_peers_offline{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="server_missing",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="server_missing",severity="warning"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{alertname="NatsServerMissing"}', value: 1}]
+  - name: LinkMissing
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="gateway_missing",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="gateway_missing",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="hub_missing",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="hub_missing",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="leaf_node_lost",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="leaf_node_lost",severity="warning"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsLinkMissing"}', value: 3}]
   - name: NoMetaLeader
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_jetstream_cluster_meta_leaderless{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="meta_no_leader",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="meta_no_leader",severity="warning"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
@@ -38,7 +54,8 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_jetstream_cluster_groups_leaderless{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="stream_no_leader",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="stream_no_leader",severity="warning"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
@@ -47,57 +64,115 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_jetstream_cluster_lag{job="nats"}', values: '5000+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="replica_lagging",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="replica_lagging",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="replica_offline",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="replica_offline",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="meta_not_current",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="meta_not_current",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="move_stalled",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="move_stalled",severity="warning"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{labels: '{alertname="NatsReplicasLagging"}', value: 1}]
+        exp_samples: [{labels: '{alertname="NatsReplicasLagging"}', value: 4}]
   - name: StoreProblem
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_jetstream_problems{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="store_failed",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="stream_failed",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="takeover_incomplete",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="disk_space",severity="problem"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{labels: '{alertname="NatsStoreProblem"}', value: 1}]
+        exp_samples: [{labels: '{alertname="NatsStoreProblem"}', value: 4}]
+  - name: StorageFull
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="server_storage",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="account_storage",severity="problem"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsStorageFull"}', value: 2}]
   - name: StorageNearLimit
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_jetstream_used_bytes{job="nats"}', values: '90+0x60'}
-      - {series: 'nats_broker_jetstream_max_bytes{job="nats"}', values: '100+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="server_storage",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="account_storage",severity="warning"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{labels: '{alertname="NatsStorageNearLimit"}', value: 1}]
+        exp_samples: [{labels: '{alertname="NatsStorageNearLimit"}', value: 2}]
   - name: DiskFilling
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_jetstream_disk_free_bytes{job="nats"}', values: '1000-10x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="disk_space",severity="warning"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{alertname="NatsDiskFilling"}', value: 1}]
+  - name: LimitNear
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="stream_limit",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="stream_limit",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="account_limit",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="account_limit",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="connection_limit",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="connection_limit",severity="warning"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsLimitNear"}', value: 3}]
+  - name: SourceBehind
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="source_failing",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="source_failing",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="source_lagging",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="source_lagging",severity="warning"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsSourceBehind"}', value: 2}]
+  - name: ConsumerFailing
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="consumer_failing",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="consumer_failing",severity="warning"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsConsumerFailing"}', value: 1}]
   - name: ConsumerStuck
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_jetstream_consumer_pending{job="nats"}', values: '5+0x60'}
-      - {series: 'nats_broker_jetstream_consumer_ack_pending{job="nats"}', values: '0+0x60'}
-      - {series: 'nats_broker_jetstream_consumer_ack_floor{job="nats"}', values: '7+0x60'}
-      - {series: 'nats_broker_jetstream_consumer_paused{job="nats"}', values: '0+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="consumer_no_client",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="consumer_no_client",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="consumer_stalled",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="consumer_stalled",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="consumer_redelivering",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="consumer_redelivering",severity="warning"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{labels: '{alertname="NatsConsumerStuck"}', value: 1}]
+        exp_samples: [{labels: '{alertname="NatsConsumerStuck"}', value: 3}]
   - name: ConsumerFallingBehind
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_jetstream_consumer_pending{job="nats"}', values: '2000+100x60'}
-      - {series: 'nats_broker_jetstream_consumer_paused{job="nats"}', values: '0+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="consumer_behind",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="consumer_behind",severity="warning"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
@@ -106,16 +181,34 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_slow_consumers_total{job="nats"}', values: '0+1x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="client_dropped",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="client_dropped",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="client_slow",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="client_slow",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="server_slow",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="server_slow",severity="warning"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{labels: '{alertname="NatsSlowConsumers"}', value: 1}]
+        exp_samples: [{labels: '{alertname="NatsSlowConsumers"}', value: 3}]
+  - name: ClientsRejected
+    interval: 1m
+    input_series:
+      - {series: 'up{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="payload_too_large",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="payload_too_large",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="logins_failing",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="logins_failing",severity="warning"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{alertname="NatsClientsRejected"}', value: 2}]
   - name: DeadLetters
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_jetstream_dead_letters_total{job="nats"}', values: '0+1x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="dead_letters",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="dead_letters",severity="warning"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
@@ -124,7 +217,8 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_jetstream_consumer_dead_letters_held{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="dead_letters_not_stored",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="dead_letters_not_stored",severity="warning"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
@@ -133,45 +227,41 @@ tests:
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_certificate_expiry_seconds{job="nats"}', values: '86400+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="certificate_expiry",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="certificate_expiry",severity="warning"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{alertname="NatsCertificateExpiring"}', value: 1}]
-  - name: a nearly full disk that does not grow
+  - name: ServerUnhealthy
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_jetstream_disk_free_bytes{job="nats"}', values: '5+0x60'}
-      - {series: 'nats_broker_jetstream_used_bytes{job="nats",storage="file"}', values: '95+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="server_not_ready",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="server_not_ready",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="server_out_of_memory",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="server_out_of_memory",severity="warning"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="account_not_served",severity="problem"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="account_not_served",severity="warning"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: [{labels: '{alertname="NatsDiskFilling"}', value: 1}]
-  - name: a paused consumer
+        exp_samples: [{labels: '{alertname="NatsServerUnhealthy"}', value: 3}]
+  - name: NotChecked
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_jetstream_consumer_pending{job="nats"}', values: '5+0x60'}
-      - {series: 'nats_broker_jetstream_consumer_ack_pending{job="nats"}', values: '0+0x60'}
-      - {series: 'nats_broker_jetstream_consumer_ack_floor{job="nats"}', values: '7+0x60'}
-      - {series: 'nats_broker_jetstream_consumer_paused{job="nats"}', values: '1+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="not_checked",severity="unchecked"}', values: '1+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m
-        exp_samples: []
-  - name: a healthy server
+        exp_samples: [{labels: '{alertname="NatsNotChecked"}', value: 1}]
+  - name: Healthy after an election
     interval: 1m
     input_series:
       - {series: 'up{job="nats"}', values: '1+0x60'}
-      - {series: 'nats_broker_jetstream_consumer_pending{job="nats"}', values: '5+0x60'}
-      - {series: 'nats_broker_jetstream_consumer_ack_pending{job="nats"}', values: '0+0x60'}
-      - {series: 'nats_broker_jetstream_consumer_ack_floor{job="nats"}', values: '0+1x60'}
-      - {series: 'nats_broker_jetstream_consumer_paused{job="nats"}', values: '0+0x60'}
-      - {series: 'nats_broker_jetstream_used_bytes{job="nats"}', values: '5+0x60'}
-      - {series: 'nats_broker_jetstream_max_bytes{job="nats"}', values: '0+0x60'}
-      - {series: 'nats_broker_jetstream_dead_letters_total{job="nats"}', values: '3+0x60'}
-      - {series: 'nats_broker_jetstream_disk_free_bytes{job="nats"}', values: '1000+0x60'}
+      - {series: 'nats_broker_findings{job="nats",kind="stream_no_leader",severity="problem"}', values: '0+0x28 1 0+0x30'}
+      - {series: 'nats_broker_findings{job="nats",kind="consumer_failing",severity="problem"}', values: '0+0x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 30m

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,12 +61,21 @@ class MetricsTest {
         String rules = String.valueOf(release.find("PrometheusRule/nats-alerts", "spec", "groups"));
 
         // then
-        assertThat(rules)
-                .contains("pod=~\"nats-[0-9]+\"", "{{ $labels.consumer }}")
-                .doesNotContain("job=");
-        assertThat(metrics(rules))
-                .hasSizeGreaterThan(15)
-                .isSubsetOf(metrics(scrape(store) + scrapeClustered(clusterStore)));
+        assertThat(rules).contains("pod=~\"nats-[0-9]+\"", "{{ $labels.kind }}").doesNotContain("job=");
+        String scraped = scrape(store) + scrapeClustered(clusterStore);
+        assertThat(metrics(rules)).containsOnly("nats_broker_findings").isSubsetOf(metrics(scraped));
+        assertThat(kinds(rules))
+                .as("each kind of finding has an alert")
+                .hasSizeGreaterThan(30)
+                .isEqualTo(kinds(scraped));
+    }
+
+    private static Set<String> kinds(String text) {
+        return Pattern.compile("nats_broker_findings\\{[^}]*kind=~?\"([a-z_|]+)\"")
+                .matcher(text)
+                .results()
+                .flatMap(match -> Pattern.compile("\\|").splitAsStream(match.group(1)))
+                .collect(Collectors.toSet());
     }
 
     /** What a server answers that still waits for the rest of its JetStream cluster. */
