@@ -36,19 +36,33 @@ test('finds a stuck consumer, dead letters and a full stream for each kind of us
   await expect.poll(async () => (await jsm.streams.info(dead)).state.messages).toBe(1);
 
   for (const user of ['admin', 'observer', 'app', 'reader'] as const) {
-    const account = user === 'admin' || user === 'observer' ? ' in SHOP' : '';
+    const isSystem = user === 'admin' || user === 'observer';
     await signIn(user, '/?topic=limits');
     await expect(page.getByRole('heading', { name: /\d problems/ })).toBeVisible();
-    await expect(finding(page, `Stream ${name}${account} uses 100% of its message limit`)).toBeVisible();
+    await expect(finding(page, `Stream ${name} uses 100% of its message limit`)).toBeVisible();
     await visit('/?topic=dead-letters');
-    await expect(finding(page, `Stream ${dead}${account} holds 1 dead letter`)).toBeVisible();
+    await expect(finding(page, `Stream ${dead} holds 1 dead letter`)).toBeVisible();
     await visit('/?topic=consumers');
-    await finding(page, `Consumer ${consumer} of ${name}${account} is stuck`).click();
+    await finding(page, `Consumer ${consumer} of ${name} has no client`).click();
     await expect(page.getByRole('heading', { name: consumer })).toBeVisible();
     await expect(page.getByText('Start the application')).toBeVisible();
-    if (account) await expect(page.getByText(hostile)).toBeVisible();
+    if (isSystem) await expect(page.getByText(hostile)).toBeVisible();
   }
   await Promise.all([name, dead].map((each) => jsm.streams.delete(each)));
+});
+
+test('a consumer that has failed all its jobs is failing', async ({ page, signIn, connectAs }) => {
+  const nats = await connectAs('app');
+  const [js, jsm] = [jetstream(nats), await jetstreamManager(nats, { timeout: 30_000 })];
+  const name = unique('JOBS');
+  await jsm.streams.add({ name });
+  await jsm.consumers.add(name, { durable_name: 'worker', ack_policy: 'explicit' });
+  await Promise.all(Array.from({ length: 50 }, () => js.publish(name)));
+  for await (const job of await (await js.consumers.get(name, 'worker')).fetch({ max_messages: 50 })) job.term();
+
+  await signIn('app', `/streams/${name}?tab=consumers`);
+  await expect(page.getByRole('row', { name: 'worker' })).toContainText(/Failing.*The last 50 messages/);
+  await jsm.streams.delete(name);
 });
 
 test('says that all is well in an empty account, and charts its traffic', async ({ page, signIn }) => {
@@ -84,7 +98,7 @@ test('finds what is wrong with a server, and admits what it may not check', asyn
 
   await signIn('observer', '/', server);
   await expect(finding(page, /Server 127.0.0.1:\d+ is unreachable/)).toBeVisible();
-  await expect(finding(page, 'console port’s certificate on lonely expires in 2 d')).toBeVisible();
+  await expect(finding(page, 'console certificate of lonely expires in 2 days')).toBeVisible();
   await finding(page, `Client ${hostile} was disconnected as a slow consumer`).click();
   await expect(page.getByRole('dialog', { name: hostile })).toContainText('Slow Consumer');
 
@@ -113,7 +127,7 @@ test('finds killed servers, also those that died before the page opened', async 
     await second.stop();
     await signIn('observer', '/', first);
     await expect(finding(page, /Server east-[23] is down/)).toHaveCount(2);
-    await expect(finding(page, 'Stream ORDERS in SHOP has no leader')).toBeVisible();
+    await expect(finding(page, 'Stream ORDERS has no leader')).toBeVisible();
     await visit('/servers');
     await expect(
       page.getByRole('figure', { name: 'Topology' }).getByRole('link', { name: 'east-3 Down' }),

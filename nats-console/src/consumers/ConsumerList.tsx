@@ -1,6 +1,7 @@
 import type { ConsumerInfo } from '@nats-io/jetstream';
 import { Plus } from 'lucide-react';
-import { useHistory, useLive } from '../nats';
+import { useLive, useSession } from '../nats';
+import { useFindings } from '../overview/use-findings';
 import { apiSubject, consumerInfo, listAll } from '../streams/api';
 import { type InfoRow, NAMES_REFRESH_MILLIS, searchNames, useInfoPage } from '../streams/info-page';
 import { ConsumerLink } from '../streams/links';
@@ -19,7 +20,7 @@ import {
   useUrlState,
 } from '../ui';
 import { type Diagnosis, diagnose } from './diagnosis';
-import { StateBadge, trendStart } from './StateBadge';
+import { StateBadge } from './StateBadge';
 
 type Row = InfoRow<ConsumerInfo> & { stream: string; diagnosis?: Diagnosis };
 
@@ -59,19 +60,14 @@ export function ConsumerList({ stream }: { stream: string }) {
     { refreshMillis: NAMES_REFRESH_MILLIS },
   );
   const found = searchNames(names.data, search);
-  const { query, rows } = useInfoPage(`consumers ${stream}`, pageOf(found, page), (session, name) =>
+  const { rows } = useInfoPage(`consumers ${stream}`, pageOf(found, page), (session, name) =>
     consumerInfo(session, stream, name),
   );
-  const history = useHistory(
-    `consumers ${stream}`,
-    query,
-    (loaded) => new Map(loaded.map(({ name, info }) => [name, info])),
-  );
-  const earlier = (name: string) => trendStart(history.filter(({ value }) => value.has(name)))?.get(name);
+  const findings = useFindings({ account: useSession().account, stream });
   const diagnosed = rows.map((row) => ({
     ...row,
     stream,
-    diagnosis: row.info && diagnose(row.info, earlier(row.name)),
+    diagnosis: row.info && diagnose(row.info, findings),
   }));
   const empty = search ? (
     <Empty title="No consumer matches">Search for a part of a name.</Empty>

@@ -1,4 +1,5 @@
-import { useHistory, useLive } from '../nats';
+import { useHistory, useLive, useSession } from '../nats';
+import { useFindings } from '../overview/use-findings';
 import { consumerInfo } from '../streams/api';
 import { consumerParents } from '../streams/links';
 import { isMissing, MissingPage } from '../streams/MissingPage';
@@ -9,7 +10,7 @@ import { EditConsumer } from './ConsumerEditors';
 import { ConsumerOverview } from './ConsumerOverview';
 import { diagnose } from './diagnosis';
 import { PendingMessages } from './PendingMessages';
-import { CONSUMER_STATES, StateBadge, trendStart } from './StateBadge';
+import { CONSUMER_STATES, StateBadge } from './StateBadge';
 
 const TABS = {
   overview: 'Overview',
@@ -23,7 +24,8 @@ export function ConsumerPage({ stream, consumer }: { stream: string; consumer: s
   const [{ tab }] = useUrlState({ tab: 'overview' });
   const query = useLive(['consumer', stream, consumer], (session) => consumerInfo(session, stream, consumer));
   const history = useHistory(`consumer ${stream} ${consumer}`, query, (info) => info);
-  const diagnosis = query.data && diagnose(query.data, trendStart(history));
+  const findings = useFindings({ account: useSession().account, stream });
+  const diagnosis = query.data && diagnose(query.data, findings);
   if (isMissing(query.error)) {
     return <MissingPage kind="consumer" name={consumer} list={path`/streams/${stream}?tab=consumers`} />;
   }

@@ -1,39 +1,26 @@
 import type { JetStreamAccountStats } from '@nats-io/jetstream';
-import { useHistory, useLive } from '../nats';
+import { errors } from '@nats-io/nats-core';
+import { ApiError, requestJson, type Session, useHistory, useLive, useSession } from '../nats';
 import { sum, useCompared } from '../system/api';
 import { TrafficCharts } from '../system/TrafficCharts';
 import { totalRates } from '../system/traffic';
 import { formatBytes, formatCount, plural, Stat, Stats } from '../ui';
 import { loadAccountTraffic } from './account-traffic';
-import { useConnectionsCheck } from './checks/connections';
-import { checkOwnAccount, checkUsage, loadUsage } from './checks/own-account';
-import type { Check } from './findings';
 import { Health } from './Health';
 
-/** The check loads every stream and consumer, so a large account is checked less often. */
-function checkMillis(usage?: JetStreamAccountStats | null): number {
-  return Math.min(60_000, 5000 + 10 * (usage ? usage.streams + usage.consumers : 0));
-}
+const NOT_ENABLED = [10039, 10076];
 
 export function AccountOverview() {
   const traffic = useCompared('account-traffic', loadAccountTraffic, { refreshMillis: 2000 });
   const usage = useLive(['account-usage'], loadUsage, { refreshMillis: 5000 });
   const hasJetStream = usage.data !== null;
-  const assets = useCompared('own-account', checkOwnAccount, {
-    enabled: usage.isFetched && hasJetStream,
-    refreshMillis: checkMillis(usage.data),
-  });
-  const connections = useConnectionsCheck(traffic.data);
+  const { serverApi } = useSession();
   const samples = useHistory('account-traffic', traffic, (servers) => ({ rates: totalRates(servers) }));
-  const ofJetStream: Check[] = [
-    { name: 'limits', topic: 'limits', findings: usage.data ? checkUsage(usage.data) : undefined, error: usage.error },
-    { name: 'streams and consumers', topic: 'streams', findings: assets.data?.findings, error: assets.error },
-  ];
   return (
     <>
       <Health
-        scope={`The checks cover this account’s ${hasJetStream ? 'streams, consumers, limits and connections' : 'connections; it has no JetStream'}. Only the system account sees the servers.`}
-        checks={[...(hasJetStream ? ofJetStream : []), { ...connections, error: traffic.error ?? connections.error }]}
+        scope={`The checks cover this account’s ${hasJetStream ? 'streams, consumers, limits and connections' : 'connections; it has no JetStream'}. ${serverApi ? 'They cover the servers too.' : 'Only the system account sees the servers.'}`}
+        errors={{ usage: usage.error, traffic: traffic.error }}
       />
       <Stats>
         <Stat
@@ -62,4 +49,16 @@ function Usage({ usage }: { usage: JetStreamAccountStats }) {
       <Stat label="Memory storage" value={formatBytes(usage.memory)} detail={limit(usage.limits.max_memory)} />
     </>
   );
+}
+
+/** Null if the account has no JetStream. */
+async function loadUsage({ nc }: Session): Promise<JetStreamAccountStats | null> {
+  try {
+    return await requestJson<JetStreamAccountStats>(nc, '$JS.API.INFO');
+  } catch (error) {
+    const hasNoServer =
+      error instanceof errors.RequestError && error.isNoResponders() && !nc.info?.jetstream && !nc.info?.cluster;
+    if (hasNoServer || (error instanceof ApiError && NOT_ENABLED.includes(error.code))) return null;
+    throw error;
+  }
 }

@@ -1,7 +1,9 @@
 import { CircleHelp, LoaderCircle } from 'lucide-react';
 import { Link } from 'react-router';
-import { formatCount, Pager, pageOf, TONE_ICONS, useUrlState } from '../ui';
-import { type Check, type Finding, findingsOf, keyOf, TOPICS, verdictOf } from './findings';
+import { type Session, useSession } from '../nats';
+import { Ago, formatCount, Pager, pageOf, path, TONE_ICONS, useUrlState } from '../ui';
+import { type Finding, failures, inOrder, TOPICS, verdictOf } from './findings';
+import { useFindings } from './use-findings';
 
 /** So that a thousand findings of one topic do not hide the others. */
 const SHOWN_PER_TOPIC = 3;
@@ -12,19 +14,20 @@ const SEVERITIES = {
   unchecked: { label: 'Unknown', tone: 'neutral', Icon: CircleHelp },
 };
 
-/** The verdict and its findings. `scope` says what the checks cover. */
-export function Health({ checks, scope }: { checks: Check[]; scope: string }) {
-  const findings = findingsOf(checks);
-  const running = checks.filter((check) => !check.findings && !check.error).map(({ name }) => name);
-  const { tone, title } = verdictOf(findings, running.length > 0);
+/** The verdict and its findings. `scope` says what they cover; `errors` are those of the page's other requests. */
+export function Health({ scope, errors }: { scope: string; errors: Record<string, unknown> }) {
+  const { report, error } = useFindings();
+  const findings = inOrder([...(report?.findings ?? []), ...failures({ findings: error, ...errors })]);
+  const isChecking = !report && !error;
+  const { tone, title } = verdictOf(findings, isChecking);
   const Icon = TONE_ICONS[tone];
   return (
     <section className="card health" aria-label="Health">
       <div className="verdict" data-tone={tone}>
-        {running.length > 0 && findings.length === 0 ? <LoaderCircle className="spin" /> : <Icon />}
+        {isChecking && findings.length === 0 ? <LoaderCircle className="spin" /> : <Icon />}
         <div>
           <h2 aria-live="polite">{title}</h2>
-          <p className="muted">{running.length > 0 ? `Not checked yet: ${running.join(', ')}.` : scope}</p>
+          <p className="muted">{scope}</p>
         </div>
       </div>
       {findings.length > 0 && <Findings findings={findings} />}
@@ -46,7 +49,7 @@ function Findings({ findings }: { findings: Finding[] }) {
     <>
       <ul aria-label="Findings">
         {shown.map((finding) => (
-          <Item key={keyOf(finding)} {...finding} />
+          <Item key={finding.id} finding={finding} />
         ))}
       </ul>
       {chosen && <Pager page={page} total={chosen.all.length} onChange={(next) => update({ page: next })} />}
@@ -67,15 +70,38 @@ function Findings({ findings }: { findings: Finding[] }) {
   );
 }
 
-function Item({ severity, title, text, to }: Finding) {
+function Item({ finding }: { finding: Finding }) {
+  const { severity, title, cause, remedy, since, account_name } = finding;
   const { label, tone, Icon } = SEVERITIES[severity];
+  const session = useSession();
+  const to = pageAbout(finding, session);
   return (
     <li data-tone={tone}>
       <Icon role="img" aria-label={label} />
       <div>
         <strong>{to ? <Link to={to}>{title}</Link> : title}</strong>
-        <p className="muted">{text}</p>
+        <p className="muted">
+          {session.isSystem && account_name && `In account ${account_name}. `}
+          {cause} {remedy}{' '}
+          {since && (
+            <>
+              Noticed <Ago time={since} />.
+            </>
+          )}
+        </p>
       </div>
     </li>
   );
+}
+
+function pageAbout({ kind, account, server, stream, consumer, cid, reporter }: Finding, session: Session) {
+  if (cid && reporter) {
+    return path`/connections?state=${kind === 'client_slow' ? 'open' : 'closed'}&cid=${cid}&on=${reporter}`;
+  }
+  if (!stream || !account) return server && session.serverApi ? path`/servers/${server}` : undefined;
+  if (session.isSystem) {
+    return path`/accounts/${account}/streams/${stream}` + (consumer ? path`?consumer=${consumer}` : '');
+  }
+  if (consumer) return path`/streams/${stream}/consumers/${consumer}`;
+  return kind === 'dead_letters' ? path`/dead-letters/${stream}` : path`/streams/${stream}`;
 }

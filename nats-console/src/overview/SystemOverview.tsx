@@ -1,38 +1,25 @@
-import { useHistory } from '../nats';
-import { sum, useCompared } from '../system/api';
+import { type Session, useHistory, useLive } from '../nats';
+import { askAll, type ServerId, sum } from '../system/api';
+import type { Jsz } from '../system/assets/jsz';
 import { type System, useSystem } from '../system/servers/system';
 import { TrafficCharts } from '../system/TrafficCharts';
 import { totalRates } from '../system/traffic';
 import { formatBytes, formatCount, plural, Stat, Stats } from '../ui';
-import { type AllAccounts, checkAllAccounts } from './checks/all-accounts';
-import { useConnectionsCheck } from './checks/connections';
-import { checkServers } from './checks/servers';
 import { Health } from './Health';
 
 export function SystemOverview() {
   const system = useSystem();
   const servers = system.data?.servers;
-  const accounts = useCompared<AllAccounts>(
-    'all-accounts',
-    (session, previous) => checkAllAccounts(session, servers ?? [], previous),
-    { enabled: Boolean(servers), refreshMillis: 10_000 },
-  );
-  const connections = useConnectionsCheck(servers);
+  const accounts = useLive(['asset-counts'], (session) => countAssets(session, servers ?? []), {
+    enabled: Boolean(servers),
+    refreshMillis: 10_000,
+  });
   const samples = useHistory('system-traffic', system, (data) => ({ rates: totalRates(data.servers) }));
   return (
     <>
       <Health
         scope="The checks cover servers, storage and certificates, and the streams, consumers and connections of all accounts."
-        checks={[
-          {
-            name: 'servers',
-            topic: 'servers',
-            findings: system.data && checkServers(system.data),
-            error: system.error,
-          },
-          { name: 'streams and consumers', topic: 'streams', findings: accounts.data?.findings, error: accounts.error },
-          connections,
-        ]}
+        errors={{ servers: system.error }}
       />
       {system.data && <Totals system={system.data} accounts={accounts.data} />}
       <TrafficCharts samples={samples} />
@@ -40,7 +27,20 @@ export function SystemOverview() {
   );
 }
 
-function Totals({ system: { servers, missing, links }, accounts }: { system: System; accounts?: AllAccounts }) {
+interface AssetCounts {
+  streams: number;
+  consumers: number;
+}
+
+async function countAssets(session: Session, servers: ServerId[]): Promise<AssetCounts> {
+  const { answers } = await askAll<Jsz>(session, servers, 'JSZ', { raft: true });
+  return {
+    streams: sum(answers, ({ data }) => data.streams_leader),
+    consumers: sum(answers, ({ data }) => data.consumers_leader),
+  };
+}
+
+function Totals({ system: { servers, missing, links }, accounts }: { system: System; accounts?: AssetCounts }) {
   // A leaf node without a cluster reports its own name.
   const clusters = new Set(servers.flatMap(({ name, cluster }) => (cluster && cluster !== name ? cluster : []))).size;
   const leaves = links.filter(({ kind }) => kind === 'leaf').length;

@@ -1,5 +1,5 @@
 import { explain } from '../nats';
-import { formatBytes, plural } from '../ui/format';
+import { plural } from '../ui/format';
 
 /** In the order of display, within a severity. */
 export const TOPICS = {
@@ -13,39 +13,74 @@ export const TOPICS = {
 };
 const SEVERITIES = ['problem', 'warning', 'unchecked'] as const;
 
-export type Topic = keyof typeof TOPICS;
-
+/** As a server reports it. */
 export interface Finding {
+  id: string;
+  kind: string;
   severity: (typeof SEVERITIES)[number];
-  topic: Topic;
+  topic: keyof typeof TOPICS;
+  account?: string;
+  account_name?: string;
+  server?: string;
+  stream?: string;
+  consumer?: string;
+  cid?: number;
   title: string;
-  /** What is known, and what to do. */
-  text: string;
-  to?: string;
+  cause: string;
+  remedy: string;
+  since?: string;
+  /** The id of the server that has reported it. */
+  reporter?: string;
 }
 
-/** A group of checks. It has neither findings nor an error while it runs for the first time. */
-export interface Check {
-  name: string;
-  topic: Topic;
-  findings: Finding[] | undefined;
-  error: unknown;
+export interface Findingsz {
+  server_id: string;
+  server_name: string;
+  peers: string[];
+  total: number;
+  findings: Finding[];
 }
 
-/** Findings of the same title count once, since several servers report the same. */
-export function findingsOf(checks: Check[]): Finding[] {
-  const all = checks.flatMap(({ name, topic, findings = [], error }) =>
-    error ? [...findings, unchecked(topic, name, explain(error))] : findings,
-  );
+export interface Report {
+  findings: Finding[];
+  /** The servers that have sent all their findings. */
+  checked: string[];
+}
+
+/** Makes one list of the servers' lists. A server that has not reported is a finding too. */
+export function merge(pages: Findingsz[], silent: string[]): Report {
+  const reported = new Set(pages.map(({ server_name }) => server_name));
+  const missing = [...silent, ...pages.flatMap(({ peers }) => peers)].filter((name) => !reported.has(name));
+  const isCut = ({ total, findings }: Findingsz) => total > findings.length;
+  const all = pages.flatMap(({ findings, server_id }) => findings.map((each) => ({ ...each, reporter: server_id })));
+  const gaps = pages
+    .filter(isCut)
+    .map(({ total, findings, server_name }) =>
+      unchecked(`${plural(total - findings.length, 'more finding')} of ${server_name}`, 'They are too many to list.'),
+    );
+  if (missing.length > 0) {
+    const cause = 'No findings came from there: the server is older than 0.4.0, overloaded, or lacks this account.';
+    gaps.push(unchecked(listOf(missing), cause, 'Upgrade it, or read its /healthz and its log.'));
+  }
+  return {
+    findings: inOrder([...all, ...gaps]),
+    checked: pages.filter((page) => !isCut(page)).map(({ server_name }) => server_name),
+  };
+}
+
+/** Of the findings with one id, which several servers report, the most severe stays. */
+export function inOrder(findings: Finding[]): Finding[] {
   const topics = Object.keys(TOPICS);
-  return [...new Map(all.map((finding) => [keyOf(finding), finding])).values()].sort(
-    (a, b) =>
-      SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) ||
-      topics.indexOf(a.topic) - topics.indexOf(b.topic),
-  );
+  const seen = new Set<string>();
+  return findings
+    .toSorted(
+      (a, b) =>
+        SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) ||
+        topics.indexOf(a.topic) - topics.indexOf(b.topic) ||
+        Number(a.title > b.title) - Number(a.title < b.title),
+    )
+    .filter(({ id }) => !seen.has(id) && seen.add(id));
 }
-
-export const keyOf = ({ title, to }: Finding) => `${title} ${to}`;
 
 export function verdictOf(findings: Finding[], isChecking: boolean) {
   const [problems = 0, warnings = 0, gaps] = SEVERITIES.map(
@@ -61,48 +96,17 @@ export function verdictOf(findings: Finding[], isChecking: boolean) {
     : ({ tone: 'good', title: 'All is well' } as const);
 }
 
-export function unchecked(topic: Topic, what: string, text: string, to?: string): Finding {
-  return { severity: 'unchecked', topic, title: `Not checked: ${what}`, text, to };
+/** A finding for each request that has failed, by what it asked for. */
+export function failures(errors: Record<string, unknown>): Finding[] {
+  return Object.entries(errors).flatMap(([what, error]) => (error ? [unchecked(what, explain(error))] : []));
 }
 
-export function silence(topic: Topic, what: string, servers: string[]): Finding[] {
-  return servers.length === 0
-    ? []
-    : [
-        unchecked(
-          topic,
-          `${what} on ${listOf(servers)}`,
-          'No response came in time. Check the load and the log there.',
-        ),
-      ];
+function unchecked(what: string, cause: string, remedy = ''): Finding {
+  const title = `Not checked: ${what}`;
+  return { id: title, kind: 'not_checked', severity: 'unchecked', topic: 'servers', title, cause, remedy };
 }
 
-export function listOf(names: string[]): string {
+function listOf(names: string[]): string {
   const all = [...new Set(names)];
   return all.length > 4 ? `${all.slice(0, 3).join(', ')} and ${all.length - 3} more` : all.join(', ');
-}
-
-interface Usage {
-  owner: string;
-  resource: string;
-  used: number;
-  /** Not positive without a limit. */
-  max: number;
-  format?: (value: number) => string;
-  advice: string;
-  to?: string;
-}
-
-export function nearLimit({ owner, resource, used, max, format = formatBytes, advice, to }: Usage): Finding[] {
-  const percent = max > 0 ? Math.floor((100 * used) / max) : 0;
-  if (percent < 80) return [];
-  return [
-    {
-      severity: percent < 95 ? 'warning' : 'problem',
-      topic: 'limits',
-      title: `${owner} uses ${percent}% of its ${resource}`,
-      text: `${format(used)} of ${format(max)}. ${advice}`,
-      to,
-    },
-  ];
 }

@@ -1,7 +1,9 @@
 import type { ConsumerInfo, PeerInfo } from '@nats-io/jetstream';
 import { useParams } from 'react-router';
-import { diagnose } from '../../consumers/diagnosis';
+import { type Diagnosis, diagnose } from '../../consumers/diagnosis';
+import { CONSUMER_STATES } from '../../consumers/StateBadge';
 import { useHistory, useLive } from '../../nats';
+import { useFindings } from '../../overview/use-findings';
 import {
   Ago,
   Badge,
@@ -27,8 +29,6 @@ import {
 import { askAll, byName, discover } from '../api';
 import { serverLink } from '../servers/LinksCard';
 import { type Jsz, type StreamReport, streamsOf } from './jsz';
-
-const TONES = { ok: 'good', idle: 'neutral', paused: 'info', behind: 'warn', stuck: 'bad' } as const;
 
 /** What the system account can know of another account's stream. */
 export function AccountStreamPage() {
@@ -58,9 +58,10 @@ export function AccountStreamPage() {
   );
 }
 
-function Report({ report: { info, consumers } }: { report: StreamReport }) {
+function Report({ report: { account, info, consumers } }: { report: StreamReport }) {
   const { config, state, cluster, mirror, sources = [] } = info;
   const [{ consumer, page }, update] = useUrlState({ consumer: '', page: '1' });
+  const findings = useFindings({ account: account?.id, stream: config.name });
   const chosen = consumers.find(({ name }) => name === consumer);
   const columns: Column<ConsumerInfo>[] = [
     {
@@ -71,7 +72,7 @@ function Report({ report: { info, consumers } }: { report: StreamReport }) {
         </button>
       ),
     },
-    { title: 'State', kind: 'fill', cell: (each) => diagnose(each).sentence },
+    { title: 'State', kind: 'fill', cell: (each) => diagnose(each, findings).sentence },
     { title: 'To deliver', kind: 'number', cell: (each) => formatCount(each.num_pending) },
     { title: 'Unacknowledged', kind: 'number', optional: true, cell: (each) => formatCount(each.num_ack_pending) },
     { title: 'Redelivered', kind: 'number', optional: true, cell: (each) => formatCount(each.num_redelivered) },
@@ -93,7 +94,7 @@ function Report({ report: { info, consumers } }: { report: StreamReport }) {
         <Stat label="Consumers" value={formatCount(state.consumer_count)} />
         <Stat label="Last message" value={<Ago time={state.last_ts} />} />
       </Stats>
-      {chosen && <ConsumerCard info={chosen} />}
+      {chosen && <ConsumerCard diagnosis={diagnose(chosen, findings)} info={chosen} />}
       {consumers.length > 0 && (
         <Card title="Consumers">
           <Table
@@ -146,20 +147,20 @@ function Follower({ peer }: { peer: PeerInfo }) {
   );
 }
 
-function ConsumerCard({ info }: { info: ConsumerInfo }) {
+function ConsumerCard({ info, diagnosis }: { info: ConsumerInfo; diagnosis: Diagnosis }) {
   const samples = useHistory(
     `account-consumer ${info.name} ${info.created}`,
     { data: info, dataUpdatedAt: Date.parse(info.ts ?? '') },
     (each) => each,
   );
-  const { state, sentence, advice } = diagnose(info, samples.slice(-10)[0]?.value);
+  const { state, sentence, advice } = diagnosis;
   const series = {
     'To deliver': samples.map(({ value }) => value.num_pending),
     Unacknowledged: samples.map(({ value }) => value.num_ack_pending),
   };
   return (
     <Card title={`Consumer ${info.name}`}>
-      <Notice tone={TONES[state]}>
+      <Notice tone={CONSUMER_STATES[state].tone}>
         {sentence} {advice}
       </Notice>
       <Chart label="Backlog in messages" samples={samples} series={series} format={formatCompact} />
