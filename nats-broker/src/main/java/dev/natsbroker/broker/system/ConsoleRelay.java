@@ -27,7 +27,7 @@ final class ConsoleRelay {
     static final String PREFIX = "$SYS.CONSOLE.";
 
     private static final List<String> OF_SERVER =
-            List.of("VARZ", "CONNZ", "JSZ", "HEALTHZ", "FINDINGSZ", "ROUTEZ", "GATEWAYZ", "LEAFZ", "FINDINGSZ", "KICK");
+            List.of("VARZ", "CONNZ", "JSZ", "HEALTHZ", "FINDINGSZ", "ROUTEZ", "GATEWAYZ", "LEAFZ", "KICK");
     private static final String REFUSAL =
             "only the console of a server without accounts and logins may ask this; sign in to the system account";
     private static final byte[] SID = {'c'};
