@@ -54,7 +54,10 @@ class RandomHistoryTest {
         }
         List<NatsBroker> brokers = takeOver(history);
         Map<String, String> taken = AccountClient.describeAll(brokers.get(0).port(), history.accounts);
-        assertThat(AccountClient.differences(taken, served)).containsOnlyKeys(history.droppedConsumers);
+        for (String consumer : history.droppedConsumers) {
+            assertThat(taken.remove(consumer)).as(consumer).isNotNull();
+        }
+        assertThat(AccountClient.differences(taken, served)).isEmpty();
         assertThat(deployment.log).noneMatch(line -> line.matches("(?i).*(damage|not stopped cleanly).*"));
         assertThat(deployment.log.stream().takeWhile(line -> !line.matches(".*(has taken over|To go on without it).*")))
                 .noneMatch(line -> line.contains("RESCUE"));

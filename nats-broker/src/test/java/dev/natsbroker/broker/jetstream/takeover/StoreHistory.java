@@ -130,9 +130,9 @@ final class StoreHistory {
             served().keySet().stream().filter(asset -> asset.contains(".")).forEach(droppedConsumers::add);
             key = 2;
             restart(false);
-            restart(false); // only now does it show the creation times that it has written
-            droppedConsumers.removeAll(served().keySet());
         }
+        restart(false); // only now does it show the creation times that it has written with a new key
+        droppedConsumers.removeAll(served().keySet());
     }
 
     private void scaleStream() throws Exception {
