@@ -232,9 +232,9 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
             LaneLog local = lane.local();
             SharedLog opened = logs.open(lane.number(), recovery.startPosition(), lane, local);
             lane.lane().execute(() -> local.opened(opened, UnwrittenTails.writtenAtOnce(unwrittenMax)));
-            maintenance.start(lane);
         }
         reserve.restore(); // before a lane opens it
+        lanes.forEach(maintenance::start); // which would take the missing reserve for a full disk
     }
 
     /** The directories of all stored streams, with their lanes. */
