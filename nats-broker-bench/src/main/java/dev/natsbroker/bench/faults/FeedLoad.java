@@ -26,10 +26,7 @@ final class FeedLoad implements Workload {
 
     FeedLoad(List<Client> clients) {
         stream = ManagedStream.create(
-                clients.get(0),
-                Feed.STREAM,
-                3,
-                "'subjects':['" + Feed.SUBJECT + "']," + Publisher.DUPLICATE_WINDOW);
+                clients.get(0), Feed.STREAM, 3, "'subjects':['" + Feed.SUBJECT + "']," + Publisher.DUPLICATE_WINDOW);
         for (Client client : clients.subList(0, INSTANCES)) {
             String url = client.connection().getOptions().getServers().get(0).toString();
             ConfigurableApplicationContext application = Feed.start(url, "feed" + feeds.size());
