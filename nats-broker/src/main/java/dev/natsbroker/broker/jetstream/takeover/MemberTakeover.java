@@ -28,7 +28,7 @@ public final class MemberTakeover {
     private static final String HOW_TO_SAVE =
             ": to save it, start a standalone server on a store with a copy of its directory, and take a backup";
     private static final String MISSING =
-            "is not taken over, because no member has converted a copy: restore it from a backup";
+            "is not taken over, because no member has converted a copy: restore it from a backup, unless it was deleted since";
     private static final String LATE =
             "is not compared with the other copies, because the cluster was taken over without this server"
                     + HOW_TO_SAVE;
@@ -213,6 +213,9 @@ public final class MemberTakeover {
                     && !store.files.isTaken(stream)) {
                 leftOut.put(stream.label(), UNCERTAIN);
             }
+        }
+        if (!plan.listsOmissions()) {
+            takeover.unverified(); // release 0.3.0 did not record what it left out
         }
         takeover.end(leftOut);
     }

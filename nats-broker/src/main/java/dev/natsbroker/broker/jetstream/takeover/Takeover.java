@@ -35,6 +35,7 @@ public final class Takeover {
     private final boolean applies;
     private final Set<String> damaged = new HashSet<>();
     private volatile @Nullable TakeoverOutcome outcome;
+    private volatile boolean isVerified = true;
 
     /**
      * Looks for nats-server's files, before any account is enabled.
@@ -125,10 +126,15 @@ public final class Takeover {
         outcome = new TakeoverOutcome(store, engine, leftOut);
     }
 
+    /** Keeps the log from naming directories for deletion, because it is not known which streams are served. */
+    void unverified() {
+        isVerified = false;
+    }
+
     /** Called when accounts have been enabled, which may complete the takeover. Thread-safe; does not block. */
     public void review() {
         TakeoverOutcome ended = outcome;
-        if (ended != null && applies) {
+        if (ended != null && applies && isVerified) {
             ended.advise(inCluster);
         }
     }
