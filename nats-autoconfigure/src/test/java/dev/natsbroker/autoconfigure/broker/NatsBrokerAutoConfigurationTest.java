@@ -24,10 +24,10 @@ import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -420,16 +420,17 @@ class NatsBrokerAutoConfigurationTest {
                                 context.getBean(NatsBrokerHealthIndicator.class).health();
 
                         assertThat(up.getStatus()).isEqualTo(Status.UP);
-                        assertThat(up.getDetails())
+                        assertThat(up.getDetails().get("jetStream"))
+                                .asInstanceOf(InstanceOfAssertFactories.MAP)
+                                .containsOnlyKeys("sync", "storeDir", "accounts", "storage")
+                                .containsEntry("sync", "lazy")
                                 .containsEntry(
-                                        "jetStream",
-                                        Map.of(
-                                                "sync",
-                                                "lazy",
-                                                "storeDir",
-                                                folder.resolve("jetstream").toString(),
-                                                "accounts",
-                                                1));
+                                        "storeDir", folder.resolve("jetstream").toString())
+                                .containsEntry("accounts", 1)
+                                .extractingByKey("storage", InstanceOfAssertFactories.MAP)
+                                .containsOnlyKeys("memory", "file", "disk")
+                                .extractingByKey("disk", InstanceOfAssertFactories.MAP)
+                                .containsOnlyKeys("used", "limit");
                     });
         }
 
