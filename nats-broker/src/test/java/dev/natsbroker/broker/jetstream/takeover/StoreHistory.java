@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Does to the stores of nats-server what their operators do in a year, chosen and ordered by a seed. {@link History} adds the work of applications. */
@@ -133,6 +134,13 @@ final class StoreHistory {
         }
         restart(false); // only now does it show the creation times that it has written with a new key
         droppedConsumers.removeAll(served().keySet());
+        droppedConsumers.removeIf(consumer -> !hasFiles(consumer)); // 2.11 to 2.14 delete them
+    }
+
+    private boolean hasFiles(String consumer) {
+        String path = "/streams/" + consumer.replace(".", "/obs/") + "/meta.inf";
+        return Stream.of("a", "b")
+                .anyMatch(user -> Files.exists(deployment.store(servers.get(0)).resolve(accounts.nameOf(user) + path)));
     }
 
     private void scaleStream() throws Exception {
