@@ -411,6 +411,20 @@ class StandaloneTakeoverTest {
         }
     }
 
+    @Test
+    void shouldReadABlockThatAnnouncesItsCompressedSizeAsThoseOf211Do() throws Exception {
+        BlockBuilder block = new BlockBuilder("S", 1);
+        for (int i = 1; i <= 20; i++) {
+            block.add(i, "s", "x".repeat(1000));
+        }
+        replace(givenStream("'compression':'s2'").resolve("msgs/1.blk"), block.compressedAsBy211());
+
+        try (AccountClient client = AccountClient.of(start().port(), "a")) {
+            assertThat(client.state("S", "messages")).isEqualTo(20);
+        }
+        assertThat(deployment.log).noneMatch(line -> line.contains("damaged"));
+    }
+
     private List<String> dryRun() throws IOException {
         List<String> report = new ArrayList<>();
         new DryRun(disk, deployment.options("S"), report::add).run();

@@ -3,9 +3,8 @@ package dev.natsbroker.broker.jetstream.takeover.format;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.s2.S2Exception;
 import dev.natsbroker.broker.s2.S2Reader;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.BufferOverflowException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * compressed:  "cmp" 01 | plain size, varint | S2 stream of all but the last 8 bytes | those 8 bytes
  * </pre>
+ *
+ * nats-server 2.11 writes the size of what follows in place of the plain size.
  */
 record ForeignBlock(ForeignFolder folder, Path path, long number) {
     private static final Pattern NAME = Pattern.compile("(\\d{1,10})\\.blk");
@@ -67,11 +68,17 @@ record ForeignBlock(ForeignFolder folder, Path path, long number) {
         return key;
     }
 
-    /** The size of the records, from the block's first bytes. */
+    /** The size of the records, from the block's first bytes if they tell it. */
     long plainSize() throws IOException {
         try (DiskFile file = folder.disk().openExisting(path)) {
             byte[] header = decrypted(new FileRangeInput(file, 0, HEADER_BYTES_MAX, null).nextChunk());
-            return isCompressed(header) ? plainSize(new FieldReader(path, header)) : file.size();
+            if (!isCompressed(header)) {
+                return file.size();
+            }
+            FieldReader in = new FieldReader(path, header);
+            int announced = plainSize(in);
+            boolean isPackedSize = announced == file.size() - (header.length - in.rest().length);
+            return isPackedSize ? decompressed(decrypted(folder.read(path))).length : announced;
         } catch (ForeignDamageException e) {
             return 0; // reported when the records are read
         }
@@ -105,18 +112,23 @@ record ForeignBlock(ForeignFolder folder, Path path, long number) {
     /** What follows a corrupt chunk stays zero, so that the records before it are read, and the rest counts as damaged. */
     private byte[] decompressed(byte[] bytes) throws IOException {
         FieldReader in = new FieldReader(path, bytes);
-        ByteBuffer plain = ByteBuffer.allocate(plainSize(in));
+        int announced = plainSize(in);
         byte[] packed = in.rest();
         in.require(packed.length >= Long.BYTES, "is truncated");
         S2Reader reader = new S2Reader();
         reader.add(packed, 0, packed.length - Long.BYTES);
+        ByteArrayOutputStream plain = new ByteArrayOutputStream(announced);
         try {
             for (byte[] chunk = reader.next(); chunk.length > 0; chunk = reader.next()) {
-                plain.put(chunk);
+                in.require(
+                        (long) plain.size() + chunk.length <= ForeignFolder.FILE_BYTES_MAX, "expands beyond any block");
+                plain.writeBytes(chunk);
             }
-            return plain.put(packed, packed.length - Long.BYTES, Long.BYTES).array();
-        } catch (S2Exception | BufferOverflowException e) {
-            return plain.array();
+            plain.write(packed, packed.length - Long.BYTES, Long.BYTES);
+            return Arrays.copyOf(
+                    plain.toByteArray(), announced == packed.length ? plain.size() : Math.max(announced, plain.size()));
+        } catch (S2Exception e) {
+            return Arrays.copyOf(plain.toByteArray(), Math.max(announced, plain.size() + Long.BYTES));
         }
     }
 }

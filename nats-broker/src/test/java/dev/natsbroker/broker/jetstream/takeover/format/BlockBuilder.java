@@ -3,6 +3,8 @@ package dev.natsbroker.broker.jetstream.takeover.format;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
+import dev.natsbroker.broker.s2.S2Encoder;
+import dev.natsbroker.broker.s2.S2Level;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
@@ -32,5 +34,24 @@ public final class BlockBuilder {
 
     public byte[] bytes() {
         return block.toByteArray();
+    }
+
+    /** Compresses a block of up to 64 KiB. Its header has the compressed size, as nats-server 2.11.17 writes it. */
+    public byte[] compressedAsBy211() {
+        byte[] plain = bytes();
+        int length = plain.length - Long.BYTES;
+        S2Encoder encoder = new S2Encoder();
+        System.arraycopy(plain, 0, encoder.input(), 0, length);
+        int chunk = encoder.encode(length, S2Level.FAST);
+
+        ByteArrayOutputStream file = new ByteArrayOutputStream();
+        file.writeBytes(new byte[] {'c', 'm', 'p', 1});
+        for (int size = S2Encoder.identifier().length + chunk + Long.BYTES; size > 0; size >>>= 7) {
+            file.write(size < 0x80 ? size : size | 0x80);
+        }
+        file.writeBytes(S2Encoder.identifier());
+        file.write(encoder.output(), 0, chunk);
+        file.write(plain, length, Long.BYTES);
+        return file.toByteArray();
     }
 }
