@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Design note: a data port cannot be wrapped, because its {@code connect} takes a type that is not public.
  */
 public class FilteringDataPort extends SocketDataPort {
-    private final OutboundFilter outbound = new OutboundFilter(super::write);
+    private @Nullable OutboundFilter outbound;
     private @Nullable InboundFilter filter;
 
     /** Called by the client library, for each attempt to connect. */
@@ -40,6 +40,7 @@ public class FilteringDataPort extends SocketDataPort {
     public void afterConstruct(Options options) {
         super.afterConstruct(options);
         filter = InboundFilter.of(super::read, options);
+        outbound = new OutboundFilter(super::write);
     }
 
     @Override
@@ -49,12 +50,12 @@ public class FilteringDataPort extends SocketDataPort {
 
     @Override
     public void write(byte[] bytes, int length) throws IOException {
-        outbound.write(bytes, length);
+        Objects.requireNonNull(outbound).write(bytes, length);
     }
 
     /** The same for options with a socket write timeout, which they have by default. */
     public static class WithWriteTimeout extends SocketDataPortWithWriteTimeout {
-        private final OutboundFilter outbound = new OutboundFilter(super::write);
+        private @Nullable OutboundFilter outbound;
         private @Nullable InboundFilter filter;
 
         /** Called by the client library, for each attempt to connect. */
@@ -64,6 +65,7 @@ public class FilteringDataPort extends SocketDataPort {
         public void afterConstruct(Options options) {
             super.afterConstruct(options);
             filter = InboundFilter.of(super::read, options);
+            outbound = new OutboundFilter(super::write);
         }
 
         @Override
@@ -73,7 +75,7 @@ public class FilteringDataPort extends SocketDataPort {
 
         @Override
         public void write(byte[] bytes, int length) throws IOException {
-            outbound.write(bytes, length);
+            Objects.requireNonNull(outbound).write(bytes, length);
         }
     }
 }
