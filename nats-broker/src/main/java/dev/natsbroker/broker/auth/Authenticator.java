@@ -15,4 +15,9 @@ public interface Authenticator {
 
     /** Reauthenticates a peer that an earlier authenticator has admitted as {@code known}, without checking its {@link LoginProof} again. */
     CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known);
+
+    /** Whether a user that was admitted to the account at that time is known to be removed or revoked. Only a callout knows that of its users. */
+    default boolean hasRemoved(String account, String verifiedName, long admittedSeconds) {
+        return false;
+    }
 }

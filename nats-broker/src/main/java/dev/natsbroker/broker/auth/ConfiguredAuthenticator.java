@@ -3,6 +3,7 @@ package dev.natsbroker.broker.auth;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /**
  * Authenticates by the policy of a port: NKeys, users with passwords or certificates, one token, or one user. Immutable.
@@ -46,6 +47,18 @@ public final class ConfiguredAuthenticator implements Authenticator {
     @Override
     public CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known) {
         return CompletableFuture.completedFuture(claim(credentials).checkAgainst(known.proof()));
+    }
+
+    @Override
+    public boolean hasRemoved(String account, String verifiedName, long admittedSeconds) {
+        return Stream.of(
+                        users.named(verifiedName),
+                        users.withNkey(verifiedName),
+                        policy.singleUser(),
+                        policy.noAuthUser())
+                .noneMatch(user -> user != null
+                        && user.name().equals(verifiedName)
+                        && user.identity().accountName().equals(account));
     }
 
     /** Finds the rule that applies to these credentials. The order is that of nats-server. */

@@ -67,6 +67,13 @@ public final class ConnectionAdmission {
                 && (console == null || console.policy().openAccount() != null);
     }
 
+    /** Whether every port for MQTT has {@linkplain Authenticator#hasRemoved removed} a user. */
+    public boolean hasRemovedMqttUser(String account, String verifiedName, long admittedSeconds) {
+        return ports.values().stream()
+                .filter(port -> port.policy().type().isMqtt())
+                .allMatch(port -> port.authenticator().hasRemoved(account, verifiedName, admittedSeconds));
+    }
+
     /** The authentication requirements for connections of this type. */
     public LoginRequirements requirementsOf(ConnectionType type) {
         return portOf(type).requirements();

@@ -217,6 +217,11 @@ public final class Clients {
         return admission.get().admitsEverybody();
     }
 
+    /** Whether the user of an MQTT client, which was admitted at that time, has been removed or revoked since. */
+    public boolean hasRemovedMqttUser(Account account, String verifiedName, long admittedSeconds) {
+        return admission.get().hasRemovedMqttUser(account.name(), verifiedName, admittedSeconds);
+    }
+
     /** The broker's accounts. */
     public Accounts accounts() {
         return accounts;

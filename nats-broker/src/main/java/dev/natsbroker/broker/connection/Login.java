@@ -201,6 +201,11 @@ public final class Login implements Authentication.Peer {
         sender = null;
     }
 
+    /** The name that authentication has established; empty if there is none. */
+    public String verifiedName() {
+        return Objects.requireNonNull(authentication.identity()).verified().name();
+    }
+
     /** The client as a verified sender; created on first use, since few accounts need it. */
     public VerifiedSender sender() {
         if (sender == null) {

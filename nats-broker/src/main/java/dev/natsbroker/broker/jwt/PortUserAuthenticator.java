@@ -27,6 +27,11 @@ public record PortUserAuthenticator(Authenticator configured, OperatorMode mode,
         return configured.reauthenticate(credentials, known).thenApply(this::untilAccountEnds);
     }
 
+    @Override
+    public boolean hasRemoved(String account, String verifiedName, long admittedSeconds) {
+        return configured.hasRemoved(account, verifiedName, admittedSeconds);
+    }
+
     private AuthResult untilAccountEnds(AuthResult result) {
         if (!(result instanceof AuthResult.Accepted accepted)
                 || accepted.identity().accountName().equals(BrokerOptions.GLOBAL_ACCOUNT)) {

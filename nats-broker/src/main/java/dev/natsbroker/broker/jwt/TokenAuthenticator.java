@@ -49,6 +49,12 @@ public final class TokenAuthenticator implements Authenticator {
         this.slow = slow;
     }
 
+    @Override
+    public boolean hasRemoved(String account, String verifiedName, long admittedSeconds) {
+        TrustedAccount trusted = mode.accounts().get(account);
+        return trusted != null && trusted.hasRevoked(verifiedName, admittedSeconds);
+    }
+
     /** The accounts that it knows. */
     public OperatorMode mode() {
         return mode;

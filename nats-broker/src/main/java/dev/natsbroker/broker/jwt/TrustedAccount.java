@@ -85,11 +85,16 @@ record TrustedAccount(
 
     /** Whether the account has revoked this user JWT, by its key or for all users, at or after its issue time. */
     boolean hasRevoked(Token user) {
-        JsonNode revocations = token.nats().path("revocations");
-        return isRevoked(revocations.path(user.subject()), user) || isRevoked(revocations.path("*"), user);
+        return hasRevoked(user.subject(), user.issuedAt());
     }
 
-    private static boolean isRevoked(JsonNode upTo, Token user) {
-        return upTo.isNumber() && user.issuedAt() <= upTo.asLong(0);
+    /** Whether it has revoked the JWTs of this key that were issued up to that time. */
+    boolean hasRevoked(String userKey, long issuedSeconds) {
+        JsonNode revocations = token.nats().path("revocations");
+        return isRevoked(revocations.path(userKey), issuedSeconds) || isRevoked(revocations.path("*"), issuedSeconds);
+    }
+
+    private static boolean isRevoked(JsonNode upTo, long issuedSeconds) {
+        return upTo.isNumber() && issuedSeconds <= upTo.asLong(0);
     }
 }

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.link.OutboundLink;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.session.OutboundPublish;
 import dev.natsbroker.broker.mqtt.session.SessionClient;
+import dev.natsbroker.broker.mqtt.session.SessionUser;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,11 @@ record DeviceLink(Device device, LiveDelivery live) implements SessionClient {
 
     /** Enough to keep a socket busy. What waits in the session instead does not count towards {@code max_pending}. */
     private static final long PENDING_BYTES_MAX = 1 << 20;
+
+    @Override
+    public @Nullable SessionUser user() {
+        return SessionUser.of(device.login(), device.loop());
+    }
 
     @Override
     public boolean send(OutboundPublish publish) {

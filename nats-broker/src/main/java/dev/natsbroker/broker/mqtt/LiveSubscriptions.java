@@ -12,7 +12,6 @@ import dev.natsbroker.broker.mqtt.message.MqttHeaders;
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.message.TopicFilter;
 import dev.natsbroker.broker.mqtt.session.MqttSubscription;
-import io.netty.buffer.ByteBufUtil;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +22,6 @@ final class LiveSubscriptions {
     private final Device device;
     private final LiveDelivery delivery;
     private final Map<String, FilterSink> byFilter = new ConcurrentHashMap<>(2);
-    private int filterBytes;
 
     LiveSubscriptions(Device device, LiveDelivery delivery) {
         this.device = device;
@@ -38,7 +36,6 @@ final class LiveSubscriptions {
         } else if (!device.connection().isClosing()) {
             FilterSink sink = new FilterSink(granted);
             byFilter.put(granted.filter(), sink);
-            filterBytes += ByteBufUtil.utf8Bytes(granted.filter());
             sink.subscriptions.forEach(device.login().account().interest()::add);
         }
     }
@@ -47,7 +44,6 @@ final class LiveSubscriptions {
     boolean remove(String filter) {
         FilterSink sink = byFilter.remove(filter);
         if (sink != null) {
-            filterBytes -= ByteBufUtil.utf8Bytes(filter);
             sink.subscriptions.forEach(device.login().account().interest()::remove);
         }
         return sink != null;
@@ -59,11 +55,6 @@ final class LiveSubscriptions {
 
     int size() {
         return byFilter.size();
-    }
-
-    /** The length of all filters. */
-    int filterBytes() {
-        return filterBytes;
     }
 
     List<Subscription> all() {

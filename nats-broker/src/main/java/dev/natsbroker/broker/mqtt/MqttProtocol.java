@@ -10,7 +10,7 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.mqtt.message.Topics;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.session.AccountSessions;
-import dev.natsbroker.broker.mqtt.session.SessionAttachment;
+import dev.natsbroker.broker.mqtt.session.SessionLifecycle;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.mqtt.store.Stages;
@@ -42,12 +42,12 @@ final class MqttProtocol implements ClientProtocol {
     private volatile @Nullable PacketDispatcher dispatcher;
     private @Nullable PacketWriter writer;
     private @Nullable ConnectRequest connect;
-    private @Nullable SessionAttachment attachment;
+    private @Nullable SessionLifecycle lifecycle;
     private @Nullable Disconnection disconnection;
     private Timers.@Nullable Timer loginTimeout;
     private int maxPayload;
     private boolean isV5;
-    private boolean isSuspended;
+    private int suspensions;
 
     MqttProtocol(MqttServer server, ClientConnection connection, LoopResources resources) {
         this.server = server;
@@ -112,9 +112,9 @@ final class MqttProtocol implements ClientProtocol {
                 new PublishGuard(connection, login, stores));
         LiveDelivery delivery = new LiveDelivery(device);
         Permissions checked = login.permissions();
-        attachment = new SessionAttachment(
+        lifecycle = SessionLifecycle.connect(
                 sessions, stores, new DeviceLink(device, delivery), request.session(device.guard()));
-        suspendUntil(attachment.session().thenCompose(session -> {
+        suspendUntil(lifecycle.session().thenCompose(session -> {
             if (connection.isClosing()) {
                 return Stages.done();
             }
@@ -133,9 +133,9 @@ final class MqttProtocol implements ClientProtocol {
 
     /** Reads no further packet until {@code operation} has completed; its failure closes the connection. */
     void suspendUntil(CompletableFuture<Void> operation) {
-        isSuspended = true;
+        suspensions++;
         Stages.onFailure(operation, this::failed).thenRun(() -> {
-            isSuspended = false;
+            suspensions--;
             resumeLater();
         });
     }
@@ -151,7 +151,7 @@ final class MqttProtocol implements ClientProtocol {
     @Override
     public boolean isDecoding() {
         PacketDispatcher packets = dispatcher;
-        return !isSuspended
+        return suspensions == 0
                 && !connection.isClosing()
                 && !connection.throttle().isPaused()
                 && (packets == null ? connect == null : !packets.isFull());
@@ -217,8 +217,8 @@ final class MqttProtocol implements ClientProtocol {
         }
         loop.cancel(loginTimeout);
         reader.close();
-        if (attachment != null) {
-            attachment.detach(packets == null ? Stages.done() : packets.close());
+        if (lifecycle != null) {
+            lifecycle.detach(packets == null ? Stages.done() : packets.close());
         }
         login.end();
     }

@@ -21,14 +21,15 @@ import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /** Passes the packets that follow the CONNACK to their handlers. Owned by the event loop. */
 final class PacketDispatcher {
 
     private static final int PUBACK = MqttMessageType.PUBACK.value() << 4;
+    private static final int SUBSCRIBE = MqttMessageType.SUBSCRIBE.value() << 4 | 2;
     private static final int PINGREQ = MqttMessageType.PINGREQ.value() << 4;
 
     private final Device device;
@@ -57,6 +58,10 @@ final class PacketDispatcher {
 
     void onPacket(byte[] bytes, int start, int body, int end) {
         int first = bytes[start] & 0xff;
+        if (subscribes.hasCollected() && first != PUBACK && first != SUBSCRIBE) {
+            subscribeBefore(bytes, start, body, end);
+            return;
+        }
         if ((first & 0xf0) == PublishFlags.PLAIN && publishes.tryInPlace(bytes, first, body, end)) {
             return;
         }
@@ -65,7 +70,37 @@ final class PacketDispatcher {
         } else if (first == PINGREQ && end == body) {
             pipeline.onPing();
         } else {
-            dispatch(device.resources().codec(device.writer().isV5()).decode(bytes, start, end), end - start);
+            MqttMessage packet =
+                    device.resources().codec(device.writer().isV5()).decode(bytes, start, end);
+            if (!(packet instanceof MqttSubscribeMessage subscribe)) {
+                dispatch(packet, end - start);
+            } else if (!subscribes.collect(subscribe)) {
+                subscribeBefore(bytes, start, body, end);
+            }
+        }
+    }
+
+    /** Applies the collected SUBSCRIBE packets, and then handles this packet. */
+    private void subscribeBefore(byte[] bytes, int start, int body, int end) {
+        byte[] packet = Arrays.copyOfRange(bytes, start, end);
+        device.protocol()
+                .suspendUntil(subscribes
+                        .subscribeAfter(pipeline.completed())
+                        .thenRunAsync(
+                                () -> {
+                                    if (!device.connection().isClosing()) {
+                                        onPacket(packet, 0, body - start, packet.length);
+                                        endOfRead();
+                                    }
+                                },
+                                device.loop()::execute));
+    }
+
+    /** Called after the packets of one read. */
+    void endOfRead() {
+        publishes.flushCounts();
+        if (subscribes.hasCollected()) {
+            device.protocol().suspendUntil(subscribes.subscribeAfter(pipeline.completed()));
         }
     }
 
@@ -80,7 +115,6 @@ final class PacketDispatcher {
                                 || reply.reasonCode() >= 0);
             case PUBREL -> pipeline.onPubRel(idOf(packet));
             case PUBCOMP -> session.onPubComp(idOf(packet));
-            case SUBSCRIBE -> afterPublishes(() -> subscribes.subscribe((MqttSubscribeMessage) packet));
             case UNSUBSCRIBE -> pipeline.include(subscribes.unsubscribe((MqttUnsubscribeMessage) packet), size);
             case DISCONNECT -> disconnect(packet);
             default ->
@@ -92,10 +126,6 @@ final class PacketDispatcher {
 
     private static int idOf(MqttMessage packet) {
         return ((MqttMessageIdVariableHeader) packet.variableHeader()).messageId();
-    }
-
-    private void afterPublishes(Supplier<CompletableFuture<Void>> operation) {
-        device.protocol().suspendUntil(pipeline.completed().thenCompose(completed -> operation.get()));
     }
 
     /** Any reason but a normal disconnection leaves the will in force. */

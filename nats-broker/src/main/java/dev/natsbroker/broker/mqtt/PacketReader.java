@@ -75,7 +75,9 @@ final class PacketReader implements Inbound.Reader, PacketFramer.Handler, Partia
         if (hasReadPacket) {
             hasReadPacket = false;
             lastPacketNanos = now();
-            protocol.countPublished();
+            if (dispatcher != null) {
+                dispatcher.endOfRead();
+            }
             partialPackets.release(this);
         }
         if (framer.heldBytes() > UNCOUNTED_BYTES_MAX) {

@@ -26,9 +26,10 @@ import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
 import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
 import io.netty.handler.codec.mqtt.MqttTopicSubscription;
 import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -38,12 +39,15 @@ import java.util.stream.Collectors;
 /** Handles SUBSCRIBE and UNSUBSCRIBE: decides what is granted, and applies it to the session and to the NATS subscriptions. Owned by the event loop. */
 final class SubscribeHandler {
 
-    /** What a subscription takes in its session's record, beside its filter, which is there twice. */
-    private static final int RECORD_BYTES = 64;
+    private record SubAck(int packetId, List<Integer> codes) {}
 
     private final Device device;
     private final MqttSession session;
     private final LiveSubscriptions live;
+    /** The packets of the present read. They share one change of the record and of the consumer. */
+    private List<MqttSubscribeMessage> collected = List.of();
+
+    private Set<String> collectedFilters = Set.of();
 
     SubscribeHandler(Device device, MqttSession session, LiveSubscriptions live) {
         this.device = device;
@@ -74,43 +78,72 @@ final class SubscribeHandler {
                 .collect(Collectors.toSet());
     }
 
-    CompletableFuture<Void> subscribe(MqttSubscribeMessage packet) {
-        Grants grants = new Grants((int) PropertyValues.number(
-                packet.idAndPropertiesVariableHeader().properties(), MqttProperties.SUBSCRIPTION_IDENTIFIER, 0));
-        int[] codes = packet.payload().topicSubscriptions().stream()
-                .mapToInt(grants::decide)
-                .toArray();
-        int packetId = packet.variableHeader().messageId();
+    boolean hasCollected() {
+        return !collected.isEmpty();
+    }
+
+    /** Returns false if an earlier packet has one of its filters, whose retained messages both of them get. */
+    boolean collect(MqttSubscribeMessage packet) {
+        List<String> filters = packet.payload().topicSubscriptions().stream()
+                .map(MqttTopicSubscription::topicFilter)
+                .toList();
+        if (collected.isEmpty()) {
+            collected = new ArrayList<>();
+            collectedFilters = new HashSet<>();
+        } else if (filters.stream().anyMatch(collectedFilters::contains)) {
+            return false;
+        }
+        collected.add(packet);
+        collectedFilters.addAll(filters);
+        return true;
+    }
+
+    /** Applies the collected packets when {@code earlier} has completed. */
+    CompletableFuture<Void> subscribeAfter(CompletableFuture<Void> earlier) {
+        List<MqttSubscribeMessage> packets = collected;
+        collected = List.of();
+        collectedFilters = Set.of();
+        return earlier.thenCompose(completed -> subscribe(packets));
+    }
+
+    private CompletableFuture<Void> subscribe(List<MqttSubscribeMessage> packets) {
+        Grants grants = new Grants();
+        List<SubAck> answers = packets.stream().map(grants::decide).toList();
         Permissions checked = device.login().permissions();
         return session.subscribe(
                         grants.granted.values(),
                         grants.withRetained.values(),
                         () -> grants.granted.values().forEach(live::put),
-                        () -> acknowledge(packetId, codes))
-                .exceptionallyCompose(StoreException.on(StoreException.Kind.QUOTA, () -> refuseAll(packetId, codes)))
+                        () -> answers.forEach(this::send))
+                .exceptionallyCompose(failure -> refuse(answers, Stages.cause(failure)))
                 .thenCompose(done -> device.login().permissions() == checked ? Stages.done() : removeDenied());
     }
 
-    /** The session has undone the whole SUBSCRIBE. */
-    private CompletableFuture<Void> refuseAll(int packetId, int[] codes) {
+    /** At a limit, the session has undone all of them. */
+    private CompletableFuture<Void> refuse(List<SubAck> answers, Throwable failure) {
+        if (!StoreException.is(failure, StoreException.Kind.QUOTA)) {
+            return CompletableFuture.failedFuture(failure);
+        }
         device.loop()
                 .log()
-                .error(device.connection().label()
-                        + "MQTT subscription refused: raise the account's JetStream limits for consumers or storage");
-        acknowledge(
-                packetId,
-                Arrays.stream(codes)
-                        .map(code -> code <= MqttQoS.EXACTLY_ONCE.value() ? codeOf(ReasonCode.QUOTA_EXCEEDED) : code)
-                        .toArray());
+                .error(device.connection().label() + "MQTT subscription refused at a limit: " + failure.getMessage());
+        for (SubAck answer : answers) {
+            send(new SubAck(
+                    answer.packetId,
+                    answer.codes.stream()
+                            .map(code ->
+                                    code <= MqttQoS.EXACTLY_ONCE.value() ? codeOf(ReasonCode.QUOTA_EXCEEDED) : code)
+                            .toList()));
+        }
         return Stages.done();
     }
 
-    private void acknowledge(int packetId, int[] codes) {
+    private void send(SubAck answer) {
         device.writer()
                 .send(new MqttSubAckMessage(
                         new MqttFixedHeader(MqttMessageType.SUBACK, false, MqttQoS.AT_MOST_ONCE, false, 0),
-                        MqttMessageIdVariableHeader.from(packetId),
-                        new MqttSubAckPayload(codes)));
+                        MqttMessageIdVariableHeader.from(answer.packetId),
+                        new MqttSubAckPayload(answer.codes)));
     }
 
     private int codeOf(ReasonCode reason) {
@@ -153,21 +186,25 @@ final class SubscribeHandler {
         return true;
     }
 
-    /** The decisions about one SUBSCRIBE. */
+    /** The decisions about the SUBSCRIBE packets of one read. */
     private final class Grants {
 
-        private final int subscriptionId;
         private final Map<String, MqttSubscription> granted = new LinkedHashMap<>();
         private final Map<String, MqttSubscription> withRetained = new LinkedHashMap<>();
         private int count = live.size();
-        private int filterBytes = live.filterBytes();
 
-        Grants(int subscriptionId) {
-            this.subscriptionId = subscriptionId;
+        SubAck decide(MqttSubscribeMessage packet) {
+            int id = (int) PropertyValues.number(
+                    packet.idAndPropertiesVariableHeader().properties(), MqttProperties.SUBSCRIPTION_IDENTIFIER, 0);
+            return new SubAck(
+                    packet.variableHeader().messageId(),
+                    packet.payload().topicSubscriptions().stream()
+                            .map(each -> decide(each, id))
+                            .toList());
         }
 
         /** Returns the code for the SUBACK. */
-        int decide(MqttTopicSubscription request) {
+        private int decide(MqttTopicSubscription request, int subscriptionId) {
             String text = request.topicFilter();
             TopicFilter filter = TopicFilter.parse(text);
             if (filter == null
@@ -188,7 +225,7 @@ final class SubscribeHandler {
                     option.qos().value(),
                     isShared || device.loop().options().mqtt().downgradeQos2Subscribe() ? 1 : 2);
             boolean isNew = !live.has(text) && !granted.containsKey(text);
-            if (!reserve(isNew ? text : "", qos > 0 || session.outlivesConnection())) {
+            if (isNew && !reserve()) {
                 return codeOf(ReasonCode.QUOTA_EXCEEDED);
             }
             MqttSubscription subscription =
@@ -200,22 +237,15 @@ final class SubscribeHandler {
             return qos;
         }
 
-        /** The record and the consumer's configuration are single messages; half of the record is left for what is in flight. */
-        private boolean reserve(String newFilter, boolean isStored) {
-            int nextCount = count + (newFilter.isEmpty() ? 0 : 1);
-            int nextBytes = filterBytes + ByteBufUtil.utf8Bytes(newFilter);
-            if (!device.login().mayHaveSubscriptions(nextCount)
-                    || (isStored
-                            && 2 * nextBytes + RECORD_BYTES * nextCount
-                                    > device.stores().records.bytesMax() / 2)) {
+        private boolean reserve() {
+            if (!device.login().mayHaveSubscriptions(count + 1)) {
                 device.loop()
                         .log()
                         .error(device.connection().label() + "maximum subscriptions exceeded at " + count
-                                + "; raise max_subscriptions or max_payload");
+                                + "; raise max_subscriptions");
                 return false;
             }
-            count = nextCount;
-            filterBytes = nextBytes;
+            count++;
             return true;
         }
 

@@ -8,11 +8,11 @@ import dev.natsbroker.broker.mqtt.store.InternalClient;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreDomain;
-import dev.natsbroker.broker.mqtt.store.StoreException;
 import dev.natsbroker.broker.subject.Subjects;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -49,8 +49,8 @@ public final class AccountSessions {
 
     /** Whether the account has a stream of sessions that this server can reach. */
     public static boolean areStored(Account account, BrokerOptions options) {
-        return InternalClient.hasSubscriberBelow(
-                account, StoreDomain.of(options, account.name()).sessionPrefix());
+        return InternalClient.hasSubscriber(
+                account, StoreDomain.of(options, account.name()).sessionPrefix() + '>');
     }
 
     /** The account's streams. Called on {@code loop}. */
@@ -78,52 +78,65 @@ public final class AccountSessions {
         return leases.get(key);
     }
 
-    /** Closes the connection that has the session, and completes on the lease's loop when that has released it. */
+    /**
+     * Closes the connection that has the session, and completes on the lease's loop when that has released it. Fails if it is another user's.
+     */
     CompletableFuture<Void> acquire(SessionLease lease) {
         if (lease.client == null) {
+            throw new CancellationException();
+        }
+        MqttLoop loop = lease.stores.loop;
+        SessionLease current = leases.putIfAbsent(lease.key, lease);
+        if (current == null) {
             return Stages.done();
+        }
+        CompletableFuture<?> turn = current.client == null ? Stages.done() : turnToReplace(current, lease);
+        if (turn != Stages.done() || !leases.replace(lease.key, current, lease)) {
+            return turn.thenComposeAsync(waited -> acquire(lease), loop::execute);
+        }
+        current.evict();
+        return current.released.thenRunAsync(() -> {}, loop::execute);
+    }
+
+    /** Returns {@link Stages#done} if the lease may replace a living connection now, else when to ask again. */
+    private static CompletableFuture<?> turnToReplace(SessionLease current, SessionLease lease) {
+        if (!current.yieldsTo(SessionUser.nameOf(lease.user))) {
+            if (current.opened.isDone()) {
+                throw SessionAccess.refusal(lease.state.id);
+            }
+            return CompletableFuture.anyOf(current.opened, current.released); // it may be refused itself
         }
         MqttLoop loop = lease.stores.loop;
         long now = loop.clients().clock().nanoTime();
-        SessionLease current = leases.get(lease.key);
-        if (current != null && current.client != null) {
-            long wait = current.takeoverNanos.orElse(now - TAKEOVER_NANOS) + TAKEOVER_NANOS - now;
-            if (wait > 0) {
-                CompletableFuture<Void> turn = new CompletableFuture<>();
-                loop.after(Duration.ofNanos(wait), () -> turn.complete(null));
-                current.released.thenRunAsync(() -> turn.complete(null), loop::execute);
-                return turn.thenCompose(waited -> acquire(lease));
-            }
+        long wait = current.takeoverNanos.orElse(now - TAKEOVER_NANOS) + TAKEOVER_NANOS - now;
+        if (wait <= 0) {
             lease.takeoverNanos = OptionalLong.of(now);
-        }
-        SessionLease previous = leases.put(lease.key, lease);
-        if (previous == null) {
             return Stages.done();
         }
-        previous.evict();
-        return previous.released.thenRunAsync(() -> {}, loop::execute);
+        CompletableFuture<Void> waited = new CompletableFuture<>();
+        loop.after(Duration.ofNanos(wait), () -> waited.complete(null));
+        return CompletableFuture.anyOf(waited, current.released);
     }
 
     boolean tryAcquire(SessionLease lease) {
         return leases.putIfAbsent(lease.key, lease) == null;
     }
 
-    /** Ends a lease after its last step. If that fails, the record still names this server, and the next sweep repeats it. */
-    CompletableFuture<Void> releaseAfter(SessionLease lease, CompletableFuture<Void> lastStep) {
-        return lastStep.handle((done, failure) -> {
-            leases.remove(lease.key, lease);
-            lease.released.complete(null);
-            if (failure == null && lease.state.needsRecord() && lease.state.owner == null) {
-                long due = lease.state.dueMillis();
-                sweeperLoop.execute(() -> sweeper.sweepAt(due));
-            } else if (failure != null && !StoreException.is(failure, StoreException.Kind.CONFLICT)) {
-                report(
-                        lease.stores.loop,
-                        "store the session of " + Subjects.quote(lease.state.id),
-                        Stages.cause(failure));
-            }
-            return null;
-        });
+    void release(SessionLease lease) {
+        leases.remove(lease.key, lease);
+        lease.released.complete(null);
+    }
+
+    /** Sweeps in time for the will or the expiry of a session that was released. */
+    void watch(SessionState state) {
+        long due = state.dueMillis();
+        if (state.needsRecord() && state.owner == null && due != Long.MAX_VALUE) {
+            sweeperLoop.execute(() -> sweeper.sweepAt(due));
+        }
+    }
+
+    boolean isRemoved(SessionUser user) {
+        return user.isRemoved(account, sweeperLoop);
     }
 
     /** Closes the connection with this key, and completes when its session is released. */

@@ -89,7 +89,7 @@ final class GroupMember implements OutboxEntry.EntrySource {
         } else {
             ackSubjects.put(consumed.sequence(), ack);
             boolean retain = granted.retainAsPublished() && message.hasRetainFlag();
-            outbox.addStored(new OutboxEntry(
+            outbox.addShared(new OutboxEntry(
                     this,
                     consumed.sequence(),
                     ack,

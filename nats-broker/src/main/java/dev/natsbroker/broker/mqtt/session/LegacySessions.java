@@ -7,7 +7,6 @@ import dev.natsbroker.broker.mqtt.store.Stages;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 
 /**
  * Converts a session of nats-server. The new record is written first, with the old one inside; the steps after that can be repeated after a crash.
@@ -39,7 +38,7 @@ final class LegacySessions {
     }
 
     private CompletableFuture<Void> run() {
-        boolean needsReading = state.format != SessionState.FORMAT && !old.clean();
+        boolean needsReading = state.format == 0 && !old.clean();
         state.format = SessionState.FORMAT;
         return (needsReading ? read() : Stages.done())
                 .thenCompose(read -> lease.save())
@@ -75,7 +74,7 @@ final class LegacySessions {
                 subscribe(subject, filter, qos, end.sequence());
             }
         });
-        Stream.concat(state.subscriptions.values().stream(), state.ended.stream())
+        state.allSubscriptions().stream()
                 .filter(SessionSubscription::needsConsumer)
                 .mapToLong(SessionSubscription::since)
                 .min()

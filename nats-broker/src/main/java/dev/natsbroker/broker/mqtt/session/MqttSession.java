@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** The session of a connected client. Owned by the connection's event loop. */
 public final class MqttSession {
 
+    private static final CompletableFuture<Long> NONE = CompletableFuture.completedFuture(0L);
+
     private final SessionLease lease;
     private final SessionState state;
     private final SessionClient client;
@@ -31,7 +33,7 @@ public final class MqttSession {
         this.isPresent = isPresent;
         this.outbox = new SessionOutbox(lease, client, request, this::outboxDrained);
         this.consumer = new SessionConsumer(lease, client, outbox);
-        this.retained = new RetainedReplay(lease, client, outbox);
+        this.retained = new RetainedReplay(lease, client, outbox, consumer);
         this.subscriptions = new SessionSubscriptions(lease, client, outbox, consumer);
     }
 
@@ -101,16 +103,15 @@ public final class MqttSession {
             Runnable acknowledge) {
         retained.pause();
         retained.cancel(withRetained.stream().map(MqttSubscription::filter).collect(Collectors.toSet()));
+        CompletableFuture<Long> backlogEnd = withRetained.isEmpty() ? NONE : consumer.backlogEnd();
         // A message is retained before it is routed, so it is either found here or reaches the subscription.
-        return subscriptions
-                .add(granted)
+        return backlogEnd
+                .thenCompose(known -> subscriptions.add(granted))
                 .thenRun(listen)
-                .thenCompose(added -> withRetained.isEmpty()
-                        ? CompletableFuture.completedFuture(0L)
-                        : lease.stores.retained.lastSequence())
+                .thenCompose(added -> withRetained.isEmpty() ? NONE : lease.stores.retained.lastSequence())
                 .thenAccept(end -> {
                     if (end > 0) {
-                        withRetained.forEach(each -> retained.add(each, end));
+                        withRetained.forEach(each -> retained.add(each, end, backlogEnd.join()));
                     }
                     acknowledge.run();
                     retained.proceed();

@@ -26,6 +26,10 @@ final class OrderedSource implements OutboxEntry.EntrySource {
         return entry;
     }
 
+    int unsettled() {
+        return open.size();
+    }
+
     boolean isSettled() {
         return open.isEmpty();
     }

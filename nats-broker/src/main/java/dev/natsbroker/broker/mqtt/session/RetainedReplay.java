@@ -6,45 +6,55 @@ import dev.natsbroker.broker.mqtt.store.MessageSnapshot;
 import dev.natsbroker.broker.mqtt.store.RetainedStore;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreClient;
+import dev.natsbroker.broker.subject.Subjects;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends the retained messages of new subscriptions, one page at a time. What the client has not acknowledged is part of its session. */
+/**
+ * Sends the retained messages of new subscriptions: after what has waited in the session, and before anything newer. What the client has not
+ * acknowledged is part of its session.
+ */
 final class RetainedReplay {
 
     /**
      * The retained messages of one subject filter.
      *
      * @param end the last sequence when the subscription began; later messages reach it anyway
+     * @param after the stored messages up to this sequence were waiting then, and are sent first
      */
-    record Remaining(MqttSubscription subscription, String subject, long end, DeliveryProgress progress) {}
+    record Remaining(MqttSubscription subscription, String subject, long end, long after, DeliveryProgress progress) {}
+
+    /** So many filters without wildcards, which have one message each, are read at once. */
+    private static final int LITERALS_AT_ONCE = 32;
 
     private final SessionLease lease;
     private final SessionClient client;
     private final SessionOutbox outbox;
+    private final SessionConsumer consumer;
     private final Queue<ReplayCursor> unread = new ArrayDeque<>(1);
     private boolean isReading;
     private boolean isPaused;
 
-    RetainedReplay(SessionLease lease, SessionClient client, SessionOutbox outbox) {
+    RetainedReplay(SessionLease lease, SessionClient client, SessionOutbox outbox, SessionConsumer consumer) {
         this.lease = lease;
         this.client = client;
         this.outbox = outbox;
+        this.consumer = consumer;
         lease.state.replays.forEach(remaining -> unread.add(new ReplayCursor(remaining, true)));
     }
 
     /** Sends nothing, and holds back all other messages, until {@link #proceed}. */
     void pause() {
         isPaused = true;
-        outbox.holdForRetained(true);
+        outbox.holdAfter(0);
     }
 
-    void add(MqttSubscription subscription, long end) {
+    void add(MqttSubscription subscription, long end, long after) {
         for (String subject : subscription.topics().subjects()) {
-            Remaining remaining = new Remaining(subscription, subject, end, new DeliveryProgress());
+            Remaining remaining = new Remaining(subscription, subject, end, after, new DeliveryProgress());
             lease.state.replays.add(remaining);
             unread.add(new ReplayCursor(remaining, false));
         }
@@ -68,17 +78,35 @@ final class RetainedReplay {
             return;
         }
         ReplayCursor next = unread.peek();
-        if (next == null) {
-            outbox.holdForRetained(false);
-        } else if (!outbox.isFull() || next.source.isSettled()) {
-            isReading = true;
-            Stages.onFailure(
-                    next.readPage().thenRun(() -> {
-                        isReading = false;
-                        outbox.sendWaiting();
-                    }),
-                    client::failed);
+        long after = next == null ? SessionOutbox.NOT_HELD : next.remaining.after;
+        if (outbox.heldAfter() != after) {
+            outbox.holdAfter(after); // which calls this again
+        } else if (next != null && consumer.hasSent(after) && (!outbox.isFull() || next.source.isSettled())) {
+            read(outbox.isFull() || !next.isLiteral() ? List.of(next) : nextLiterals(after));
         }
+    }
+
+    private List<ReplayCursor> nextLiterals(long after) {
+        return unread.stream()
+                .takeWhile(each -> each.isLiteral() && each.remaining.after == after)
+                .limit(LITERALS_AT_ONCE)
+                .toList();
+    }
+
+    private void read(List<ReplayCursor> cursors) {
+        isReading = true;
+        CompletableFuture<Void> sent = Stages.done();
+        for (ReplayCursor cursor : cursors) {
+            CompletableFuture<StoreClient.StoredPage> page =
+                    lease.stores.retained.page(cursor.remaining.subject, cursor.position);
+            sent = sent.thenCompose(previous -> page).thenCompose(cursor::saveAndSend);
+        }
+        Stages.onFailure(
+                sent.thenRun(() -> {
+                    isReading = false;
+                    outbox.sendWaiting();
+                }),
+                client::failed);
     }
 
     private final class ReplayCursor {
@@ -96,11 +124,12 @@ final class RetainedReplay {
             this.isSaved = isSaved;
         }
 
-        CompletableFuture<Void> readPage() {
-            return lease.stores
-                    .retained
-                    .page(remaining.subject, position)
-                    .thenCompose(page -> saveBefore(page).thenRun(() -> send(page)));
+        boolean isLiteral() {
+            return Subjects.isLiteral(remaining.subject);
+        }
+
+        CompletableFuture<Void> saveAndSend(StoreClient.StoredPage page) {
+            return saveBefore(page).thenRun(() -> send(page));
         }
 
         /** Most subscriptions have no retained message, and cause no write. */

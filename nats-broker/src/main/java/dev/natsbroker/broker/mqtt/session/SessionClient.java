@@ -6,6 +6,10 @@ import org.jspecify.annotations.Nullable;
 /** The connection of a session. Called on its event loop. */
 public interface SessionClient {
 
+    /** Its user; null if it has none. */
+    @Nullable
+    SessionUser user();
+
     /** Sends a PUBLISH; returns false if the client cannot receive it. */
     boolean send(OutboundPublish publish);
 

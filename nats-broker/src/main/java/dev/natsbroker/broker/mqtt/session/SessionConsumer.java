@@ -6,6 +6,8 @@ import dev.natsbroker.broker.mqtt.store.ConsumedMessage;
 import dev.natsbroker.broker.mqtt.store.MessageStore;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +16,12 @@ import tools.jackson.databind.JsonNode;
 
 /** The one consumer for all of a session's QoS 1 and 2 subscriptions: keeps its filters current, and passes its messages to the outbox. */
 final class SessionConsumer {
+
+    /** How often a session that waits for its backlog asks whether that has expired meanwhile. */
+    private static final Duration BACKLOG_POLL = Duration.ofMillis(100);
+
+    /** What the info of a consumer has beside its filters. */
+    private static final int CONFIGURATION_BYTES = 2048;
 
     private final SessionLease lease;
     private final SessionState state;
@@ -27,6 +35,10 @@ final class SessionConsumer {
     /** The last sequence that was passed to the outbox. */
     private long accepted;
 
+    /** Whether the stream may have messages for the session that it has not accepted. */
+    private boolean isBehind;
+
+    private boolean isAsking;
     private boolean isClosed;
 
     SessionConsumer(SessionLease lease, SessionClient client, SessionOutbox outbox) {
@@ -104,6 +116,30 @@ final class SessionConsumer {
         return !before.equals(matcher.subjects());
     }
 
+    /** Fails unless the consumer's configuration, which is one message, has room for these subscriptions too. */
+    void requireRoomFor(List<MqttSubscription> added) {
+        Set<String> subjects = matcher.subjects();
+        added.stream()
+                .filter(each -> new SessionSubscription(each, 0, 0).needsConsumer())
+                .forEach(each -> subjects.addAll(each.topics().subjects()));
+        long bytes = CONFIGURATION_BYTES
+                + subjects.stream().mapToLong(SessionConsumer::bytesAsFilter).sum();
+        if (bytes > stores.records.bytesMax()) {
+            throw StoreException.quota("its " + subjects.size() + " filters with QoS 1 or 2 need " + bytes
+                    + " bytes, but max_payload leaves " + stores.records.bytesMax() + "; raise it, or use wildcards");
+        }
+    }
+
+    /** At most; JSON may escape a character as six. */
+    private static long bytesAsFilter(String subject) {
+        long bytes = "\"$MQTT.msgs.\",".length();
+        for (int i = 0; i < subject.length(); i++) {
+            char each = subject.charAt(i);
+            bytes += each > '~' || "\"\\<>&".indexOf(each) >= 0 ? 6 : 1;
+        }
+        return bytes;
+    }
+
     /** Fails if the consumer was deleted while it was read: only {@link #resume} checks that the stream is still the same. */
     CompletableFuture<Void> configure() {
         return configure(reader != null);
@@ -131,6 +167,7 @@ final class SessionConsumer {
         }
         boolean hasPending = info.path("num_ack_pending").asLong() > 0;
 
+        isBehind = hasPending || info.path("num_pending").asLong() > 0;
         reader = new ConsumerReader(stores, name, this::accept, client);
         reader.start(
                 hasPending || info.path("push_bound").asBoolean(false)
@@ -140,14 +177,58 @@ final class SessionConsumer {
 
     private void accept(ConsumedMessage consumed) {
         long sequence = consumed.sequence();
-        if (sequence <= state.progress.floor) {
-            stores.client.publish(consumed.ackSubject(), ""); // the first acknowledgement was lost
-        } else if (sequence > accepted && outbox.isFull()) {
+        boolean isNew = sequence > Math.max(accepted, state.progress.floor);
+        if (isNew && outbox.isFull()) {
+            isBehind = true;
             Objects.requireNonNull(reader).stop();
-        } else if (sequence > accepted) {
+            return;
+        }
+        isBehind = consumed.pending() > 0
+                || source.unsettled() + 1 >= stores.loop.options().mqtt().maxAckPending();
+        if (isNew) {
             accepted = sequence;
             outbox.addStored(source.add(sequence, consumed.ackSubject(), packetOf(consumed.message(), sequence)));
+            return;
         }
+        if (sequence <= state.progress.floor) {
+            stores.client.publish(consumed.ackSubject(), ""); // the first acknowledgement was lost
+        }
+        outbox.sendWaiting();
+    }
+
+    /** A sequence that none of the messages exceeds which wait for the client now. */
+    CompletableFuture<Long> backlogEnd() {
+        return isBehind && reader != null
+                ? stores.messages.end().thenApply(MessageStore.StreamEnd::sequence)
+                : CompletableFuture.completedFuture(accepted);
+    }
+
+    /** Whether the client was sent its messages up to this sequence. If not, the outbox reports when that may have changed. */
+    boolean hasSent(long sequence) {
+        boolean hasAccepted = !isBehind || reader == null || Math.max(accepted, state.progress.floor) >= sequence;
+        if (!hasAccepted && source.isSettled() && !isAsking) {
+            askWhetherDrained(Objects.requireNonNull(state.consumer).name());
+        }
+        return hasAccepted && !outbox.hasWaitingStored(sequence);
+    }
+
+    private void askWhetherDrained(String consumer) {
+        isAsking = true;
+        long acceptedBefore = accepted;
+        Runnable askAgain = () -> {
+            isAsking = false;
+            outbox.sendWaiting();
+        };
+        Stages.onFailure(
+                stores.messages.isDrained(consumer).thenAccept(isDrained -> {
+                    isBehind &= !isDrained;
+                    if (isDrained || accepted > acceptedBefore) {
+                        askAgain.run();
+                    } else {
+                        stores.loop.after(BACKLOG_POLL, askAgain);
+                    }
+                }),
+                client::failed);
     }
 
     private @Nullable OutboundPublish packetOf(Publication message, long sequence) {
@@ -160,7 +241,7 @@ final class SessionConsumer {
     void outboxDrained() {
         if (reader != null
                 && !reader.isReading()
-                && !outbox.hasWaitingStored()
+                && !outbox.hasWaitingStored(SessionOutbox.NOT_HELD)
                 && source.isSettled()
                 && !outbox.isFull()) {
             reader.start(0);

@@ -1,8 +1,6 @@
 package dev.natsbroker.broker.mqtt.session;
 
 import dev.natsbroker.broker.jetstream.model.ShortHash;
-import dev.natsbroker.broker.mqtt.packet.PacketException;
-import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import java.util.Objects;
@@ -20,50 +18,66 @@ final class SessionLease {
     final AccountSessions sessions;
     final String key;
 
+    /** The user of the connection; null if it has none, or if there is no connection. */
+    final @Nullable SessionUser user;
+    /** Completes when the client has the session. Any thread. */
+    final CompletableFuture<Void> opened = new CompletableFuture<>();
     /** Completes when the next lease may begin. Any thread. */
     final CompletableFuture<Void> released = new CompletableFuture<>();
 
     SessionState state;
-
     /** The connection, until it closes. Any thread. */
     volatile @Nullable SessionClient client;
-
     /** When it has replaced a living connection; set before it is registered. */
     OptionalLong takeoverNanos = OptionalLong.empty();
 
-    private long revision;
-    private boolean hasRecord;
-    private boolean isOpen;
+    private final SessionRecord record;
+    private boolean isLoaded;
     private CompletableFuture<Void> writing = Stages.done();
     private @Nullable CompletableFuture<Void> nextWrite;
 
-    SessionLease(AccountSessions sessions, AccountStores stores, String clientId) {
+    SessionLease(AccountSessions sessions, AccountStores stores, String clientId, @Nullable SessionClient client) {
         this.sessions = sessions;
         this.stores = stores;
         this.key = ShortHash.of(clientId);
         this.state = SessionState.of(clientId);
+        this.client = client;
+        this.user = client == null ? null : client.user();
+        this.record = new SessionRecord(stores, key);
     }
 
     /** Reads the record; the result says whether there is one. */
     CompletableFuture<Boolean> load() {
-        return stores.records.read(key).thenApply(stored -> {
-            SessionState found =
-                    stored.json().isEmpty() ? SessionState.of(state.id) : SessionState.parse(stored.json());
-            PacketException.require(
-                    found.id.equals(state.id),
-                    ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
-                    "another client id has the same hash; choose a different one");
+        return record.read(state.id).thenApply(found -> {
             state = found.limitedBy(stores.loop.options().mqtt());
-            revision = stored.revision();
-            hasRecord = !stored.json().isEmpty();
+            isLoaded = true;
             writing = Stages.done();
             nextWrite = null;
-            return hasRecord;
+            return record.exists();
         });
     }
 
+    boolean isLoaded() {
+        return isLoaded;
+    }
+
+    boolean isIncomplete() {
+        return record.isIncomplete();
+    }
+
     long revision() {
-        return revision;
+        return record.revision();
+    }
+
+    /** Whether a connection of this user may replace that of the lease. Any thread. */
+    boolean yieldsTo(String otherUser) {
+        return user == null || user.name().equals(otherUser);
+    }
+
+    /** The session has ended. */
+    void forget() {
+        state = SessionState.of(state.id);
+        record.forget();
     }
 
     /** Names this server as the owner in the next write. The delays of an abandoned session begin now. */
@@ -76,9 +90,10 @@ final class SessionLease {
         state.owner = sessions.peers().self();
     }
 
-    /** The client has the session. */
-    void opened() {
-        isOpen = true;
+    /** Stores the state without an owner. */
+    CompletableFuture<Void> saveAsReleased() {
+        state.owner = null;
+        return save();
     }
 
     /** Stores a change that matters only to a later connection. */
@@ -103,16 +118,7 @@ final class SessionLease {
     }
 
     private CompletableFuture<Void> write() {
-        boolean needsRecord = state.needsRecord();
-        if (!needsRecord && !hasRecord) {
-            return Stages.done();
-        }
-        String json = needsRecord ? state.toJson(stores.records.bytesMax()) : "";
-        return (hasRecord ? stores.records.write(key, revision, json) : stores.records.create(key, revision, json))
-                .thenAccept(written -> {
-                    revision = written;
-                    hasRecord = needsRecord;
-                });
+        return record.write(state, sessions.peers().includeOlderRelease());
     }
 
     /** Closes the connection, if it still has one. Any thread. */
@@ -126,9 +132,12 @@ final class SessionLease {
     }
 
     /** A scan has seen this revision, which does not name this server. The takeover notice may have been lost. Any thread. */
-    void writtenElsewhere(long seen) {
+    void writtenElsewhere(long seen, @Nullable SessionUser writer) {
         stores.loop.execute(() -> {
-            if (isOpen && writing.isDone() && seen > revision) {
+            if (opened.isDone()
+                    && writing.isDone()
+                    && seen > revision()
+                    && (record.exists() || yieldsTo(SessionUser.nameOf(writer)))) {
                 evict();
             }
         });

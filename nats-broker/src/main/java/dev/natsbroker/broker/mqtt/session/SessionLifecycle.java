@@ -1,155 +1,278 @@
 package dev.natsbroker.broker.mqtt.session;
 
 import dev.natsbroker.broker.connection.MqttCounters;
-import dev.natsbroker.broker.mqtt.message.Publication;
-import dev.natsbroker.broker.mqtt.message.Sparkplug;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreException;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** The transitions of a session's record: a client connects, or it is absent and its will or its expiry may be due. */
-final class SessionLifecycle {
+/**
+ * The life of a session while this server has its {@link SessionLease}: from a CONNECT until the session is stored for the next, or while the will
+ * or the expiry of an absent client is due. Each {@link SessionStep} starts one piece of work, whose result is the next. Owned by an event loop.
+ */
+public final class SessionLifecycle {
 
     private static final int CLAIM_ATTEMPTS = 5;
 
     private final SessionLease lease;
     private final AccountStores stores;
     private final MqttLoop loop;
+    private final CompletableFuture<MqttSession> session = new CompletableFuture<>();
+    private final CompletableFuture<Void> detached = new CompletableFuture<>();
 
-    SessionLifecycle(SessionLease lease) {
+    private SessionStep step = SessionStep.PREPARING;
+    /** The CONNECT, until it is answered. */
+    private @Nullable SessionRequest request;
+    /** Without a CONNECT: the revision of the record in which something is due. */
+    private long dueRevision;
+
+    private CompletableFuture<Void> published = Stages.done();
+    private long detachedMillis;
+    private int claims;
+    private boolean hasAskedOwner;
+    /** Whether the stored session ends. */
+    private boolean ends;
+
+    private boolean endsByExpiry;
+    private boolean isWillDue;
+
+    private @Nullable Throwable failure;
+
+    private SessionLifecycle(SessionLease lease) {
         this.lease = lease;
         this.stores = lease.stores;
         this.loop = stores.loop;
     }
 
-    /** Takes the session from wherever it is; the result says whether an earlier one continues. */
-    CompletableFuture<Boolean> connect(SessionRequest request) {
-        lease.sessions.peers().announceTakeover(stores, lease.key);
-        return connect(request, CLAIM_ATTEMPTS);
+    /** Begins to take the session from wherever it is. */
+    public static SessionLifecycle connect(
+            AccountSessions sessions, AccountStores stores, SessionClient client, SessionRequest request) {
+        SessionLifecycle lifecycle =
+                new SessionLifecycle(new SessionLease(sessions, stores, request.clientId(), client));
+        lifecycle.request = request;
+        lifecycle.enter(SessionStep.PREPARING);
+        return lifecycle;
     }
 
-    private CompletableFuture<Boolean> connect(SessionRequest request, int attempts) {
-        CompletableFuture<Boolean> claimed =
-                lease.load().thenCompose(this::awaitRelease).thenCompose(exists -> claim(request, exists));
-        return attempts == 1
-                ? claimed
-                : claimed.exceptionallyCompose(
-                        StoreException.on(StoreException.Kind.CONFLICT, () -> connect(request, attempts - 1)));
+    /** Does what is due for an absent client, unless its record has changed. The caller has acquired the lease. */
+    static void settle(SessionLease lease, long revision) {
+        SessionLifecycle lifecycle = new SessionLifecycle(lease);
+        lifecycle.dueRevision = revision;
+        lifecycle.enter(SessionStep.LOADING);
     }
 
-    private CompletableFuture<Boolean> awaitRelease(boolean exists) {
-        SessionOwner owner = lease.state.owner;
-        SessionPeers peers = lease.sessions.peers();
-        return owner == null || !peers.mayBeRunning(owner)
-                ? CompletableFuture.completedFuture(exists)
-                : peers.requestRelease(stores, owner, lease.key).thenCompose(answered -> lease.load());
+    /** Completes when the connection has the session. */
+    public CompletableFuture<MqttSession> session() {
+        return session;
     }
 
-    private CompletableFuture<Boolean> claim(SessionRequest request, boolean exists) {
-        lease.claim();
-        boolean continues = exists && !request.cleanStart() && !hasExpired();
-        return LegacySessions.convert(lease)
-                .thenCompose(converted -> settle(!continues))
-                .thenCompose(settled -> {
-                    lease.state.owner = lease.sessions.peers().self();
-                    lease.state.expirySeconds = request.expirySeconds();
-                    lease.state.will = request.will();
-                    return lease.save();
-                })
-                .thenApply(saved -> continues);
+    /** The connection has closed. The will follows {@code lastMessage}. */
+    public void detach(CompletableFuture<Void> lastMessage) {
+        lease.client = null;
+        published = lastMessage;
+        detachedMillis = loop.nowMillis();
+        loop.execute(() -> detached.complete(null)); // a connection can close in the middle of a delivery
     }
 
-    /** Does what is due for an absent client, and releases the record. */
-    CompletableFuture<Void> leave() {
-        return LegacySessions.convert(lease)
-                .thenCompose(converted -> settle(hasExpired()))
-                .thenCompose(settled -> {
-                    lease.state.owner = null;
-                    return lease.save();
-                })
-                .exceptionallyCompose(failure -> deleteOrphanedConsumer(failure)
-                        .thenCompose(deleted -> CompletableFuture.failedFuture(failure)));
-    }
-
-    /** If an operator has removed the record, nothing else names the consumer, which would collect messages for ever. */
-    private CompletableFuture<Void> deleteOrphanedConsumer(Throwable failure) {
-        SessionState.ConsumerName consumer = lease.state.consumer;
-        if (consumer == null || !StoreException.is(failure, StoreException.Kind.CONFLICT)) {
-            return Stages.done();
+    private void enter(SessionStep next) {
+        step = next;
+        if (next == SessionStep.RELEASED) {
+            release();
+            return;
         }
-        return stores.records
-                .read(lease.key)
-                .thenCompose(current ->
-                        current.revision() == 0 ? stores.messages.deleteConsumer(consumer.name()) : Stages.done());
+        Stages.done()
+                .thenCompose(begun -> work())
+                .thenApply(this::requireSuccessor)
+                .exceptionally(problem -> recover(Stages.cause(problem)))
+                .thenAccept(this::enter);
+    }
+
+    private SessionStep requireSuccessor(SessionStep next) {
+        if (!step.successors().contains(next)) {
+            throw new IllegalStateException("a session cannot go from " + step + " to " + next);
+        }
+        return next;
+    }
+
+    private CompletableFuture<SessionStep> work() {
+        return switch (step) {
+            case PREPARING -> then(stores.streams.ready(), SessionStep.QUEUED);
+            case QUEUED -> then(lease.sessions.acquire(lease), SessionStep.LOADING);
+            case LOADING -> lease.load().thenApply(exists -> request == null ? claimIfDue() : claim(request, exists));
+            case REQUESTING -> then(lease.sessions.peers().requestRelease(lease), SessionStep.LOADING);
+            case CONVERTING -> then(LegacySessions.convert(lease), SessionStep.SETTLING);
+            case SETTLING -> then(storeWhatIsDue(), SessionStep.PUBLISHING_WILL);
+            case PUBLISHING_WILL ->
+                then(
+                        isWillDue ? new WillPublisher(lease).publish() : Stages.done(),
+                        ends ? SessionStep.DELETING : afterSettling());
+            case DELETING -> then(delete(), afterSettling());
+            case CLAIMING -> storeClaim(Objects.requireNonNull(request)).thenApply(stored -> open());
+            case CONNECTED -> then(detached, SessionStep.DRAINING);
+            case DRAINING -> drain().thenApply(drained -> leave());
+            case RELEASING -> then(lease.saveAsReleased(), SessionStep.RELEASED);
+            case CLEANING -> then(deleteUselessConsumer(), SessionStep.RELEASED);
+            case RELEASED -> throw new IllegalStateException(step + " is final");
+        };
+    }
+
+    private static CompletableFuture<SessionStep> then(CompletableFuture<?> work, SessionStep next) {
+        return work.thenApply(done -> next);
+    }
+
+    private SessionStep recover(Throwable cause) {
+        boolean isConflict = StoreException.is(cause, StoreException.Kind.CONFLICT);
+        if (isConflict && request != null && step != SessionStep.CLEANING && ++claims < CLAIM_ATTEMPTS) {
+            hasAskedOwner = false;
+            return SessionStep.LOADING;
+        }
+        boolean isFirst = failure == null;
+        failure = isFirst ? cause : failure;
+        boolean mayBeOrphan = isConflict && request == null;
+        boolean takesSpace =
+                step == SessionStep.SETTLING && StoreException.is(cause, StoreException.Kind.QUOTA) && endsByExpiry;
+        return isFirst && lease.state.consumer != null && (mayBeOrphan || takesSpace)
+                ? SessionStep.CLEANING
+                : SessionStep.RELEASED;
+    }
+
+    private SessionStep claimIfDue() {
+        if (lease.revision() != dueRevision) {
+            return SessionStep.RELEASED;
+        }
+        lease.claim();
+        ends = hasExpired() || lease.isIncomplete();
+        return SessionStep.CONVERTING;
+    }
+
+    /** Nothing is changed, and no other connection is closed, before the user is known to have access. */
+    private SessionStep claim(SessionRequest connect, boolean exists) {
+        SessionClient client = lease.client;
+        if (client == null) {
+            throw new CancellationException();
+        }
+        SessionOwner owner = lease.state.owner;
+        SessionAccess access =
+                !exists || (owner == null && hasExpired()) ? SessionAccess.GRANTED : SessionAccess.of(lease, client);
+        if (access == SessionAccess.REFUSED) {
+            throw SessionAccess.refusal(connect.clientId());
+        }
+        SessionPeers peers = lease.sessions.peers();
+        if (!hasAskedOwner && claims == 0) {
+            peers.announceTakeover(lease);
+        }
+        if (!hasAskedOwner && owner != null && peers.mayBeRunning(owner)) {
+            hasAskedOwner = true;
+            return SessionStep.REQUESTING;
+        }
+        lease.claim();
+        ends = !exists
+                || connect.cleanStart()
+                || hasExpired()
+                || access == SessionAccess.ID_ONLY
+                || lease.isIncomplete();
+        return SessionStep.CONVERTING;
     }
 
     private boolean hasExpired() {
         return !lease.state.outlivesConnection() || lease.state.expiresMillis() <= loop.nowMillis();
     }
 
-    /** Writes first, which fails if another server has the session. After a crash in between, the next owner repeats the steps. */
-    private CompletableFuture<Void> settle(boolean ends) {
+    /** The write also fails if another server has the session by now. */
+    private CompletableFuture<Void> storeWhatIsDue() {
         SessionState state = lease.state;
-        boolean isWillDue = state.will != null && (ends || state.dueMillis() <= loop.nowMillis());
+        isWillDue = state.will != null && (ends || state.dueMillis() <= loop.nowMillis());
+        endsByExpiry = ends && hasExpired();
         if (!ends) {
-            return isWillDue ? lease.save().thenCompose(saved -> publishWill()) : Stages.done();
+            return isWillDue ? lease.save() : Stages.done();
         }
-        boolean isExpired = hasExpired();
-        if (state.outlivesConnection() && isExpired) {
+        if (state.outlivesConnection() && endsByExpiry) {
             loop.count(MqttCounters.Event.SESSION_EXPIRED);
         }
         state.expirySeconds = 0;
-        SessionState.ConsumerName consumer = state.consumer;
-        return (state.needsCleanup() ? lease.save() : Stages.done())
-                .exceptionallyCompose(failure -> freeSpace(isExpired ? consumer : null, failure))
-                .thenCompose(saved -> publishWill())
-                .thenCompose(
-                        published -> consumer == null ? Stages.done() : stores.messages.deleteConsumer(consumer.name()))
+        return state.needsCleanup() ? lease.save() : Stages.done();
+    }
+
+    private SessionStep afterSettling() {
+        return request == null ? SessionStep.RELEASING : SessionStep.CLAIMING;
+    }
+
+    private CompletableFuture<Void> delete() {
+        SessionState state = lease.state;
+        if (lease.isIncomplete()) {
+            loop.log()
+                    .warn(
+                            "MQTT: the session of " + Subjects.quote(state.id)
+                                    + " ends, because its subscriptions were removed from $MQTT_sess; give that stream no limits");
+        }
+        return (state.consumer == null ? Stages.done() : stores.messages.deleteConsumer(state.consumer.name()))
                 .thenCompose(deleted ->
                         Stages.forEach(state.groups, filter -> SharedGroups.leave(stores, filter, lease.key)))
-                .thenRun(() -> lease.state = SessionState.of(state.id));
+                .thenRun(lease::forget);
     }
 
-    /** The messages of an expired session may be what leaves no space for its record. The next sweep does the rest. */
-    private CompletableFuture<Void> freeSpace(SessionState.@Nullable ConsumerName expired, Throwable failure) {
-        boolean helps = expired != null && StoreException.is(failure, StoreException.Kind.QUOTA);
-        return (helps
-                        ? stores.messages.deleteConsumer(
-                                Objects.requireNonNull(expired).name())
-                        : Stages.done())
-                .thenCompose(deleted -> CompletableFuture.failedFuture(failure));
+    private CompletableFuture<Void> storeClaim(SessionRequest connect) {
+        SessionState state = lease.state;
+        state.owner = lease.sessions.peers().self();
+        state.user = lease.user;
+        state.expirySeconds = connect.expirySeconds();
+        state.will = connect.will();
+        return lease.save();
     }
 
-    private CompletableFuture<Void> publishWill() {
-        Will will = lease.state.will;
-        if (will == null) {
-            return Stages.done();
+    private SessionStep open() {
+        SessionRequest connect = Objects.requireNonNull(request);
+        SessionClient client = lease.client;
+        request = null;
+        if (client == null) { // without a CONNACK there is no will
+            lease.state.will = null;
+            session.cancel(false);
+            return leave();
         }
-        long now = loop.nowMillis();
-        Publication message =
-                Sparkplug.withTimeOfDeath(will.message(), () -> now).expiringIn(will.expirySeconds(), now);
-        return unlessRejected(stores.retained.retain(message))
-                .thenCompose(retained ->
-                        unlessRejected(stores.messages.publish(message, message.qos() == 2 ? will.id() : "", "", null)))
-                .thenRun(() -> {
-                    lease.state.will = null;
-                    loop.count(MqttCounters.Event.WILL);
-                });
+        lease.opened.complete(null);
+        session.complete(new MqttSession(lease, client, connect, !ends));
+        return SessionStep.CONNECTED;
     }
 
-    /** A will that exceeds a limit must not keep its client from connecting. */
-    private CompletableFuture<Void> unlessRejected(CompletableFuture<?> step) {
-        return Stages.onFailure(step, failure -> {
-            if (StoreException.is(failure, StoreException.Kind.UNAVAILABLE)) {
-                throw new CompletionException(failure);
-            }
-            lease.sessions.report(loop, "store the will of " + Subjects.quote(lease.state.id), failure);
-        });
+    /** The connection has reported the failures of both. */
+    private CompletableFuture<Void> drain() {
+        return Stages.onFailure(CompletableFuture.allOf(session.join().close(), published), reported -> {});
+    }
+
+    private SessionStep leave() {
+        lease.state.disconnectedMillis = detachedMillis;
+        ends = hasExpired();
+        return SessionStep.SETTLING;
+    }
+
+    /**
+     * The messages of an expired session may be what leaves no space for its record; the next sweep does the rest. And if an operator has removed
+     * the record, the consumer would collect messages for ever.
+     */
+    private CompletableFuture<Void> deleteUselessConsumer() {
+        String consumer = Objects.requireNonNull(lease.state.consumer).name();
+        return StoreException.is(Objects.requireNonNull(failure), StoreException.Kind.QUOTA)
+                ? stores.messages.deleteConsumer(consumer)
+                : stores.records
+                        .read(lease.key)
+                        .thenCompose(current ->
+                                current.revision() == 0 ? stores.messages.deleteConsumer(consumer) : Stages.done());
+    }
+
+    /** After a failure the record may still name this server, and the next sweep repeats the steps. */
+    private void release() {
+        lease.sessions.release(lease);
+        if (failure == null) {
+            lease.sessions.watch(lease.state);
+        } else if (request != null || lease.client != null) {
+            session.completeExceptionally(failure);
+        } else if (!StoreException.is(failure, StoreException.Kind.CONFLICT)) {
+            lease.sessions.report(loop, "store the session of " + Subjects.quote(lease.state.id), failure);
+        }
     }
 }

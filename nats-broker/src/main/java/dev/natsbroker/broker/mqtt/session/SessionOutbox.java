@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** Sends a session's stored and retained messages in order, within the client's window, and follows their acknowledgements. */
 final class SessionOutbox {
 
+    /** For {@link #holdAfter}. */
+    static final long NOT_HELD = Long.MAX_VALUE;
+
     private static final long BYTES_MAX = 8L << 20;
 
     /** In real time, like the socket that it waits for. */
@@ -31,6 +34,7 @@ final class SessionOutbox {
     private final Runnable onDrained;
     private final Queue<OutboxEntry> retained = new ArrayDeque<>(1);
     private final Queue<OutboxEntry> stored = new ArrayDeque<>(1);
+    private final Queue<OutboxEntry> shared = new ArrayDeque<>(1);
     private final Map<Integer, OutboxEntry> inFlight = new LinkedHashMap<>(2);
 
     /** QoS 2 packet ids whose last step is not stored yet. After a crash they would be in their earlier state. */
@@ -42,7 +46,9 @@ final class SessionOutbox {
     private Timers.@Nullable Timer resendTimer;
     private long releasedNanos;
     private long bytes;
-    private boolean isHolding;
+    /** Later stored messages wait for retained ones. */
+    private long heldAfter = NOT_HELD;
+
     private boolean isPolling;
     private boolean isClosed;
 
@@ -65,6 +71,11 @@ final class SessionOutbox {
         sendWaiting();
     }
 
+    void addShared(OutboxEntry entry) {
+        add(entry, shared);
+        sendWaiting();
+    }
+
     private void add(OutboxEntry entry, Queue<OutboxEntry> queue) {
         if (entry.publish != null && !isClosed) {
             hold(entry.publish.message().memoryBytes());
@@ -81,15 +92,19 @@ final class SessionOutbox {
         return !retained.isEmpty();
     }
 
-    boolean hasWaitingStored() {
-        return !stored.isEmpty();
+    boolean hasWaitingStored(long upTo) {
+        return !stored.isEmpty() && stored.element().sequence <= upTo;
     }
 
-    /** Holds back all but retained messages, so that none of these follows a newer message of its topic. */
-    void holdForRetained(boolean isHeld) {
-        if (isHolding != isHeld) {
-            isHolding = isHeld;
-            client.holdMessages(isHeld);
+    long heldAfter() {
+        return heldAfter;
+    }
+
+    /** Holds back the live messages, and the stored ones after this sequence, so that no retained message follows a newer one of its topic. */
+    void holdAfter(long sequence) {
+        if (heldAfter != sequence) {
+            heldAfter = sequence;
+            client.holdMessages(sequence != NOT_HELD);
             sendWaiting();
         }
     }
@@ -98,14 +113,18 @@ final class SessionOutbox {
         if (isClosed) {
             return;
         }
-        if (sendAll(retained) && !isHolding) {
-            sendAll(stored);
+        if (sendAll(retained, NOT_HELD) && heldAfter > 0) {
+            sendAll(shared, NOT_HELD);
+            sendAll(stored, heldAfter);
         }
         onDrained.run();
     }
 
-    private boolean sendAll(Queue<OutboxEntry> queue) {
-        while (!queue.isEmpty() && fitsWindow(queue.element().packet()) && hasSpace()) {
+    private boolean sendAll(Queue<OutboxEntry> queue, long upTo) {
+        while (!queue.isEmpty()
+                && queue.element().sequence <= upTo
+                && fitsWindow(queue.element().packet())
+                && hasSpace()) {
             send(queue.remove());
         }
         return queue.isEmpty();

@@ -1,11 +1,17 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
+import dev.natsbroker.broker.mqtt.message.MqttHeaders;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.InternalClient;
 import dev.natsbroker.broker.mqtt.store.StoreDomain;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +27,9 @@ final class SessionPeers {
 
     /** The name of every owner that is a nats-server; none of ours has a blank in its name. */
     private static final String NATS_SERVER = "a nats-server";
+
+    /** The user who takes a session over; release 0.3.0 names none. */
+    private static final String USER = "Nmqtt-User";
 
     private final Account account;
     private final SessionOwner self;
@@ -44,9 +53,13 @@ final class SessionPeers {
         if (!hasOthers) {
             return;
         }
-        stores.client.subscribe(prefix + "takeover.*", null, notice -> {
-            if (!notice.subject().endsWith(self.id())) {
-                sessions.evict(notice.text());
+        stores.client.subscribe(prefix + "takeover.>", null, notice -> {
+            SessionLease lease = sessions.leaseOf(notice.text());
+            String user = MqttHeaders.value(notice.headers(), USER);
+            if (lease != null
+                    && !notice.subject().endsWith(self.id())
+                    && (user == null || lease.yieldsTo(URLDecoder.decode(user, UTF_8)))) {
+                lease.evict();
             }
         });
         stores.client.subscribe(prefix + self.id(), null, request -> {
@@ -62,15 +75,22 @@ final class SessionPeers {
         return hasOthers && !other.name().equals(self.name());
     }
 
-    /** Closes a connection that has no record, wherever it is. */
-    void announceTakeover(AccountStores stores, String key) {
+    /** Whether a server of release 0.3.0 has these sessions too. It is told by the wildcard with which it subscribes to takeovers. */
+    boolean includeOlderRelease() {
+        return hasOthers && InternalClient.hasSubscriber(account, prefix + "takeover.*");
+    }
+
+    /** Closes a connection that has no record, wherever it is, unless it is another user's. */
+    void announceTakeover(SessionLease lease) {
         if (hasOthers) {
-            stores.client.publish(prefix + "takeover." + self.id(), key);
+            String user = URLEncoder.encode(SessionUser.nameOf(lease.user), UTF_8);
+            lease.stores.client.publish(prefix + "takeover." + self.id(), MqttHeaders.line(USER, user), lease.key);
         }
     }
 
-    CompletableFuture<Boolean> requestRelease(AccountStores stores, SessionOwner owner, String key) {
-        return stores.jetStream.ask(prefix + owner.id(), key, RELEASE_TIMEOUT);
+    CompletableFuture<Boolean> requestRelease(SessionLease lease) {
+        SessionOwner owner = Objects.requireNonNull(lease.state.owner);
+        return lease.stores.jetStream.ask(prefix + owner.id(), lease.key, RELEASE_TIMEOUT);
     }
 
     CompletableFuture<Boolean> ping(AccountStores stores, SessionOwner owner) {
@@ -88,7 +108,7 @@ final class SessionPeers {
 
     /** A nats-server that shares the streams would not notice that its sessions were removed, so it keeps them even while it is out of reach. */
     private boolean wasSeen(SessionOwner natsServer) {
-        if (InternalClient.hasSubscriberBelow(account, "$MQTT.JSA." + natsServer.id() + '.')) {
+        if (InternalClient.hasSubscriber(account, "$MQTT.JSA." + natsServer.id() + ".>")) {
             seenNatsServers.add(natsServer);
         }
         return seenNatsServers.contains(natsServer);

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.mqtt.session;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonView;
 import dev.natsbroker.broker.config.MqttOptions;
 import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -24,8 +26,17 @@ final class SessionState {
 
     /** The records of nats-server have no format. */
     static final int FORMAT = 1;
+    /** A server that knows no {@link #parts} must not take such a record for one without subscriptions. */
+    private static final int FORMAT_WITH_PARTS = 2;
+
+    /** The JSON view of a record that has its subscriptions itself. */
+    private interface Whole {}
+
+    /** The JSON view of one that has them in its parts. */
+    private interface Divided {}
 
     static final JsonMapper JSON = JsonMapper.builder()
+            .enable(MapperFeature.DEFAULT_VIEW_INCLUSION)
             .disable(
                     DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                     DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
@@ -41,6 +52,9 @@ final class SessionState {
     @Nullable
     SessionOwner owner;
 
+    /** Null if its last connection had none, or that of an earlier release. */
+    @Nullable
+    SessionUser user;
     /** Whether a server has failed to release it since its consumer was last read, so that {@link #progress} may lack what was sent. */
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)
     boolean wasAbandoned;
@@ -56,10 +70,17 @@ final class SessionState {
     Will will;
 
     /** By their filters. */
+    @JsonView(Whole.class)
     Map<String, SessionSubscription> subscriptions = new LinkedHashMap<>();
 
     /** Removed and replaced subscriptions whose messages are still in flight. */
+    @JsonView(Whole.class)
     List<SessionSubscription> ended = new ArrayList<>();
+    /** The {@linkplain SessionRecord parts} that hold both of them instead. */
+    List<String> parts = List.of();
+    /** The number of subscriptions, for those who read a record without its parts. */
+    @JsonView(Divided.class)
+    int filters;
 
     /** The filters of the groups that may list this session as a member. */
     List<String> groups = new ArrayList<>();
@@ -88,29 +109,50 @@ final class SessionState {
         if (state.format == 0) {
             state.legacy = LegacyRecord.of(JSON.readTree(json));
             state.expirySeconds = state.legacy.clean() ? 0 : SessionRequest.NEVER_EXPIRES;
-        } else if (state.format > FORMAT) {
+        } else if (state.format > FORMAT_WITH_PARTS) {
             throw new IllegalStateException("the session has format " + state.format + ", but this server reads up to "
-                    + FORMAT + ": upgrade it");
+                    + FORMAT_WITH_PARTS + ": upgrade it");
         }
         return state;
     }
 
     /** Of a session that ends with its connection, only what another server would have to clean up. */
-    String toJson(int bytesMax) {
+    String toJson(List<String> withParts, int bytesMax) {
         SessionState stored = this;
         if (!outlivesConnection()) {
             stored = of(id);
             stored.owner = owner;
+            stored.user = user;
             stored.will = will;
             stored.legacy = legacy;
             stored.groups = groups;
             stored.consumer = consumer;
         }
-        String json = JSON.writeValueAsString(stored);
+        parts = withParts;
+        filters = subscriptions.size();
+        format = parts.isEmpty() ? FORMAT : FORMAT_WITH_PARTS;
+        String json = JSON.writerWithView(parts.isEmpty() ? Whole.class : Divided.class)
+                .writeValueAsString(stored);
         // The retained messages of thousands of new filters are then not resumed; a SUBSCRIBE sends them again.
         return replays.isEmpty() || ByteBufUtil.utf8Bytes(json) <= bytesMax
                 ? json
-                : JSON.<ObjectNode>valueToTree(stored).without("replays").toString();
+                : ((ObjectNode) JSON.readTree(json)).without("replays").toString();
+    }
+
+    /** The present subscriptions and the ended ones. */
+    List<SessionSubscription> allSubscriptions() {
+        List<SessionSubscription> all = new ArrayList<>(subscriptions.values());
+        all.addAll(ended);
+        return all;
+    }
+
+    /** Takes back one of {@link #allSubscriptions}. */
+    void restore(SessionSubscription stored) {
+        if (stored.until() == 0) {
+            subscriptions.put(stored.granted().filter(), stored);
+        } else {
+            ended.add(stored);
+        }
     }
 
     /** Applies {@code max_session_expiry}, which may be newer than the record. */

@@ -51,6 +51,7 @@ final class SessionSubscriptions {
                 state.ended.size() < ENDED_MAX,
                 ReasonCode.QUOTA_EXCEEDED,
                 "too many replaced subscriptions await their messages; reconnect");
+        consumer.requireRoomFor(changed);
         if (state.consumer == null && changed.stream().allMatch(each -> each.qos() == 0)) {
             return change(() -> changed.forEach(each -> put(each, 0)));
         }

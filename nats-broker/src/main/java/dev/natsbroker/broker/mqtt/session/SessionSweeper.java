@@ -125,7 +125,7 @@ final class SessionSweeper {
         boolean isOurs = state != null && self.equals(state.owner);
         SessionLease lease = sessions.leaseOf(stored.key());
         if (lease != null && !isOurs) {
-            lease.writtenElsewhere(revision);
+            lease.writtenElsewhere(revision, state == null ? null : state.user);
         }
         if (state != null && state.dueMillis() != Long.MAX_VALUE) {
             watched.put(
@@ -161,17 +161,15 @@ final class SessionSweeper {
     }
 
     private CompletableFuture<Void> settle(Watched session) {
-        SessionLease lease = new SessionLease(sessions, stores, session.clientId);
+        SessionLease lease = new SessionLease(sessions, stores, session.clientId, null);
         if (!sessions.tryAcquire(lease)) {
             return Stages.done();
         }
-        return sessions.releaseAfter(lease, lease.load().thenCompose(exists -> {
-            if (lease.revision() != session.revision) {
-                watched.remove(lease.key);
-                return Stages.done();
+        SessionLifecycle.settle(lease, session.revision);
+        return lease.released.thenRun(() -> {
+            if (lease.isLoaded() && lease.revision() != session.revision) {
+                watched.remove(lease.key); // the next scan finds what has replaced it
             }
-            lease.claim();
-            return new SessionLifecycle(lease).leave();
-        }));
+        });
     }
 }

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the subscriptions that get a message from the session's consumer. Owned by an event loop. */
@@ -28,8 +27,7 @@ final class SubscriptionMatcher {
     private @Nullable SubjectIndex<Candidate> index;
 
     SubscriptionMatcher(SessionState state) {
-        Map<Boolean, List<Candidate>> byLiteral = Stream.concat(
-                        state.subscriptions.values().stream(), state.ended.stream())
+        Map<Boolean, List<Candidate>> byLiteral = state.allSubscriptions().stream()
                 .filter(SessionSubscription::needsConsumer)
                 .map(each -> new Candidate(each, each.granted().topics()))
                 .collect(Collectors.partitioningBy(

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A message that a consumer of the {@link MessageStore} has delivered. */
 public record ConsumedMessage(
-        Publication message, String ackSubject, long deliveries, long sequence, long consumerSequence) {
+        Publication message, String ackSubject, long deliveries, long sequence, long consumerSequence, long pending) {
 
     /** Reads a delivery; null if the message is none. A message that a NATS client has stored has QoS 1 unless it says 2. */
     public static @Nullable ConsumedMessage of(MessageSnapshot delivery) {
@@ -14,7 +14,8 @@ public record ConsumedMessage(
         if (!ack.startsWith("$JS.ACK.") || !delivery.subject().startsWith(MqttStreams.MESSAGE_PREFIX)) {
             return null;
         }
-        // Both versions of the subject continue with: stream, consumer, deliveries, stream sequence, consumer sequence.
+        // Both versions of the subject continue with: stream, consumer, deliveries, stream sequence, consumer sequence,
+        // time, pending.
         int deliveries = next(ack, next(ack, ack.indexOf(MqttStreams.MESSAGES)));
         int sequence = next(ack, deliveries);
         int qos = MqttHeaders.number(delivery.headers(), MqttHeaders.QOS) == 2 ? 2 : 1;
@@ -23,8 +24,14 @@ public record ConsumedMessage(
                 qos,
                 delivery.headers(),
                 delivery.payload());
+        int consumerSequence = next(ack, sequence);
         return new ConsumedMessage(
-                message, ack, number(ack, deliveries), number(ack, sequence), number(ack, next(ack, sequence)));
+                message,
+                ack,
+                number(ack, deliveries),
+                number(ack, sequence),
+                number(ack, consumerSequence),
+                number(ack, next(ack, next(ack, consumerSequence))));
     }
 
     private static int next(String subject, int token) {
@@ -32,6 +39,7 @@ public record ConsumedMessage(
     }
 
     private static long number(String subject, int token) {
-        return Long.parseLong(subject, token, subject.indexOf('.', token), 10);
+        int end = subject.indexOf('.', token);
+        return Long.parseLong(subject, token, end < 0 ? subject.length() : end, 10);
     }
 }

@@ -44,6 +44,11 @@ public final class InternalClient {
         publish(subject, "", "", text.getBytes(UTF_8));
     }
 
+    /** Publishes a message with these header lines. */
+    public void publish(String subject, String headers, String text) {
+        publish(subject, "", headers, text.getBytes(UTF_8));
+    }
+
     /** Publishes a message of the server; returns whether anyone has accepted it. */
     boolean publish(String subject, String reply, String headers, byte[] payload) {
         Message message = compose(subject, reply, headers, payload);
@@ -83,10 +88,11 @@ public final class InternalClient {
         return subscription;
     }
 
-    /** Whether anyone, on any server, has subscribed to exactly {@code prefix} and the full wildcard. */
-    public static boolean hasSubscriberBelow(Account account, String prefix) {
-        byte[] subject = (prefix + '_').getBytes(UTF_8);
-        byte[] wanted = (prefix + '>').getBytes(UTF_8);
+    /** Whether anyone, on any server, has subscribed to exactly this filter, which ends with a wildcard. */
+    public static boolean hasSubscriber(Account account, String filter) {
+        byte[] wanted = filter.getBytes(UTF_8);
+        byte[] subject = wanted.clone();
+        subject[subject.length - 1] = '_';
         Matches<Subscription> matches = account.interest().match(subject, 0, subject.length);
         return IntStream.range(0, matches.plainCount())
                 .anyMatch(i -> Arrays.equals(matches.plain(i).subject(), wanted));

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.mqtt.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.mqtt.message.MqttHeaders;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,22 @@ public final class RecordStore {
     public CompletableFuture<Versioned> read(String key) {
         return store.last(MqttStreams.SESSIONS, prefix + key)
                 .thenApply(found -> found.map(this::versionOf).orElseGet(() -> new Versioned(key, 0, "")));
+    }
+
+    /** Reads the JSON of a record from the stream's leader, since a replica may not have it yet; empty if there is none. */
+    public CompletableFuture<String> readFromLeader(String key) {
+        return store.call("STREAM.MSG.GET." + MqttStreams.SESSIONS, Map.of("last_by_subj", prefix + key))
+                .thenApply(response -> new String(
+                        Base64.getDecoder().decode(response.at("/message/data").asString("")), UTF_8))
+                .exceptionallyCompose(
+                        StoreException.on(StoreException.Kind.NOT_FOUND, () -> CompletableFuture.completedFuture("")));
+    }
+
+    /** Removes the records whose key has one more token than {@code key}, and that were written before {@code revision}. */
+    public CompletableFuture<Void> purgeParts(String key, long revision) {
+        return store.call(
+                        "STREAM.PURGE." + MqttStreams.SESSIONS, Map.of("filter", prefix + key + ".*", "seq", revision))
+                .thenAccept(purged -> {});
     }
 
     /** Visits the records with a key of one token that were written after {@code revision}, oldest first. */

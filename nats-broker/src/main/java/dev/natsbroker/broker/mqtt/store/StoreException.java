@@ -33,6 +33,11 @@ public final class StoreException extends RuntimeException {
         this.kind = kind;
     }
 
+    /** A limit is reached that is checked before JetStream is asked. */
+    public static StoreException quota(String problem) {
+        return new StoreException(Kind.QUOTA, problem);
+    }
+
     /** The exception for the {@code error} of a response. */
     static StoreException of(String subject, JsonNode error) {
         int code = error.path("err_code").asInt(0);

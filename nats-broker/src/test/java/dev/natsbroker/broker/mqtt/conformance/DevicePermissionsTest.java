@@ -75,7 +75,7 @@ class DevicePermissionsTest extends MqttWire {
                 .login("device", "pw")
                 .will(message("secret", "x").qos(1).with(WILL_DELAY, 5)));
         drop(device);
-        connect(version, clean("id"));
+        connect(version, clean("id").login("device", "pw"));
 
         assertThat(drain(watcher)).isEmpty();
     }
@@ -120,9 +120,10 @@ class DevicePermissionsTest extends MqttWire {
     }
 
     @Test
-    void shouldApplyThePermissionsOfTheUserWhoResumesASession() {
-        start("", users("subscribe: [ok, \"$marker.*\"]"));
-        subscribed(login(V5, "admin"), "secret", 1).disconnect();
+    void shouldApplyThePresentPermissionsToAResumedSession() {
+        start("", users("subscribe: \">\""));
+        subscribed(login(V5, "device"), "secret", 1).disconnect();
+        reload("", users("subscribe: [ok, \"$marker.*\"]"));
         publish(V5, message("secret", "stored").qos(1));
 
         MqttTestClient device = login(V5, "device");

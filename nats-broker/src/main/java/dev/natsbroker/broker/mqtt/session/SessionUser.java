@@ -1,0 +1,60 @@
+package dev.natsbroker.broker.mqtt.session;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.connection.Login;
+import dev.natsbroker.broker.message.SignedUser;
+import dev.natsbroker.broker.mqtt.store.MqttLoop;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The user to whom a session belongs.
+ *
+ * @param name the verified name, which is the public key of a user with a JWT
+ * @param jwtName the name in that JWT, which stays when the user gets a new key
+ * @param cluster the cluster, or the server without one, whose configuration has the user
+ * @param admitted when the user has last connected, in seconds since 1970
+ */
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+public record SessionUser(
+        String name, @Nullable String jwtName, @Nullable String cluster, long admitted) {
+
+    /** The user of a client; null if it has none, as on a port without logins. */
+    public static @Nullable SessionUser of(Login login, MqttLoop loop) {
+        SignedUser signed = login.signed();
+        return login.verifiedName().isEmpty()
+                ? null
+                : new SessionUser(
+                        login.verifiedName(),
+                        signed == null || signed.name().isEmpty() ? null : signed.name(),
+                        clusterOf(loop.options()),
+                        TimeUnit.MILLISECONDS.toSeconds(loop.nowMillis()));
+    }
+
+    private static @Nullable String clusterOf(BrokerOptions options) {
+        return options.cluster().enabled()
+                ? options.cluster().name()
+                : options.identity().serverName();
+    }
+
+    static String nameOf(@Nullable SessionUser user) {
+        return user == null ? "" : user.name;
+    }
+
+    boolean is(@Nullable SessionUser other) {
+        return other != null && name.equals(other.name);
+    }
+
+    boolean mayHaveNewKey(@Nullable SessionUser other) {
+        return other != null && jwtName != null && jwtName.equals(other.jwtName);
+    }
+
+    /** Leaf nodes and other clusters may share the sessions, but have other users. */
+    boolean isRemoved(Account account, MqttLoop loop) {
+        return (!loop.options().hasOtherServers() || Objects.equals(cluster, clusterOf(loop.options())))
+                && loop.clients().hasRemovedMqttUser(account, name, admitted);
+    }
+}

@@ -1,0 +1,50 @@
+package dev.natsbroker.broker.mqtt.session;
+
+import dev.natsbroker.broker.connection.MqttCounters;
+import dev.natsbroker.broker.mqtt.message.Publication;
+import dev.natsbroker.broker.mqtt.message.Sparkplug;
+import dev.natsbroker.broker.mqtt.store.AccountStores;
+import dev.natsbroker.broker.mqtt.store.Stages;
+import dev.natsbroker.broker.mqtt.store.StoreException;
+import dev.natsbroker.broker.subject.Subjects;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Publishes the will of a session, and removes it from its state. */
+record WillPublisher(SessionLease lease) {
+
+    CompletableFuture<Void> publish() {
+        SessionState state = lease.state;
+        AccountStores stores = lease.stores;
+        Will will = Objects.requireNonNull(state.will);
+        if (state.user != null && lease.sessions.isRemoved(state.user)) {
+            stores.loop
+                    .log()
+                    .warn("MQTT: the will of " + Subjects.quote(state.id) + " is not published, because user "
+                            + Subjects.quote(state.user.name()) + " was removed");
+            state.will = null;
+            return Stages.done();
+        }
+        long now = stores.loop.nowMillis();
+        Publication message =
+                Sparkplug.withTimeOfDeath(will.message(), () -> now).expiringIn(will.expirySeconds(), now);
+        return unlessRejected(stores.retained.retain(message))
+                .thenCompose(retained ->
+                        unlessRejected(stores.messages.publish(message, message.qos() == 2 ? will.id() : "", "", null)))
+                .thenRun(() -> {
+                    state.will = null;
+                    stores.loop.count(MqttCounters.Event.WILL);
+                });
+    }
+
+    /** A will that exceeds a limit must not keep its client from connecting. */
+    private CompletableFuture<Void> unlessRejected(CompletableFuture<?> step) {
+        return Stages.onFailure(step, failure -> {
+            if (StoreException.is(failure, StoreException.Kind.UNAVAILABLE)) {
+                throw new CompletionException(failure);
+            }
+            lease.sessions.report(lease.stores.loop, "store the will of " + Subjects.quote(lease.state.id), failure);
+        });
+    }
+}
