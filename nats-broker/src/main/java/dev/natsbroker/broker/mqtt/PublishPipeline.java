@@ -9,13 +9,16 @@ import dev.natsbroker.broker.mqtt.session.ReceivedPackets;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreException;
 import io.netty.handler.codec.mqtt.MqttMessageType;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a client's messages through three steps: retain, route and store, acknowledge. Each step keeps their order, and many messages are in it at
- * once, so that they share the syncs of the disk. What was read is completed even if the connection closes. Owned by the event loop.
+ * Routes and stores a client's messages in their order, and responds to its packets in theirs. Many messages are in it at once, so that they share
+ * the syncs of the disk. What was read is completed even if the connection closes. Owned by the event loop.
  */
 final class PublishPipeline {
 
@@ -24,14 +27,27 @@ final class PublishPipeline {
 
     private static final int CONTROL_PACKET_BYTES = 256;
 
+    /** A message passes through these in order, and skips to {@code DONE} when it fails. Other packets begin at {@code STORING}. */
+    private enum State {
+        /** It is being retained, and with QoS 2 its packet id is being recorded. */
+        PREPARING,
+        /** It waits until the earlier messages are routed. */
+        PREPARED,
+        /** It waits for a stream. A message with QoS 2 is routed only once that has found it to be new; the others are by now. */
+        STORING,
+        /** It waits until the earlier packets have their responses. */
+        DONE
+    }
+
     private final Device device;
     private final ReceivedPackets received;
     private final ServiceCalls calls;
     private final int receiveMaximum;
-    private CompletableFuture<?> routed = Stages.done();
-    private CompletableFuture<Void> acknowledged = Stages.done();
+    private final Queue<PendingMessage> unrouted = new ArrayDeque<>(0);
+    private final Queue<PendingPacket> unanswered = new ArrayDeque<>(0);
     private int pendingBytes;
     private int unacknowledgedQos1;
+    private boolean isAdvancing;
 
     /** After a message has failed, the later ones are not stored either: the client repeats them in order. */
     private boolean hasFailed;
@@ -45,7 +61,7 @@ final class PublishPipeline {
 
     /** Whether a further message can be routed at once. */
     boolean isAllRouted() {
-        return routed.isDone();
+        return unrouted.isEmpty();
     }
 
     boolean isFull() {
@@ -54,20 +70,21 @@ final class PublishPipeline {
 
     /** Completes when all messages so far are stored and acknowledged. */
     CompletableFuture<Void> completed() {
-        return acknowledged;
+        CompletableFuture<Void> completed = new CompletableFuture<>();
+        respondAfter(Stages.done(), 0, () -> completed.complete(null));
+        return completed;
     }
 
     void publish(Publication read, int packetId) {
-        int qos = read.qos();
-        requireQuota(qos, packetId);
-        unacknowledgedQos1 += qos == 1 ? 1 : 0;
-        inOrder(outcomeOf(read, packetId), read.memoryBytes(), reason -> {
-            unacknowledgedQos1 -= qos == 1 ? 1 : 0;
-            if (qos > 0) {
-                device.writer()
-                        .acknowledge(qos == 1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC, packetId, reason);
-            }
-        });
+        requireQuota(read.qos(), packetId);
+        PendingMessage pending = new PendingMessage(read, packetId);
+        if (read.qos() == 2 && isRepeated(packetId)) {
+            pending.state = State.DONE;
+        } else {
+            pending.prepare(device.guard().check(read));
+        }
+        unacknowledgedQos1 += read.qos() == 1 ? 1 : 0;
+        add(pending);
     }
 
     private void requireQuota(int qos, int packetId) {
@@ -85,66 +102,108 @@ final class PublishPipeline {
         }
     }
 
-    private CompletableFuture<ReasonCode> outcomeOf(Publication read, int packetId) {
-        if (read.qos() == 2 && received.isStored(packetId)) {
-            return CompletableFuture.completedFuture(ReasonCode.SUCCESS);
-        }
-        PublishGuard.Verdict verdict = device.guard().check(read);
-        if (verdict.message() == null) {
-            return CompletableFuture.completedFuture(verdict.reason());
-        }
-        Publication message = Sparkplug.withTimeOfDeath(verdict.message(), device.loop()::nowMillis);
-        CompletableFuture<Void> retained = device.stores().retained.retain(message);
-        if (message.qos() == 2) {
-            return publishOnce(message, packetId, retained);
-        }
-        CompletableFuture<Void> ready = message.qos() == 0 ? Stages.onFailure(retained, this::report) : retained;
-        CompletableFuture<CompletableFuture<ReasonCode>> storing = routed.thenCompose(previous -> ready)
-                .handle((done, failure) ->
-                        failure == null ? store(message, "") : CompletableFuture.completedFuture(reasonOf(failure)));
-        routed = storing;
-        return storing.thenCompose(Function.identity());
+    /** Decided when the packet is read: by its turn, the PUBREL for the first copy may have freed the id. */
+    private boolean isRepeated(int packetId) {
+        return received.isStored(packetId)
+                || (received.contains(packetId)
+                        && unrouted.stream().anyMatch(each -> each.qos == 2 && each.packetId == packetId));
     }
 
-    /** A message with an id is routed only after the stream has found it to be new, so its successors wait for that. */
-    private CompletableFuture<ReasonCode> publishOnce(
-            Publication message, int packetId, CompletableFuture<Void> retained) {
-        CompletableFuture<String> ready = received.begin(packetId).thenCombine(retained, (id, done) -> id);
-        CompletableFuture<ReasonCode> outcome = routed.thenCompose(previous -> ready)
-                .thenCompose(id -> received.isStored(packetId)
-                        ? CompletableFuture.completedFuture(ReasonCode.SUCCESS)
-                        : store(message, id))
-                .exceptionally(this::reasonOf)
-                .thenCompose(reason -> {
-                    if (reason == ReasonCode.SUCCESS) {
-                        received.stored(packetId);
-                    }
-                    return (reason == ReasonCode.SUCCESS || hasFailed ? Stages.done() : release(packetId))
-                            .thenApply(done -> reason);
-                });
-        routed = outcome;
-        return outcome;
+    void onPubRel(int packetId) {
+        ReasonCode reason = received.contains(packetId) ? ReasonCode.SUCCESS : ReasonCode.PACKET_IDENTIFIER_NOT_FOUND;
+        respondAfter(
+                received.release(packetId),
+                CONTROL_PACKET_BYTES,
+                () -> device.writer().acknowledge(MqttMessageType.PUBCOMP, packetId, reason));
     }
 
-    private CompletableFuture<ReasonCode> store(Publication message, String id) {
-        if (hasFailed) {
-            return CompletableFuture.completedFuture(ReasonCode.UNSPECIFIED_ERROR);
-        }
-        return device.stores()
-                .messages
-                .publish(message, id, calls.replySubjectFor(message), device.connection())
-                .handle((stored, failure) -> failure == null ? ReasonCode.SUCCESS : reasonOf(failure));
+    /**
+     * Counts an UNSUBSCRIBE as pending, while reading goes on. Clients close without awaiting its response, which then resets the socket, and
+     * their unread DISCONNECT would be lost.
+     */
+    void include(CompletableFuture<Void> operation, int packetBytes) {
+        respondAfter(operation, CONTROL_PACKET_BYTES + packetBytes, () -> {});
     }
 
-    /** Version 5 can be told that a message is rejected. Otherwise the connection closes without an acknowledgement. */
-    private ReasonCode reasonOf(Throwable failure) {
-        if (device.writer().isV5() && StoreException.is(failure, StoreException.Kind.QUOTA)) {
-            report(failure);
-            return ReasonCode.QUOTA_EXCEEDED;
+    /** Like a PONG, the response says that all earlier messages are processed. */
+    void onPing() {
+        respondAfter(Stages.done(), CONTROL_PACKET_BYTES, () -> device.writer().pingResponse());
+    }
+
+    private void respondAfter(CompletableFuture<Void> operation, int bytes, Runnable response) {
+        PendingPacket pending = new PendingPacket(bytes) {
+            @Override
+            void respond() {
+                response.run();
+            }
+        };
+        pending.finishAfter(operation);
+        add(pending);
+    }
+
+    private void add(PendingPacket pending) {
+        pendingBytes += pending.bytes;
+        unanswered.add(pending);
+        advance();
+    }
+
+    /** Takes all steps that are possible. A step can complete another at once, which the running loop then finds. */
+    private void advance() {
+        if (isAdvancing) {
+            return;
         }
+        isAdvancing = true;
+        boolean wasFull = isFull();
+        try {
+            boolean hasStepped = true;
+            while (hasStepped) {
+                hasStepped = routeNext() || answerNext();
+            }
+        } finally {
+            isAdvancing = false;
+        }
+        if (wasFull && !isFull()) {
+            device.protocol().resumeLater();
+        }
+    }
+
+    private boolean routeNext() {
+        PendingMessage next = unrouted.peek();
+        if (next != null && next.state == State.PREPARED) {
+            next.store();
+            return true;
+        }
+        if (next != null && next.isRouted()) {
+            unrouted.remove();
+            return true;
+        }
+        return false;
+    }
+
+    private boolean answerNext() {
+        PendingPacket next = unanswered.peek();
+        if (next == null || next.state != State.DONE) {
+            return false;
+        }
+        unanswered.remove();
+        pendingBytes -= next.bytes;
+        next.respond();
+        return true;
+    }
+
+    /** Passes the failure of an operation, or null, to {@code transition}, and takes the steps that this allows. */
+    @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection
+    private void after(CompletableFuture<?> operation, Consumer<@Nullable Throwable> transition) {
+        operation.whenComplete((result, failure) -> device.protocol().guarded(() -> {
+            transition.accept(failure);
+            advance();
+        }));
+    }
+
+    /** The connection closes, so no later packet gets a response. */
+    private void fail(Throwable failure) {
         hasFailed = true;
         device.protocol().failed(failure);
-        return ReasonCode.UNSPECIFIED_ERROR;
     }
 
     private void report(Throwable failure) {
@@ -155,45 +214,130 @@ final class PublishPipeline {
                         + Stages.cause(failure).getMessage());
     }
 
-    void onPubRel(int packetId) {
-        ReasonCode reason = received.contains(packetId) ? ReasonCode.SUCCESS : ReasonCode.PACKET_IDENTIFIER_NOT_FOUND;
-        inOrder(
-                release(packetId),
-                CONTROL_PACKET_BYTES,
-                released -> device.writer().acknowledge(MqttMessageType.PUBCOMP, packetId, reason));
+    /** A packet from when it is read until its response. */
+    private abstract class PendingPacket {
+
+        final int bytes;
+        State state = State.STORING;
+
+        PendingPacket(int bytes) {
+            this.bytes = bytes;
+        }
+
+        abstract void respond();
+
+        /** Waits for a change of the session. */
+        final void finishAfter(CompletableFuture<Void> change) {
+            state = State.STORING;
+            after(change, failure -> {
+                if (failure != null) {
+                    device.protocol().failed(failure);
+                }
+                state = State.DONE;
+            });
+        }
     }
 
-    private CompletableFuture<Void> release(int packetId) {
-        return Stages.onFailure(received.release(packetId), device.protocol()::failed);
-    }
+    /** A PUBLISH. */
+    private final class PendingMessage extends PendingPacket {
 
-    /**
-     * Counts an UNSUBSCRIBE as pending, while reading goes on. Clients close without awaiting its response, which then resets the socket, and
-     * their unread DISCONNECT would be lost.
-     */
-    void include(CompletableFuture<Void> operation, int packetBytes) {
-        inOrder(operation, CONTROL_PACKET_BYTES + packetBytes, done -> {});
-    }
+        final int qos;
+        final int packetId;
+        private @Nullable Publication message;
+        private ReasonCode reason = ReasonCode.SUCCESS;
 
-    /** Like a PONG, the response says that all earlier messages are processed. */
-    void onPing() {
-        inOrder(Stages.done(), CONTROL_PACKET_BYTES, done -> device.writer().pingResponse());
-    }
+        /** Its JetStream message id, if another connection can repeat it with QoS 2. */
+        private String messageId = "";
 
-    private <T> void inOrder(CompletableFuture<T> outcome, int size, Consumer<T> respond) {
-        pendingBytes += size;
-        acknowledged = acknowledged.thenCompose(previous -> outcome).handle((result, failure) -> {
-            boolean wasFull = isFull();
-            pendingBytes -= size;
-            if (failure == null) {
-                respond.accept(result);
-            } else {
-                device.protocol().failed(failure);
+        PendingMessage(Publication read, int packetId) {
+            super(read.memoryBytes());
+            this.qos = read.qos();
+            this.packetId = packetId;
+        }
+
+        void prepare(PublishGuard.Verdict verdict) {
+            reason = verdict.reason();
+            if (verdict.message() == null) {
+                state = State.DONE;
+                return;
             }
-            if (wasFull && !isFull()) {
-                device.protocol().resumeLater();
+            message = Sparkplug.withTimeOfDeath(verdict.message(), device.loop()::nowMillis);
+            CompletableFuture<Void> prepared = device.stores().retained.retain(message);
+            if (qos == 2) {
+                prepared = CompletableFuture.allOf(
+                        prepared, received.begin(packetId).thenAccept(id -> messageId = id));
             }
-            return null;
-        });
+            state = State.PREPARING;
+            unrouted.add(this);
+            after(prepared, this::prepared);
+        }
+
+        private void prepared(@Nullable Throwable failure) {
+            if (failure != null && qos > 0) {
+                reject(failure);
+                return;
+            }
+            if (failure != null) {
+                report(failure);
+            }
+            state = State.PREPARED;
+        }
+
+        void store() {
+            if (hasFailed) {
+                state = State.DONE;
+                return;
+            }
+            state = State.STORING;
+            Publication prepared = Objects.requireNonNull(message);
+            try {
+                after(
+                        device.stores()
+                                .messages
+                                .publish(prepared, messageId, calls.replySubjectFor(prepared), device.connection()),
+                        this::stored);
+            } catch (RuntimeException e) {
+                reject(e);
+            }
+        }
+
+        private void stored(@Nullable Throwable failure) {
+            if (failure != null) {
+                reject(failure);
+                return;
+            }
+            if (qos == 2) {
+                received.stored(packetId);
+            }
+            state = State.DONE;
+        }
+
+        /** Version 5 can be told that a message is rejected. Otherwise the connection closes without an acknowledgement. */
+        private void reject(Throwable failure) {
+            state = State.DONE;
+            if (!device.writer().isV5() || !StoreException.is(failure, StoreException.Kind.QUOTA)) {
+                fail(failure);
+                return;
+            }
+            report(failure);
+            reason = ReasonCode.QUOTA_EXCEEDED;
+            if (qos == 2) {
+                finishAfter(received.release(packetId));
+            }
+        }
+
+        boolean isRouted() {
+            return state == State.DONE || (state == State.STORING && qos < 2);
+        }
+
+        @Override
+        void respond() {
+            if (qos == 1) {
+                unacknowledgedQos1--;
+                device.writer().acknowledge(MqttMessageType.PUBACK, packetId, reason);
+            } else if (qos == 2) {
+                device.writer().acknowledge(MqttMessageType.PUBREC, packetId, reason);
+            }
+        }
     }
 }

@@ -40,11 +40,13 @@ public final class MessageStore {
     private final MqttLoop loop;
     private final InternalClient client;
     private final StoreClient store;
+    private final OrderedWriter writer;
 
     MessageStore(MqttLoop loop, InternalClient client, StoreClient store) {
         this.loop = loop;
         this.client = client;
         this.store = store;
+        this.writer = new OrderedWriter(loop, store);
     }
 
     /**
@@ -63,13 +65,13 @@ public final class MessageStore {
                 + MqttHeaders.COPY_IN_STREAM
                 + (message.qos() == 1 && message.expires() ? ttl(message.secondsLeft(loop.nowMillis())) : "")
                 + (id.isEmpty() ? "" : MqttHeaders.line("Nats-Msg-Id", id));
-        CompletableFuture<StoreClient.Stored> stored =
-                store.store(MqttStreams.MESSAGE_PREFIX + message.subject(), headers, message.payload(), !id.isEmpty());
+        String subject = MqttStreams.MESSAGE_PREFIX + message.subject();
         if (id.isEmpty()) {
+            CompletableFuture<?> stored = writer.write(subject, headers, message.payload());
             route(message, reply, sender);
             return stored;
         }
-        return stored.thenAccept(ack -> {
+        return store.store(subject, headers, message.payload(), true).thenAccept(ack -> {
             if (!ack.isDuplicate()) {
                 route(message, reply, sender);
             }

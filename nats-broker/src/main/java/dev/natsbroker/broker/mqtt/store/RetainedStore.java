@@ -18,10 +18,12 @@ public final class RetainedStore {
 
     private final MqttLoop loop;
     private final StoreClient store;
+    private final OrderedWriter writer;
 
     RetainedStore(MqttLoop loop, StoreClient store) {
         this.loop = loop;
         this.store = store;
+        this.writer = new OrderedWriter(loop, store);
     }
 
     /** Retains the message if it has the flag or is a Sparkplug birth. An empty payload removes the topic's message. */
@@ -37,7 +39,7 @@ public final class RetainedStore {
         String headers = message.headers()
                 + MqttHeaders.line(FLAGS, isRemoval ? '-' + flags : flags)
                 + MessageStore.ttl(isRemoval ? 0 : message.secondsLeft(loop.nowMillis()));
-        return store.store(MqttStreams.RETAINED_PREFIX + message.subject(), headers, message.payload(), false)
+        return writer.write(MqttStreams.RETAINED_PREFIX + message.subject(), headers, message.payload())
                 .thenAccept(stored -> {});
     }
 

@@ -119,29 +119,32 @@ public final class StoreClient {
 
     /** Publishes to a stream, at once and in the order of the calls. */
     CompletableFuture<Stored> store(String subject, String headers, byte[] payload, boolean isIdempotent) {
-        return exchanges.begin(
-                new Exchange<>(subject, headers, payload, isIdempotent) {
-                    @Override
-                    @Nullable
-                    Stored read(MessageSnapshot response) {
-                        long sequence = sequenceOfPlainAck(response.payload());
-                        if (sequence > 0) {
-                            return new Stored(sequence, false);
-                        }
-                        JsonNode ack = json(response);
-                        // The subject crosses leaf node connections, so the stream of another domain may respond too.
-                        boolean isOurs = ack.has("seq")
-                                && (domain.name() == null
-                                        || domain.name()
-                                                .equals(ack.path("domain").asString("")));
-                        return isOurs
-                                ? new Stored(
-                                        ack.path("seq").asLong(),
-                                        ack.path("duplicate").asBoolean(false))
-                                : null;
-                    }
-                },
-                loop.options().mqtt().jsApiTimeout());
+        return beginStore(subject, headers, payload, isIdempotent).result;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // it is the result of the exchange
+    Exchange<Stored> beginStore(String subject, String headers, byte[] payload, boolean isIdempotent) {
+        Exchange<Stored> exchange = new Exchange<>(subject, headers, payload, isIdempotent) {
+            @Override
+            @Nullable
+            Stored read(MessageSnapshot response) {
+                long sequence = sequenceOfPlainAck(response.payload());
+                if (sequence > 0) {
+                    return new Stored(sequence, false);
+                }
+                JsonNode ack = json(response);
+                // The subject crosses leaf node connections, so the stream of another domain may respond too.
+                boolean isOurs = ack.has("seq")
+                        && (domain.name() == null
+                                || domain.name().equals(ack.path("domain").asString("")));
+                return isOurs
+                        ? new Stored(
+                                ack.path("seq").asLong(), ack.path("duplicate").asBoolean(false))
+                        : null;
+            }
+        };
+        exchanges.begin(exchange, loop.options().mqtt().jsApiTimeout());
+        return exchange;
     }
 
     /** Reads the usual acknowledgement of a QoS 1 message without a JSON parser; -1 for any other. */
