@@ -110,7 +110,7 @@ groups:
           summary: Consumers on {{ $labels.instance }} make no progress
           description: Look for {{ $labels.kind }} in /findingsz, or use the console or `nats-server doctor`. They name causes and remedies.
       - alert: NatsConsumerFallingBehind
-        expr: sum without (severity) (nats_broker_findings{job="nats",kind="consumer_behind"}) > 0
+        expr: sum without (severity) (nats_broker_findings{job="nats",kind=~"consumer_behind|mqtt_queue_full"}) > 0
         for: 15m
         labels: {severity: warning}
         annotations:

@@ -27,6 +27,12 @@ final class MqttMapping {
                 .maxKeepAlive(properties.maxKeepAlive())
                 .maxSessionExpiry(properties.maxSessionExpiry())
                 .maxRetainedMessages(properties.maxRetainedMessages())
+                .maxQueuedMessages(properties.maxQueuedMessages())
+                .maxQueuedBytes(properties.maxQueuedBytes().toBytes())
+                .maxQueuedAge(properties.maxQueuedAge())
+                .maxSessions(properties.maxSessions())
+                .maxSessionFilters(properties.maxSessionFilters())
+                .maxNewSessionsPerMinute(properties.maxNewSessionsPerMinute())
                 .tls(tls)
                 .authorization(authorization(properties));
     }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
 
 /**
  * MQTT listener. Its string form omits secrets.
@@ -22,6 +23,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param maxKeepAlive Longest keep alive of an MQTT 5 client, in whole seconds up to 65535. Use 0 for no limit.
  * @param maxSessionExpiry Longest time that a disconnected session is kept, in whole seconds. Use 0 for no limit.
  * @param maxRetainedMessages Maximum retained messages of each account, applied when their stream is created. Use -1 for no limit.
+ * @param maxQueuedMessages Maximum messages that wait for one session or shared subscription, beyond which the oldest are dropped. Use -1 for no limit.
+ * @param maxQueuedBytes Maximum size of the messages that wait for one session or shared subscription. Use -1 for no limit.
+ * @param maxQueuedAge Maximum age of the messages that wait for one session or shared subscription, in whole seconds. Use 0 for no limit.
+ * @param maxSessions Maximum kept sessions of each account. Use -1 for no limit.
+ * @param maxSessionFilters Maximum topic filters of all kept sessions of each account. Use -1 for no limit.
+ * @param maxNewSessionsPerMinute Maximum client ids of each account that begin a kept session on this server in a minute. Use -1 for no limit.
  * @param noAuthUser User assigned to clients without credentials. Defaults to that of other clients.
  * @param user Name of the single user for MQTT clients.
  * @param password Password of that user, plain or bcrypt.
@@ -45,6 +52,12 @@ record MqttProperties(
         @DefaultValue("0s") Duration maxKeepAlive,
         @DefaultValue("0s") Duration maxSessionExpiry,
         @DefaultValue("1000000") long maxRetainedMessages,
+        @DefaultValue("1000000") long maxQueuedMessages,
+        @DefaultValue("1GB") DataSize maxQueuedBytes,
+        @DefaultValue("0s") Duration maxQueuedAge,
+        @DefaultValue("1000000") long maxSessions,
+        @DefaultValue("10000000") long maxSessionFilters,
+        @DefaultValue("250000") long maxNewSessionsPerMinute,
         @Nullable String noAuthUser,
         @Nullable String user,
         @Nullable String password,

@@ -24,6 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param maxKeepAlive the longest keep alive of an MQTT 5 client, in whole seconds up to 65,535; zero for no limit
  * @param maxSessionExpiry the longest time that a disconnected session is kept; zero for no limit
  * @param maxRetainedMessages retained messages of each account, applied when their stream is created; -1 for no limit
+ * @param maxQueuedMessages messages that wait for one session or shared subscription, beyond which the oldest are dropped; -1 for no limit
+ * @param maxQueuedBytes the size of these messages as they are stored; -1 for no limit
+ * @param maxQueuedAge the age of these messages, in whole seconds; zero for no limit
+ * @param maxSessions kept sessions of each account; -1 for no limit
+ * @param maxSessionFilters topic filters of all kept sessions of each account; -1 for no limit
+ * @param maxNewSessionsPerMinute client ids of each account that may begin a kept session on this server in a minute; -1 for no limit
  */
 public record MqttOptions(
         String host,
@@ -41,11 +47,22 @@ public record MqttOptions(
         boolean downgradeQos2Subscribe,
         Duration maxKeepAlive,
         Duration maxSessionExpiry,
-        long maxRetainedMessages) {
+        long maxRetainedMessages,
+        long maxQueuedMessages,
+        long maxQueuedBytes,
+        Duration maxQueuedAge,
+        long maxSessions,
+        long maxSessionFilters,
+        long maxNewSessionsPerMinute) {
 
     private static final Duration DEFAULT_ACK_WAIT = Duration.ofSeconds(30);
     private static final Duration DEFAULT_JS_API_TIMEOUT = Duration.ofSeconds(5);
     private static final int DEFAULT_MAX_ACK_PENDING = 1024;
+    private static final long DEFAULT_MAX_QUEUED_MESSAGES = 1_000_000;
+    private static final long DEFAULT_MAX_QUEUED_BYTES = 1L << 30;
+    private static final long DEFAULT_MAX_SESSIONS = 1_000_000;
+    private static final long DEFAULT_MAX_SESSION_FILTERS = 10_000_000;
+    private static final long DEFAULT_MAX_NEW_SESSIONS_PER_MINUTE = 250_000;
     private static final int MAX_TWO_BYTES = 0xFFFF;
     private static final long MAX_FOUR_BYTES = 0xFFFF_FFFFL;
     private static final int MAX_REPLICAS = 5;
@@ -63,14 +80,66 @@ public record MqttOptions(
         requireUpTo("stream_replicas", streamReplicas, MAX_REPLICAS);
         requireSeconds("max_keep_alive", maxKeepAlive, MAX_TWO_BYTES);
         requireSeconds("max_session_expiry", maxSessionExpiry, MAX_FOUR_BYTES);
-        if (maxRetainedMessages <= 0 && maxRetainedMessages != -1) {
-            throw new IllegalArgumentException("mqtt max_retained_messages is " + maxRetainedMessages
-                    + ": use a positive number, or -1 for no limit");
-        }
+        requireLimit("max_retained_messages", maxRetainedMessages);
+        requireLimit("max_queued_messages", maxQueuedMessages);
+        requireLimit("max_queued_bytes", maxQueuedBytes);
+        requireSeconds("max_queued_age", maxQueuedAge, MAX_FOUR_BYTES);
+        requireLimit("max_sessions", maxSessions);
+        requireLimit("max_session_filters", maxSessionFilters);
+        requireLimit("max_new_sessions_per_minute", maxNewSessionsPerMinute);
         ackWait = ackWait.isZero() ? DEFAULT_ACK_WAIT : ackWait;
         maxAckPending = maxAckPending == 0 ? DEFAULT_MAX_ACK_PENDING : maxAckPending;
         jsDomain = jsDomain == null || jsDomain.isEmpty() ? null : jsDomain;
         jsApiTimeout = jsApiTimeout.isZero() ? DEFAULT_JS_API_TIMEOUT : jsApiTimeout;
+    }
+
+    /** The options of release 0.3.0, with the default limits of queues and sessions. */
+    public MqttOptions(
+            String host,
+            int port,
+            @Nullable TlsOptions tls,
+            AuthorizationOptions authorization,
+            Duration ackWait,
+            int maxAckPending,
+            @Nullable String jsDomain,
+            Duration jsApiTimeout,
+            int streamReplicas,
+            boolean consumerMemoryStorage,
+            Duration consumerInactiveThreshold,
+            boolean rejectQos2Publish,
+            boolean downgradeQos2Subscribe,
+            Duration maxKeepAlive,
+            Duration maxSessionExpiry,
+            long maxRetainedMessages) {
+        this(
+                host,
+                port,
+                tls,
+                authorization,
+                ackWait,
+                maxAckPending,
+                jsDomain,
+                jsApiTimeout,
+                streamReplicas,
+                consumerMemoryStorage,
+                consumerInactiveThreshold,
+                rejectQos2Publish,
+                downgradeQos2Subscribe,
+                maxKeepAlive,
+                maxSessionExpiry,
+                maxRetainedMessages,
+                DEFAULT_MAX_QUEUED_MESSAGES,
+                DEFAULT_MAX_QUEUED_BYTES,
+                Duration.ZERO,
+                DEFAULT_MAX_SESSIONS,
+                DEFAULT_MAX_SESSION_FILTERS,
+                DEFAULT_MAX_NEW_SESSIONS_PER_MINUTE);
+    }
+
+    private static void requireLimit(String key, long value) {
+        require(
+                value > 0 || value == -1,
+                "mqtt " + key + " is " + value + ": use a positive number, or -1 for no limit");
     }
 
     private static void require(boolean holds, String problem) {
@@ -131,6 +200,12 @@ public record MqttOptions(
         builder.maxKeepAlive = maxKeepAlive;
         builder.maxSessionExpiry = maxSessionExpiry;
         builder.maxRetainedMessages = maxRetainedMessages;
+        builder.maxQueuedMessages = maxQueuedMessages;
+        builder.maxQueuedBytes = maxQueuedBytes;
+        builder.maxQueuedAge = maxQueuedAge;
+        builder.maxSessions = maxSessions;
+        builder.maxSessionFilters = maxSessionFilters;
+        builder.maxNewSessionsPerMinute = maxNewSessionsPerMinute;
         return builder;
     }
 
@@ -152,6 +227,12 @@ public record MqttOptions(
         private Duration maxKeepAlive = Duration.ZERO;
         private Duration maxSessionExpiry = Duration.ZERO;
         private long maxRetainedMessages = 1_000_000;
+        private long maxQueuedMessages = DEFAULT_MAX_QUEUED_MESSAGES;
+        private long maxQueuedBytes = DEFAULT_MAX_QUEUED_BYTES;
+        private Duration maxQueuedAge = Duration.ZERO;
+        private long maxSessions = DEFAULT_MAX_SESSIONS;
+        private long maxSessionFilters = DEFAULT_MAX_SESSION_FILTERS;
+        private long maxNewSessionsPerMinute = DEFAULT_MAX_NEW_SESSIONS_PER_MINUTE;
 
         private Builder() {}
 
@@ -235,6 +316,36 @@ public record MqttOptions(
             return this;
         }
 
+        public Builder maxQueuedMessages(long maxQueuedMessages) {
+            this.maxQueuedMessages = maxQueuedMessages;
+            return this;
+        }
+
+        public Builder maxQueuedBytes(long maxQueuedBytes) {
+            this.maxQueuedBytes = maxQueuedBytes;
+            return this;
+        }
+
+        public Builder maxQueuedAge(Duration maxQueuedAge) {
+            this.maxQueuedAge = maxQueuedAge;
+            return this;
+        }
+
+        public Builder maxSessions(long maxSessions) {
+            this.maxSessions = maxSessions;
+            return this;
+        }
+
+        public Builder maxSessionFilters(long maxSessionFilters) {
+            this.maxSessionFilters = maxSessionFilters;
+            return this;
+        }
+
+        public Builder maxNewSessionsPerMinute(long maxNewSessionsPerMinute) {
+            this.maxNewSessionsPerMinute = maxNewSessionsPerMinute;
+            return this;
+        }
+
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public MqttOptions build() {
             return new MqttOptions(
@@ -253,7 +364,13 @@ public record MqttOptions(
                     downgradeQos2Subscribe,
                     maxKeepAlive,
                     maxSessionExpiry,
-                    maxRetainedMessages);
+                    maxRetainedMessages,
+                    maxQueuedMessages,
+                    maxQueuedBytes,
+                    maxQueuedAge,
+                    maxSessions,
+                    maxSessionFilters,
+                    maxNewSessionsPerMinute);
         }
     }
 }

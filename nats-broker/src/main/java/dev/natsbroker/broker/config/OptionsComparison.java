@@ -26,7 +26,13 @@ final class OptionsComparison {
                     "maxAckPending",
                     "streamReplicas",
                     "consumerMemoryStorage",
-                    "consumerInactiveThreshold"),
+                    "consumerInactiveThreshold",
+                    "maxQueuedMessages",
+                    "maxQueuedBytes",
+                    "maxQueuedAge",
+                    "maxSessions",
+                    "maxSessionFilters",
+                    "maxNewSessionsPerMinute"),
             Map.of());
     private static final Block CLUSTER = new Block(
             "Cluster",
@@ -263,6 +269,12 @@ final class OptionsComparison {
         shown("MQTT consumer_memory_storage", options -> options.mqtt().consumerMemoryStorage());
         shownDuration(
                 "MQTT consumer_inactive_threshold", options -> options.mqtt().consumerInactiveThreshold());
+        shown("MQTT max_queued_messages", options -> options.mqtt().maxQueuedMessages());
+        shown("MQTT max_queued_bytes", options -> options.mqtt().maxQueuedBytes());
+        shownDuration("MQTT max_queued_age", options -> options.mqtt().maxQueuedAge());
+        shown("MQTT max_sessions", options -> options.mqtt().maxSessions());
+        shown("MQTT max_session_filters", options -> options.mqtt().maxSessionFilters());
+        shown("MQTT max_new_sessions_per_minute", options -> options.mqtt().maxNewSessionsPerMinute());
         fixed(
                 "MQTT TLSMap",
                 options -> Objects.requireNonNullElse(options.mqtt().tls(), TlsOptions.defaults())

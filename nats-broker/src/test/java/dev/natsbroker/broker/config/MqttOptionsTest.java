@@ -3,6 +3,8 @@ package dev.natsbroker.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.jetstream.model.QueueLimits;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +34,10 @@ class MqttOptionsTest {
             max_keep_alive: "19h"        | ''                                 | whole seconds up to 65535
             max_session_expiry: "1500ms" | ''                                 | is 1.5s: use whole seconds
             max_retained_messages: 0     | ''                                 | -1 for no limit
+            max_queued_messages: 0       | ''                                 | max_queued_messages is 0: use a positive
+            max_queued_bytes: -2         | ''                                 | max_queued_bytes is -2: use a positive
+            max_queued_age: "1500ms"     | ''                                 | max_queued_age is 1.5s: use whole seconds
+            max_sessions: 0              | ''                                 | max_sessions is 0: use a positive
             """)
     void shouldRejectWhatCannotWork(String mqtt, String server, String message) {
         assertThatThrownBy(() -> load(mqtt, server).options().validate()).hasMessageContaining(message);
@@ -43,6 +49,14 @@ class MqttOptionsTest {
                         .options()
                         .mqtt())
                 .isEqualTo(MqttOptions.builder().port(1883).build());
+    }
+
+    @Test
+    void shouldHaveTheQueueLimitsOfAStreamWithoutMetadata() {
+        MqttOptions defaults = MqttOptions.defaults();
+
+        assertThat(QueueLimits.of(defaults.maxQueuedMessages(), defaults.maxQueuedBytes(), defaults.maxQueuedAge()))
+                .isEqualTo(QueueLimits.of(Map.of()));
     }
 
     @Test
@@ -60,7 +74,13 @@ class MqttOptionsTest {
                 "max_ack_pending = 7",
                 "stream_replicas = 3",
                 "consumer_memory_storage = true",
-                "consumer_inactive_threshold = 7s"
+                "consumer_inactive_threshold = 7s",
+                "max_queued_messages = 7",
+                "max_queued_bytes = 7",
+                "max_queued_age = 7s",
+                "max_sessions = 7",
+                "max_session_filters = 7",
+                "max_new_sessions_per_minute = 7"
             })
     void shouldReload(String option) {
         assertThat(changeTo(option).refused()).isEmpty();

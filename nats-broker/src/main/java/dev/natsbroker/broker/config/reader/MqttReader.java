@@ -3,6 +3,7 @@ package dev.natsbroker.broker.config.reader;
 import dev.natsbroker.broker.config.MqttOptions;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.value.ConfigScalars;
+import dev.natsbroker.broker.config.value.JetStreamSizes;
 import dev.natsbroker.broker.config.value.Keys;
 import dev.natsbroker.broker.config.value.Problems;
 import dev.natsbroker.broker.config.value.UnsupportedParts;
@@ -71,7 +72,19 @@ final class MqttReader {
             case "consumer_memory_storage" -> options.consumerMemoryStorage(value.bool());
             case "consumer_inactive_threshold", "consumer_auto_cleanup" ->
                 options.consumerInactiveThreshold(duration("consumer_inactive_threshold", value));
+            default -> limit(key, value);
+        }
+    }
+
+    private void limit(String key, ConfigValue value) {
+        switch (key.toLowerCase(Locale.ROOT)) {
             case "max_retained_messages" -> options.maxRetainedMessages(value.integer());
+            case "max_queued_messages" -> options.maxQueuedMessages(value.integer());
+            case "max_queued_bytes" -> options.maxQueuedBytes(JetStreamSizes.storage(key, value));
+            case "max_queued_age" -> options.maxQueuedAge(duration(key, value));
+            case "max_sessions" -> options.maxSessions(value.integer());
+            case "max_session_filters" -> options.maxSessionFilters(value.integer());
+            case "max_new_sessions_per_minute" -> options.maxNewSessionsPerMinute(value.integer());
             default -> login.read(key, value);
         }
     }

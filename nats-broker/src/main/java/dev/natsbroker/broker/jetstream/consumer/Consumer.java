@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
-import dev.natsbroker.broker.jetstream.info.SequenceInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.rules.Extensions;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
@@ -72,9 +71,9 @@ public final class Consumer implements StreamListener {
         this.created = created;
         Runnable schedule = this::schedule;
         this.advisories = new ConsumerAdvisories(context);
-        this.extensions = new ConsumerExtensions(context, advisories, schedule);
-        StatusMessages statuses = new StatusMessages(context.host);
         this.pendingCount = new PendingCount(context);
+        this.extensions = new ConsumerExtensions(context, advisories, pendingCount, schedule);
+        StatusMessages statuses = new StatusMessages(context.host);
         this.group = new PriorityGroup(context, advisories, schedule);
         this.requests = new PullRequests(context, statuses, group, pendingCount);
         FlowControl flowControl = new FlowControl(context, statuses, ackScope);
@@ -95,7 +94,7 @@ public final class Consumer implements StreamListener {
         this.inactivity = new Inactivity(context, requests, push, () -> lifecycle.inactive(this));
         this.pause = new Pause(context, this::pauseEnded);
         this.interests = new ConsumerSubscriptions(context, ackScope);
-        this.progress = new ProgressReader(context, requests, push, pendingCount, pause);
+        this.progress = new ProgressReader(context, requests, push, pendingCount, pause, extensions);
     }
 
     /** Sets the start position of a new consumer according to its deliver policy, and logs it. */
@@ -183,31 +182,7 @@ public final class Consumer implements StreamListener {
 
     /** The consumer info, with {@code shown} as its configuration. */
     public ConsumerInfo info(ConsumerConfig shown) {
-        PendingMessages pending = state.pending();
-        boolean isPush = context.config().isPush();
-        long pauseLeft = pause.remainingNanos();
-        return new ConsumerInfo(
-                context.streamName,
-                context.name,
-                created,
-                shown,
-                new SequenceInfo(
-                        state.deliveredConsumer(), state.deliveredStream(), context.time(state.lastDeliveryNanos())),
-                new SequenceInfo(state.floorConsumer(), state.floorStream(), context.time(state.lastAckNanos())),
-                context.ackPending(),
-                context.config().maxDeliver() == 1 ? 0 : pending.redeliveredCount(),
-                isPush ? 0 : requests.count(),
-                pendingCount.value() + pending.deferredCount(),
-                context.host.cluster(),
-                isPush && push.isOpen(),
-                pauseLeft > 0,
-                pauseLeft,
-                context.clock.now(),
-                group.states(),
-                pending.deferredCount(),
-                extensions.heldCount(),
-                extensions.exhaustedCount(),
-                extensions.deadLetterError());
+        return progress.info(shown, created, group);
     }
 
     /** How it has fared lately. */
@@ -266,6 +241,9 @@ public final class Consumer implements StreamListener {
         }
         Delivery.End end =
                 pause.stopsDelivery() || extensions.awaitsUpgrade() ? Delivery.End.NO_RECEIVER : delivery.round();
+        if (end != Delivery.End.YIELDED && end != Delivery.End.PACED) {
+            extensions.limitQueue();
+        }
         state.log(consumerStore);
         extensions.logged();
         answers.answer();
@@ -301,14 +279,17 @@ public final class Consumer implements StreamListener {
     public void committed(long sequence) {
         if (!lacksReceiver) {
             work();
+        } else {
+            extensions.limitQueue();
         }
     }
 
     @Override
-    public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength) {
+    public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {
         if (context.filter().matches(subject, subjectOffset, subjectLength)) {
             pendingCount.removed(sequence);
             context.cursor.forget(sequence);
+            extensions.removed(sequence, bytes);
         }
         int entry = state.pending().find(sequence);
         if (entry != PendingMessages.NONE && state.kept(sequence) == null) {
@@ -332,6 +313,7 @@ public final class Consumer implements StreamListener {
         }
         context.cursor.forgetPurged(fromSequence, toSequence);
         context.cursor.raise(next);
+        extensions.purged();
         pendingCount.recount();
         schedule();
     }
@@ -439,8 +421,8 @@ public final class Consumer implements StreamListener {
     public long reset(long sequence) {
         long from = new ResetRules(context).check(sequence);
         acks.settle(); // otherwise an ack in this batch would count as activity after the reset
+        extensions.rewind(from, sequence == 0);
         state.start(from, 0);
-        context.cursor.moveTo(from);
         redelivery.reset();
         push.reset();
         extensions.configured();

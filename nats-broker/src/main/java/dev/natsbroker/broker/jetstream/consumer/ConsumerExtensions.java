@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
+import dev.natsbroker.broker.jetstream.model.MqttAssets;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.rules.SubjectLimitRules;
@@ -11,26 +12,31 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Creates and drives the parts for order by key and dead letters, which a consumer without them does not have. Owned by the lane. */
+/** Creates and drives the parts for order by key, dead letters and the limits of an MQTT session, which a consumer without them does not have. Owned by the lane. */
 final class ConsumerExtensions {
     private static final long RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final ConsumerContext context;
     private final ConsumerAdvisories advisories;
+    private final PendingCount pendingCount;
     private final Runnable schedule;
+    private @Nullable QueueLimit queueLimit;
     private @Nullable KeyOrder order;
     private @Nullable DeadLetterWriter deadLetters;
     private Timers.@Nullable Timer recheck;
     private String suspension = "";
 
-    ConsumerExtensions(ConsumerContext context, ConsumerAdvisories advisories, Runnable schedule) {
+    ConsumerExtensions(
+            ConsumerContext context, ConsumerAdvisories advisories, PendingCount pendingCount, Runnable schedule) {
         this.context = context;
         this.advisories = advisories;
+        this.pendingCount = pendingCount;
         this.schedule = schedule;
     }
 
     /** Called after a start, a reset, and an update of the consumer or its stream. */
     void configured() {
+        configureQueueLimit();
         noteSuspension();
         boolean wasWaiting = awaitsUpgrade();
         context.timers.cancel(recheck);
@@ -46,6 +52,51 @@ final class ConsumerExtensions {
         } else if (wasWaiting) {
             schedule.run();
         }
+    }
+
+    private void configureQueueLimit() {
+        if (queueLimit == null && MqttAssets.isQueue(context.streamName, context.config())) {
+            queueLimit = new QueueLimit(context, pendingCount);
+        }
+        if (queueLimit != null && queueLimit.configured()) {
+            schedule.run();
+        }
+    }
+
+    /** Called when the consumer has delivered what it can. */
+    void limitQueue() {
+        if (queueLimit != null) {
+            queueLimit.enforce();
+        }
+    }
+
+    /** A matching message was removed from the stream. */
+    void removed(long sequence, long bytes) {
+        if (queueLimit != null) {
+            queueLimit.removed(sequence, bytes);
+        }
+    }
+
+    void purged() {
+        if (queueLimit != null) {
+            queueLimit.remeasure();
+        }
+    }
+
+    /** Moves the cursor for a reset, while the state still has the pending messages. */
+    void rewind(long from, boolean isAckFloor) {
+        if (queueLimit == null) {
+            context.cursor.moveTo(from);
+        } else if (isAckFloor) {
+            queueLimit.rewind(from);
+        } else {
+            context.cursor.moveTo(from);
+            queueLimit.remeasure();
+        }
+    }
+
+    ConsumerProgress.@Nullable Drops drops() {
+        return queueLimit == null ? null : queueLimit.drops();
     }
 
     private boolean isConfigured() {
@@ -164,6 +215,9 @@ final class ConsumerExtensions {
 
     void stop() {
         context.timers.cancel(recheck);
+        if (queueLimit != null) {
+            queueLimit.stop();
+        }
         context.state.onSettled(null);
         context.reportKept();
         if (deadLetters != null) {

@@ -10,13 +10,22 @@ import org.jspecify.annotations.Nullable;
  * @param withoutAck for how long deliveries have waited without any ack or sign of progress
  * @param growing for how long its backlog has grown; null if it does not
  * @param oldestDeliveries how often the oldest message that awaits its ack was delivered; 0 without one
+ * @param drops what the limits of an MQTT session have dropped; null if nothing
  */
 public record ConsumerProgress(
         Duration withoutClient,
         Duration withoutAck,
         @Nullable Duration growing,
         int oldestDeliveries,
-        Failures failures) {
+        Failures failures,
+        @Nullable Drops drops) {
+
+    /**
+     * The messages that the queue of an MQTT session has dropped.
+     *
+     * @param option the limit that the last one has exceeded
+     */
+    public record Drops(long count, String option, Duration sinceLast) {}
 
     /**
      * The messages that were terminated or have used all their deliveries, with or without a dead letter.

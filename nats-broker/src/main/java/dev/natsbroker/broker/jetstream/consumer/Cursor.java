@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import java.util.Arrays;
+import java.util.stream.LongStream;
 
 /**
  * The position of a consumer's next undelivered message. With deliver policy last_per_subject, a list of sequences is delivered first. Owned
@@ -56,6 +57,20 @@ final class Cursor {
     /** The number of messages of the list that were not delivered yet. */
     int listed() {
         return list.length - listAt;
+    }
+
+    /** The sequences of the list that were not delivered yet. */
+    LongStream listedSequences() {
+        return Arrays.stream(list, listAt, list.length);
+    }
+
+    /** Passes all messages between the list and {@code sequence}. */
+    void resumeAt(long sequence) {
+        if (hasList()) {
+            resume = sequence;
+        } else {
+            position = sequence;
+        }
     }
 
     /** The sequence at which delivery continues after the list. */

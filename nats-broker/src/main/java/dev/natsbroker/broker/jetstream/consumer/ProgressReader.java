@@ -1,10 +1,20 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
+import dev.natsbroker.broker.jetstream.info.SequenceInfo;
+import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
+import java.time.Instant;
 
-/** Passes a consumer's state to its {@link ProgressTracker}, around each round and when monitoring asks. Used on the lane. */
+/** Reads a consumer's state: for its info, and for its {@link ProgressTracker} around each round and when monitoring asks. Used on the lane. */
 record ProgressReader(
-        ConsumerContext context, PullRequests requests, PushDelivery push, PendingCount pendingCount, Pause pause) {
+        ConsumerContext context,
+        PullRequests requests,
+        PushDelivery push,
+        PendingCount pendingCount,
+        Pause pause,
+        ConsumerExtensions extensions) {
 
     /** Returns the time of the round. */
     long beginRound() {
@@ -32,7 +42,38 @@ record ProgressReader(
         PendingMessages pending = context.state.pending();
         int oldest = pending.first();
         boolean awaitsAck = oldest != PendingMessages.NONE && pending.awaitsAck(oldest);
-        return context.progress.figures(now, backlog(), awaitsAck ? pending.deliveries(oldest) : 0);
+        return context.progress.figures(now, backlog(), awaitsAck ? pending.deliveries(oldest) : 0, extensions.drops());
+    }
+
+    ConsumerInfo info(ConsumerConfig shown, Instant created, PriorityGroup group) {
+        ConsumerState state = context.state;
+        ConsumerProgress.Drops drops = extensions.drops();
+        PendingMessages pending = state.pending();
+        boolean isPush = context.config().isPush();
+        long pauseLeft = pause.remainingNanos();
+        return new ConsumerInfo(
+                context.streamName,
+                context.name,
+                created,
+                shown,
+                new SequenceInfo(
+                        state.deliveredConsumer(), state.deliveredStream(), context.time(state.lastDeliveryNanos())),
+                new SequenceInfo(state.floorConsumer(), state.floorStream(), context.time(state.lastAckNanos())),
+                context.ackPending(),
+                context.config().maxDeliver() == 1 ? 0 : pending.redeliveredCount(),
+                isPush ? 0 : requests.count(),
+                pendingCount.value() + pending.deferredCount(),
+                context.host.cluster(),
+                isPush && push.isOpen(),
+                pauseLeft > 0,
+                pauseLeft,
+                context.clock.now(),
+                group.states(),
+                pending.deferredCount(),
+                extensions.heldCount(),
+                extensions.exhaustedCount(),
+                extensions.deadLetterError(),
+                drops == null ? 0 : drops.count());
     }
 
     private long backlog() {

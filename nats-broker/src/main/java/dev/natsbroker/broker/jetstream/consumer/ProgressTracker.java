@@ -104,7 +104,7 @@ final class ProgressTracker {
         outcomeCount = Math.min(Long.SIZE, outcomeCount + 1);
     }
 
-    ConsumerProgress figures(long now, long backlog, int oldestDeliveries) {
+    ConsumerProgress figures(long now, long backlog, int oldestDeliveries, ConsumerProgress.@Nullable Drops drops) {
         boolean grows = increases >= INCREASES_OF_A_TREND && backlog >= sampledBacklog - BATCH;
         return new ConsumerProgress(
                 Duration.ofNanos(now - clientSeenAt),
@@ -116,7 +116,8 @@ final class ProgressTracker {
                         Long.bitCount(outcomes),
                         outcomeCount,
                         failuresInRow == 0 ? null : elapsed(failsSince, now),
-                        elapsed(failedAt, now)));
+                        elapsed(failedAt, now)),
+                drops);
     }
 
     private static @Nullable Duration elapsed(long since, long now) {

@@ -186,6 +186,11 @@ final class AccountOnLane implements StreamHost {
     }
 
     @Override
+    public long fileBytesMax() {
+        return resources.fileBytesMax(replicas.count);
+    }
+
+    @Override
     public void refused(boolean memory, Rejection rejection) {
         if (rejection == Rejection.SERVER) {
             storageWatch.refusedByServer(lane, memory);

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.MqttAssets;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -12,9 +13,6 @@ import java.util.List;
 /** Checks consumers against the limits of their stream and account. Called on the stream's lane. */
 final class ConsumerChecks {
     private static final int NAME_LENGTH_MAX = 255;
-
-    /** Has a consumer for each MQTT session, so only explicit limits apply to it. */
-    private static final String MQTT_MESSAGES = "$MQTT_msgs";
 
     private ConsumerChecks() {}
 
@@ -48,9 +46,10 @@ final class ConsumerChecks {
         if (!isLimited(config)) {
             return;
         }
+        // Each MQTT session has a consumer, so only explicit limits apply to them.
         long max = stream.maxConsumers() > 0
                         || limitsOf(config, stream, account).maxConsumers() > 0
-                        || stream.name().equals(MQTT_MESSAGES)
+                        || stream.name().equals(MqttAssets.MESSAGES)
                 ? stream.maxConsumers()
                 : account.context().options().limits().defaultMaxConsumers();
         if (max > 0

@@ -255,6 +255,13 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                 .sum();
     }
 
+    /** The messages that the queues of MQTT sessions on this server have dropped since the start. */
+    public long queueDrops() {
+        return lanes.stream()
+                .mapToLong(lane -> lane.shared().queueDrops().sum())
+                .sum();
+    }
+
     /** The free space on the disk of the store. */
     public long usableBytes() {
         try {

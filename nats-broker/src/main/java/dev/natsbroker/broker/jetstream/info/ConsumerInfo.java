@@ -41,6 +41,7 @@ import tools.jackson.core.JsonGenerator;
  * @param numDeadLettersHeld how many of the unacknowledged messages wait for their dead letter to be stored
  * @param numExhausted how many messages a consumer with dead letters or order by key has given up and left in its stream
  * @param deadLetterError why dead letters are held; empty if no attempt has failed
+ * @param numDropped how many messages the limits of an MQTT session have dropped since the consumer started on its present leader
  */
 public record ConsumerInfo(
         String stream,
@@ -62,7 +63,8 @@ public record ConsumerInfo(
         long numDeferred,
         long numDeadLettersHeld,
         long numExhausted,
-        String deadLetterError)
+        String deadLetterError,
+        long numDropped)
         implements JsonWritable {
     /** The JSON fields in nats-server's order, for responses that embed them. */
     public static final JsonFields<ConsumerInfo, Void> FIELDS = JsonFields.<ConsumerInfo, Void>of()
@@ -86,6 +88,7 @@ public record ConsumerInfo(
             .optional("num_dead_letters_held", INT, ConsumerInfo::numDeadLettersHeld)
             .optional("num_exhausted", INT, ConsumerInfo::numExhausted)
             .optional("dead_letter_error", TEXT, ConsumerInfo::deadLetterError)
+            .optional("num_dropped", INT, ConsumerInfo::numDropped)
             .build();
 
     static final JsonType<ConsumerInfo> JSON = JsonType.object(FIELDS);
@@ -116,7 +119,8 @@ public record ConsumerInfo(
                 numDeferred,
                 numDeadLettersHeld,
                 numExhausted,
-                deadLetterError);
+                deadLetterError,
+                numDropped);
     }
 
     @Override

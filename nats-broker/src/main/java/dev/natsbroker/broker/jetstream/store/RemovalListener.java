@@ -6,7 +6,7 @@ public interface RemovalListener {
     /** A no-op listener, for a store that no stream uses. */
     RemovalListener NOBODY = new RemovalListener() {
         @Override
-        public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength) {}
+        public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {}
 
         @Override
         public void purged(byte[] filter, long fromSequence, long toSequence) {}
@@ -15,8 +15,9 @@ public interface RemovalListener {
      * Called when one message was removed. The subject's bytes are valid during the call only.
      *
      * @param sequence its stream sequence
+     * @param bytes its accounted size
      */
-    void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength);
+    void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes);
 
     /**
      * Called after a purge has removed everything that {@code filter} matched between the two sequences (inclusive), except messages that were

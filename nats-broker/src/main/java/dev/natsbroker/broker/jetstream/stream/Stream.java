@@ -370,6 +370,11 @@ public final class Stream {
         return times.storedAt(sequence, dateNanos);
     }
 
+    /** The age of a message in nanoseconds, whatever has happened to the wall clock. */
+    public long ageOf(long sequence, long dateNanos) {
+        return times.now() - times.storedAt(sequence, dateNanos);
+    }
+
     /**
      * Called when a consumer has received an ack or a {@code +TERM} and no longer {@linkplain StreamListener#needs needs} the message. With
      * interest or work queue retention the stream removes it, unless another consumer needs it.
@@ -395,9 +400,9 @@ public final class Stream {
 
     private final class Removals implements RemovalListener {
         @Override
-        public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength) {
+        public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {
             schedules.removed(sequence, subject, subjectOffset, subjectLength);
-            listeners.removed(sequence, subject, subjectOffset, subjectLength);
+            listeners.removed(sequence, subject, subjectOffset, subjectLength, bytes);
         }
 
         @Override

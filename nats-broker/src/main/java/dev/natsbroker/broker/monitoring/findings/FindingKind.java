@@ -36,6 +36,7 @@ public enum FindingKind {
     CONSUMER_STALLED("consumers"),
     CONSUMER_REDELIVERING("consumers"),
     CONSUMER_BEHIND("consumers"),
+    MQTT_QUEUE_FULL("consumers"),
     DEAD_LETTERS_NOT_STORED("consumers"),
     DEAD_LETTERS("dead-letters"),
     CLIENT_SLOW("connections"),

@@ -50,6 +50,7 @@ final class StreamChecks {
             Affected about = Affected.stream(entry.account().name(), entry.name());
             limits(about, entry.config(), stream.figures());
             deadLetters(about, entry, stream.figures());
+            new MqttQueueCheck(inspection, about).run(stream.consumers());
             stream.replicas().forEach(replica -> replica(about, replica));
             stream.origins().forEach(origin -> origin(about, origin, entry.created()));
             for (LedStream.LedConsumer consumer : stream.consumers()) {

@@ -95,6 +95,10 @@ final class JetStreamMeters implements AutoCloseable {
                 "Dead letters that consumers have written",
                 each -> view.engine().deadLettersWritten());
         counter(
+                "mqtt.queue.dropped",
+                "Messages that MQTT sessions have lost at the limits of their queues",
+                each -> view.engine().queueDrops());
+        counter(
                 "api.requests",
                 "Requests that the API has answered",
                 each -> view.api().total());

@@ -88,7 +88,10 @@ final class SessionSweeper {
         isSweeping = true;
         CompletableFuture<Void> swept = stores.streams
                 .ready()
-                .thenCompose(ready -> stores.records.scan(revision, this::note))
+                .thenCompose(ready -> Stages.onFailure(
+                        stores.streams.applyQueueLimits(),
+                        failure -> sessions.report(loop, "apply the limits of queues", failure)))
+                .thenCompose(applied -> stores.records.scan(revision, this::note))
                 .thenCompose(scanned -> settleDue());
         Stages.onFailure(swept, failure -> {
                     forget();

@@ -1,8 +1,13 @@
 package dev.natsbroker.broker.mqtt.store;
 
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.MqttOptions;
+import dev.natsbroker.broker.jetstream.model.MqttAssets;
+import dev.natsbroker.broker.jetstream.model.QueueLimits;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -11,8 +16,8 @@ import tools.jackson.databind.node.ObjectNode;
 /** Creates the streams of an account, and enables what those of nats-server lack. Their limits and replicas are then the operator's. */
 public final class MqttStreams {
 
-    static final String SESSIONS = "$MQTT_sess";
-    static final String MESSAGES = "$MQTT_msgs";
+    static final String SESSIONS = MqttAssets.SESSIONS;
+    static final String MESSAGES = MqttAssets.MESSAGES;
     static final String RETAINED = "$MQTT_rmsgs";
     static final String MESSAGE_PREFIX = "$MQTT.msgs.";
     static final String RETAINED_PREFIX = "$MQTT.rmsgs.";
@@ -26,6 +31,9 @@ public final class MqttStreams {
     private final StoreClient store;
     private final StoreDomain domain;
     private @Nullable CompletableFuture<Void> check;
+
+    /** The limits that this loop has last given to the stream of messages, or is giving to it. */
+    private @Nullable QueueLimits appliedLimits;
 
     /** A cluster takes seconds to reject a placement, so the streams of one check do not each try it. */
     private int lastReplicas;
@@ -56,6 +64,46 @@ public final class MqttStreams {
     /** A stream was deleted. It is created when it is needed, so that an operator can restore a backup first. */
     void invalidate() {
         check = null;
+        appliedLimits = null;
+    }
+
+    /**
+     * Gives the stream of messages this server's limits of queues, once after the start and once after each change. So of two servers with
+     * different limits, the one that was started or reloaded last prevails.
+     */
+    public CompletableFuture<Void> applyQueueLimits() {
+        QueueLimits wanted = queueLimits();
+        if (wanted.equals(appliedLimits)) {
+            return Stages.done();
+        }
+        appliedLimits = wanted;
+        return store.call("STREAM.INFO." + MESSAGES, null)
+                .thenCompose(info -> {
+                    ObjectNode existing = (ObjectNode) info.path("config");
+                    ObjectNode limited = withQueueLimits(existing.deepCopy());
+                    return limited.equals(existing) ? Stages.done() : write("UPDATE", limited);
+                })
+                .whenComplete((applied, failure) -> {
+                    if (failure != null && !StoreException.is(failure, StoreException.Kind.REJECTED)) {
+                        appliedLimits = null;
+                    }
+                });
+    }
+
+    private QueueLimits queueLimits() {
+        MqttOptions options = loop.options().mqtt();
+        return QueueLimits.of(options.maxQueuedMessages(), options.maxQueuedBytes(), options.maxQueuedAge());
+    }
+
+    /** The defaults need no metadata, so that the stream of an earlier release needs no update. */
+    private ObjectNode withQueueLimits(ObjectNode config) {
+        Map<String, String> metadata = new HashMap<>();
+        config.path("metadata").forEachEntry((key, value) -> metadata.put(key, value.asString()));
+        if (config.path("name").asString().equals(MESSAGES)
+                && !QueueLimits.of(metadata).equals(queueLimits())) {
+            queueLimits().toMetadata().forEach(config.withObjectProperty("metadata")::put);
+        }
+        return config;
     }
 
     /** The stream of sessions is last, because other servers take it as the sign that the account uses MQTT. */
@@ -99,7 +147,8 @@ public final class MqttStreams {
 
     private CompletableFuture<Void> create(ObjectNode config, int replicas, int replicasMin) {
         lastReplicas = replicas;
-        CompletableFuture<Void> created = write("CREATE", config.put("num_replicas", replicas));
+        CompletableFuture<Void> created =
+                write("CREATE", withQueueLimits(config).put("num_replicas", replicas));
         return replicas <= replicasMin
                 ? created
                 : created.exceptionallyCompose(StoreException.on(
@@ -134,7 +183,7 @@ public final class MqttStreams {
         if (wanted.has("duplicate_window")) {
             upgraded.set("duplicate_window", wanted.path("duplicate_window"));
         }
-        return write("UPDATE", upgraded);
+        return write("UPDATE", withQueueLimits(upgraded));
     }
 
     /** Gives a stream without limits those of a new one, unless that would remove messages. */

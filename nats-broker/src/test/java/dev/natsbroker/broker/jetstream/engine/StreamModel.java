@@ -145,7 +145,7 @@ final class StreamModel {
         public void committed(long sequence) {}
 
         @Override
-        public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength) {}
+        public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {}
 
         @Override
         public void purged(byte[] filter, long fromSequence, long toSequence, long first) {}

@@ -103,7 +103,8 @@ class ModelJsonTest {
                 0,
                 0,
                 0,
-                "");
+                "",
+                0);
 
         assertThat(json(info))
                 .isEqualTo(

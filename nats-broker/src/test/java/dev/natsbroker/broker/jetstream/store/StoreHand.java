@@ -135,7 +135,7 @@ final class StoreHand implements RemovalListener {
     }
 
     @Override
-    public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength) {
+    public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {
         heard.add("removed " + sequence + ' ' + new String(subject, subjectOffset, subjectLength, UTF_8));
     }
 

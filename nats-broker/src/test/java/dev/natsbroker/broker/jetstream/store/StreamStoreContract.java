@@ -455,7 +455,7 @@ public abstract class StreamStoreContract {
         List<Long> seen = new ArrayList<>();
         store.onRemoval(new RemovalListener() {
             @Override
-            public void removed(long sequence, byte[] subject, int offset, int length) {
+            public void removed(long sequence, byte[] subject, int offset, int length, long bytes) {
                 seen.add(store.messages());
                 seen.add(store.countOf(subject, offset, length));
                 seen.add(store.firstSequence());

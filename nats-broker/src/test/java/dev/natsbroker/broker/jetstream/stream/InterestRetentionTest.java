@@ -55,7 +55,7 @@ class InterestRetentionTest {
         }
 
         @Override
-        public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength) {
+        public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {
             removed.add(sequence);
         }
 

@@ -21,6 +21,7 @@ import dev.natsbroker.broker.mqtt.TestPublish;
 import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ManualClock;
+import dev.natsbroker.broker.runtime.ServerLog;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import java.io.IOException;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -48,10 +50,25 @@ final class RestartableServer implements AutoCloseable {
         POWER_CUT
     }
 
+    private record WarningLog(List<String> lines) implements ServerLog {
+        @Override
+        public void write(Level level, String text) {
+            if (isEnabled(level)) {
+                lines.add(text);
+            }
+        }
+
+        @Override
+        public boolean isEnabled(Level level) {
+            return level == Level.WARN || level == Level.ERROR;
+        }
+    }
+
     private final String name;
     private final Path store;
     private final BrokerClock clock;
     private final List<MqttTestClient> clients = new ArrayList<>();
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
     private SimulatedDisk disk;
     private String jetStream = "";
     private String mqtt = "";
@@ -92,7 +109,7 @@ final class RestartableServer implements AutoCloseable {
         return this;
     }
 
-    RestartableServer start() {
+    private BrokerOptions options() {
         String text = """
                 server_name: %s
                 listen: "127.0.0.1:-1"
@@ -100,11 +117,24 @@ final class RestartableServer implements AutoCloseable {
                 mqtt { listen: "127.0.0.1:-1", %s }
                 %s
                 """.formatted(name, store, jetStream, mqtt, others);
-        BrokerOptions options = ConfigLoader.ofProcess(MappingCheck.NONE)
+        return ConfigLoader.ofProcess(MappingCheck.NONE)
                 .loadText(text, BrokerOptions.defaults())
                 .options();
+    }
+
+    void reload() {
+        broker().reload(options());
+    }
+
+    /** The warnings and errors that it has logged. */
+    List<String> warnings() {
+        return warnings;
+    }
+
+    RestartableServer start() {
         broker = NatsBroker.builder()
-                .options(options)
+                .options(options())
+                .log(new WarningLog(warnings))
                 .clock(clock)
                 .disk(disk)
                 .electionTimeout(Duration.ofMillis(500))

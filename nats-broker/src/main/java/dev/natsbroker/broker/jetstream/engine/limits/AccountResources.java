@@ -93,6 +93,15 @@ public final class AccountResources {
         return server.hasSpaceFor(memory, bytes) ? null : StreamHost.Rejection.SERVER;
     }
 
+    /** See {@link StreamHost#fileBytesMax}; for a stream with this many replicas. Callable from any thread. */
+    public long fileBytesMax(int replicas) {
+        Tier tier = Tier.of(limits, replicas);
+        long ofAccount = tier == null || tier.bytesMax(false) < 0
+                ? Long.MAX_VALUE
+                : tier.bytesMax(false) / Math.max(1, tier.weightOf(replicas));
+        return server.max(false) < 0 ? ofAccount : Math.min(ofAccount, server.max(false));
+    }
+
     /** Counts one more consumer. Callable from any thread. */
     public void addConsumer() {
         consumers.incrementAndGet();

@@ -48,7 +48,8 @@ public record StoppedConsumer(ConsumerDefinition definition, ConsumerState state
                 state.pending().deferredCount(),
                 state.isExtended() ? state.extended().failures().size() : 0,
                 0,
-                "");
+                "",
+                0);
     }
 
     private static @Nullable Instant timeOf(long epochNanos) {

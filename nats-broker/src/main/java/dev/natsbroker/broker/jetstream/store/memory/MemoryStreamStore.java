@@ -168,9 +168,10 @@ public final class MemoryStreamStore implements StreamStore {
             buffer = Arrays.copyOfRange(buffer, offset, offset + length);
             offset = 0;
         }
+        long before = bytes();
         take(sequence, place, erase);
         if (listener != null) {
-            listener.removed(sequence, buffer, offset, length);
+            listener.removed(sequence, buffer, offset, length, before - bytes());
         }
         return true;
     }

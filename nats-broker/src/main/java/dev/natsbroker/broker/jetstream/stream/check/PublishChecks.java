@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.stream.check;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.DiscardPolicy;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.MqttAssets;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -62,6 +63,7 @@ public final class PublishChecks {
     private final byte[] streamName;
     private final CounterRule counter;
     private final ScheduleChecks schedules;
+    private final SessionReserve reserve;
     private final StoredMessage first = new StoredMessage();
     private ApiError error = NONE;
 
@@ -74,6 +76,7 @@ public final class PublishChecks {
         this.streamName = context.config().name().getBytes(StandardCharsets.UTF_8);
         this.counter = new CounterRule(context);
         this.schedules = new ScheduleChecks(context);
+        this.reserve = new SessionReserve(context, usage);
     }
 
     /** Why the last message was rejected. */
@@ -248,14 +251,17 @@ public final class PublishChecks {
     private Verdict space(IncomingMessage incoming, StreamConfig config, long size) {
         NewMessage message = incoming.message();
         StreamHost.Rejection noSpace = usage.spaceFor(size);
-        if (noSpace == StreamHost.Rejection.SERVER) {
+        // A device whose message is refused may be disconnected, so one that no session needs is not.
+        if (noSpace == StreamHost.Rejection.SERVER
+                && !config.name().equals(MqttAssets.MESSAGES)
+                && !reserve.admits(message, size, noSpace)) {
             return reject(usage.refuse(noSpace));
         }
         if (config.retention() == RetentionPolicy.INTEREST
                 && !listeners.isInterestedIn(message.subject, message.subjectOffset, message.subjectLength)) {
             return Verdict.SKIP;
         }
-        if (noSpace != null) {
+        if (noSpace != null && !reserve.admits(message, size, noSpace)) {
             return reject(usage.refuse(noSpace));
         }
         if (incoming.headers().hasValue(PublishHeader.TTL) && !takeTtl(incoming, config)) {

@@ -74,6 +74,11 @@ public interface StreamHost {
     @Nullable
     Rejection spaceFor(boolean memory, long bytes);
 
+    /** The lower of the account's and the server's limit for file streams; {@link Long#MAX_VALUE} without either. */
+    default long fileBytesMax() {
+        return Long.MAX_VALUE;
+    }
+
     /** Called when a message is refused for the reason that {@link #spaceFor} has given. */
     default void refused(boolean memory, Rejection rejection) {}
 

@@ -16,8 +16,8 @@ public interface StreamListener {
     /** Messages up to {@code sequence} may be delivered: they are durable. Called once for many messages. */
     void committed(long sequence);
 
-    /** A message was removed from the stream (limits, age, delete). The subject's bytes are valid during the call only. */
-    void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength);
+    /** A message of {@code bytes} was removed from the stream (limits, age, delete). The subject's bytes are valid during the call only. */
+    void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes);
 
     /** Messages that match {@code filter} between the two sequences (inclusive) were purged; the stream starts at {@code first} now. */
     void purged(byte[] filter, long fromSequence, long toSequence, long first);

@@ -185,15 +185,15 @@ public final class StreamListeners {
     }
 
     /** See {@link StreamListener#removed}. */
-    public void removed(long sequence, byte[] subject, int offset, int length) {
+    public void removed(long sequence, byte[] subject, int offset, int length, long bytes) {
         for (int i = 0; i < unindexed.size(); i++) {
-            unindexed.get(i).removed(sequence, subject, offset, length);
+            unindexed.get(i).removed(sequence, subject, offset, length, bytes);
         }
         match(subject, offset, length);
         for (int i = 0; i < matches.size(); i++) {
             Registration registration = matches.get(i);
             if (isFirstVisit(registration)) {
-                registration.listener.removed(sequence, subject, offset, length);
+                registration.listener.removed(sequence, subject, offset, length, bytes);
             }
         }
     }

@@ -19,6 +19,7 @@ import java.util.random.RandomGenerator;
  * @param random the source of random numbers
  * @param log the operational log
  * @param deadLetters counts the dead letters that streams have acknowledged; any thread may read it
+ * @param queueDrops counts the messages that MQTT sessions have lost at their limits; any thread may read it
  */
 public record StreamServices(
         Lane lane,
@@ -28,7 +29,8 @@ public record StreamServices(
         BrokerClock clock,
         RandomGenerator random,
         ServerLog log,
-        LongAdder deadLetters) {
+        LongAdder deadLetters,
+        LongAdder queueDrops) {
 
     /** Creates the services with a new, idle task runner. */
     public StreamServices(
@@ -38,11 +40,11 @@ public record StreamServices(
             BrokerClock clock,
             RandomGenerator random,
             ServerLog log) {
-        this(lane, intake, commits, new IncrementalTasks(lane), clock, random, log, new LongAdder());
+        this(lane, intake, commits, new IncrementalTasks(lane), clock, random, log, new LongAdder(), new LongAdder());
     }
 
     /** Returns a copy for the streams of another log on this lane. */
     public StreamServices withCommits(CommitQueue others) {
-        return new StreamServices(lane, intake, others, work, clock, random, log, deadLetters);
+        return new StreamServices(lane, intake, others, work, clock, random, log, deadLetters, queueDrops);
     }
 }

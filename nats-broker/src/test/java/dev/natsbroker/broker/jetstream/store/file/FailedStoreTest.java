@@ -38,7 +38,7 @@ class FailedStoreTest {
         append();
         store.onRemoval(new RemovalListener() {
             @Override
-            public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength) {
+            public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {
                 throw new OutOfMemoryError("for the test");
             }
 

@@ -21,7 +21,7 @@ class StreamListenersTest {
 
         listeners.stored(1, SUBJECT, 0, SUBJECT.length);
         listeners.committed(1);
-        listeners.removed(1, SUBJECT, 0, SUBJECT.length);
+        listeners.removed(1, SUBJECT, 0, SUBJECT.length, 0);
 
         assertThat(matching.calls).containsExactly("stored 1", "committed 1", "removed 1");
         assertThat(other.calls).isEmpty();
@@ -72,7 +72,7 @@ class StreamListenersTest {
         }
 
         @Override
-        public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength) {
+        public void removed(long sequence, byte[] subject, int subjectOffset, int subjectLength, long bytes) {
             calls.add("removed " + sequence);
         }
 

@@ -107,12 +107,13 @@ public final class MessageRemoval {
             subject = length > subject.length ? new byte[length] : subject;
             System.arraycopy(locator.subject, locator.subjectOffset, subject, 0, length);
         }
+        long before = totals.bytes();
         subtract(segment, sequence);
         if (sequence == totals.first()) {
             totals.findFirstAfter(sequence);
         }
         if (listener != null) {
-            listener.removed(sequence, subject, 0, length);
+            listener.removed(sequence, subject, 0, length, before - totals.bytes());
         }
     }
 

@@ -1,0 +1,40 @@
+package dev.natsbroker.broker.jetstream.consumer;
+
+import dev.natsbroker.broker.subject.Subjects;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Counts and logs what the queue of one MQTT session has dropped. Owned by the lane. */
+final class QueueDrops {
+    /** Long, because a whole fleet may be absent. */
+    private static final long LOG_NANOS = Duration.ofHours(1).toNanos();
+
+    private final ConsumerContext context;
+    private long count;
+    private long droppedAt;
+    private long loggedAt;
+    private String option = "";
+
+    QueueDrops(ConsumerContext context) {
+        this.context = context;
+    }
+
+    /** Counts a message that has exceeded the limit of this option. */
+    void count(String exceeded) {
+        option = exceeded;
+        droppedAt = context.clock.nanoTime();
+        context.stream.services().queueDrops().increment();
+        if (++count == 1 || droppedAt - loggedAt >= LOG_NANOS) {
+            loggedAt = droppedAt;
+            String owner = context.config().description();
+            context.warn("drops the oldest messages" + (owner.isEmpty() ? "" : " of " + Subjects.quote(owner))
+                    + " at mqtt " + option + " (" + count + " so far): raise it, or end the session");
+        }
+    }
+
+    ConsumerProgress.@Nullable Drops figures() {
+        return count == 0
+                ? null
+                : new ConsumerProgress.Drops(count, option, Duration.ofNanos(context.clock.nanoTime() - droppedAt));
+    }
+}

@@ -1,0 +1,136 @@
+package dev.natsbroker.broker.mqtt.durability;
+
+import static dev.natsbroker.broker.mqtt.TestConnect.clean;
+import static dev.natsbroker.broker.mqtt.TestConnect.kept;
+import static dev.natsbroker.broker.mqtt.TestPublish.message;
+import static dev.natsbroker.broker.mqtt.durability.PacketFlows.take;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.natsbroker.broker.mqtt.MqttTestClient;
+import dev.natsbroker.broker.mqtt.durability.RestartableServer.Ending;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Whoever fetches or gives up the messages that fill the storage gets in. */
+class FullStorageTest {
+    private static final String MESSAGES = "$MQTT_msgs";
+    private static final int LIMIT_BYTES = 1 << 20;
+    private static final int RESERVE_BYTES = 256 << 10;
+
+    enum Limit {
+        STREAM,
+        ACCOUNT,
+        SERVER
+    }
+
+    private final RestartableServer server = RestartableServer.onManualClock(1);
+
+    @AfterEach
+    void stop() {
+        server.close();
+    }
+
+    private void limit(Limit limit, int bytes) {
+        if (limit == Limit.ACCOUNT) {
+            server.with("accounts { A { jetstream: {max_file: " + bytes + "}, users: [{user: u}] } }, no_auth_user: u");
+        } else if (limit == Limit.SERVER) {
+            server.jetStream("max_file_store: " + bytes);
+        }
+    }
+
+    /** Returns the number of messages that wait for the collector. */
+    private int fill(Limit limit, int collectorExpirySeconds) {
+        limit(limit, LIMIT_BYTES);
+        server.start();
+        MqttTestClient collector = server.newSession(kept("collector", collectorExpirySeconds));
+        assertThat(collector.subscribe("meters/#", 2)).isEqualTo(2);
+        collector.disconnect();
+        if (limit == Limit.STREAM) {
+            ObjectNode config = (ObjectNode) server.streamInfo(MESSAGES).path("config");
+            server.api(
+                    "STREAM.UPDATE." + MESSAGES,
+                    config.put("max_bytes", LIMIT_BYTES).toString());
+        }
+        MqttTestClient meter = server.newSession(clean("meter"));
+        int stored = 0;
+        for (int size : new int[] {100_000, 10_000, 1_000, 1}) {
+            while (meter.publish(message("meters/1", new byte[size]).qos(2)) == 0) {
+                stored++;
+            }
+        }
+        return stored;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldLetTheReaderFetchItsMessages(Limit limit) {
+        int stored = fill(limit, 3_600);
+
+        assertThat(take(server.resumeSession("collector"), stored)).hasSize(stored);
+
+        server.awaitEmpty(MESSAGES);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ACCOUNT", "SERVER"})
+    void shouldLetTheReaderInFarBeyondALoweredLimit(Limit limit) {
+        int stored = fill(limit, 3_600);
+        limit(limit, LIMIT_BYTES / 8);
+        server.restart(Ending.STOP);
+
+        assertThat(take(server.resumeSession("collector"), stored)).hasSize(stored);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ACCOUNT", "SERVER"})
+    void shouldLetTheReaderUnsubscribe(Limit limit) {
+        fill(limit, 3_600);
+        MqttTestClient collector = server.resumeSession("collector");
+
+        assertThat(collector.unsubscribe("meters/#").code()).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ACCOUNT", "SERVER"})
+    void shouldEndTheSessionAtACleanStart(Limit limit) {
+        fill(limit, 3_600);
+
+        server.newSession(clean("collector"));
+
+        server.awaitEmpty(MESSAGES);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ACCOUNT", "SERVER"})
+    void shouldEndTheSessionAtItsExpiry(Limit limit) {
+        fill(limit, 5);
+
+        server.advanceUntil("the expiry", () -> server.sessions() == 0 && server.messages(MESSAGES) == 0);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldAcceptAMessageThatNoSessionNeeds(Limit limit) {
+        fill(limit, 3_600);
+
+        assertThat(server.newSession(clean("")).publish("other", "x".repeat(1_000), 1))
+                .isLessThan(0x80);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ACCOUNT", "SERVER"})
+    void shouldBoundWhatAnApplicationStoresAmongTheRecords(Limit limit) {
+        fill(limit, 3_600);
+        String payload = "x".repeat(20_000);
+
+        long stored = IntStream.range(0, 30)
+                .filter(i -> !server.request("$MQTT.sess.own.key" + i, payload).has("error"))
+                .count();
+
+        assertThat(stored).isBetween(1L, (long) RESERVE_BYTES / 2 / payload.length());
+        assertThat(take(server.resumeSession("collector"), 1)).hasSize(1);
+    }
+}
