@@ -38,12 +38,14 @@ function stateOf({ format, owner, expirySeconds, disconnectedMillis }: MqttSessi
 
 const COLUMNS: Column<MqttSession>[] = [
   { title: 'Client id', cell: ({ id }) => <code>{id}</code> },
+  { title: 'User', optional: true, cell: ({ user }) => user?.jwtName ?? user?.name ?? '–' },
   { title: 'State', cell: stateOf },
   {
     title: 'Subscriptions',
     kind: 'fill',
     optional: true,
-    cell: ({ subscriptions = {} }) => <code>{Object.keys(subscriptions).join(' ')}</code>,
+    cell: ({ subscriptions = {}, filters }) =>
+      filters ? plural(filters, 'filter') : <code>{Object.keys(subscriptions).join(' ')}</code>,
   },
   {
     title: 'Backlog',
@@ -54,6 +56,11 @@ const COLUMNS: Column<MqttSession>[] = [
       ) : (
         '–'
       ),
+  },
+  {
+    title: 'Dropped',
+    kind: 'number',
+    cell: ({ info }) => (info?.num_dropped ? <Badge tone="warn">{formatCount(info.num_dropped)}</Badge> : '–'),
   },
   { title: 'Actions', kind: 'number', cell: (each) => <EndButton mqtt={each} /> },
 ];

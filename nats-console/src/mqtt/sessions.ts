@@ -10,21 +10,26 @@ const RECORDS = '$MQTT_sess';
 export const MESSAGES = '$MQTT_msgs';
 /** So that the first sessions are shown soon. */
 const RECORDS_AT_ONCE = 500;
+/** The members of a shared subscription, or a part with the subscriptions of a large session. */
+const NO_SESSION = /\.\$share\.|\.[0-9A-Za-z]{22}$/;
 
 /** The server's record of a session. One of nats-server has no `format` until its client connects. */
 interface SessionRecord {
   format?: number;
   id: string;
   owner?: { name: string };
+  user?: { name: string; jwtName?: string };
   expirySeconds?: number;
   disconnectedMillis?: number;
   subscriptions?: Record<string, unknown>;
+  /** Their number, if they are too many for the record and are stored in parts. */
+  filters?: number;
   consumer?: { name: string };
 }
 
 export interface MqttSession extends SessionRecord {
   subject: string;
-  info?: ConsumerInfo;
+  info?: ConsumerInfo & { num_dropped?: number };
 }
 
 export interface ClientIds {
@@ -48,7 +53,7 @@ export async function loadClientIds(
     if (isMissing(error)) return { subjects: [], total: 0 };
     throw error;
   });
-  const subjects = listed.subjects.filter((subject) => !subject.includes('.$share.'));
+  const subjects = listed.subjects.filter((subject) => !NO_SESSION.test(subject));
   const bySubject: ClientIds['bySubject'] = new Map();
   for (const subject of subjects) {
     const id = known?.bySubject.get(subject);

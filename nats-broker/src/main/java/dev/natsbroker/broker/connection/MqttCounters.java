@@ -24,6 +24,10 @@ public final class MqttCounters {
         TAKEOVER,
         /** The session of an absent client has expired. */
         SESSION_EXPIRED,
+        /** A new kept session was refused at a limit of its account. */
+        SESSION_REFUSED,
+        /** A new filter of a kept session was refused at the limit of its account. */
+        FILTER_REFUSED,
         /** JetStream has rejected a request, or has not answered it. */
         STORE_FAILURE
     }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.mqtt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.mqtt.message.TopicFilter;
 import dev.natsbroker.broker.mqtt.message.Topics;
 import dev.natsbroker.broker.mqtt.packet.PacketException;
@@ -192,6 +193,7 @@ final class SubscribeHandler {
         private final Map<String, MqttSubscription> granted = new LinkedHashMap<>();
         private final Map<String, MqttSubscription> withRetained = new LinkedHashMap<>();
         private int count = live.size();
+        private int refusedByAccount;
 
         SubAck decide(MqttSubscribeMessage packet) {
             int id = (int) PropertyValues.number(
@@ -245,8 +247,24 @@ final class SubscribeHandler {
                                 + "; raise max_subscriptions");
                 return false;
             }
+            if (!session.hasRoomForFilters(count + 1 - live.size())) {
+                refuseByAccount();
+                return false;
+            }
             count++;
             return true;
+        }
+
+        private void refuseByAccount() {
+            device.loop().count(MqttCounters.Event.FILTER_REFUSED);
+            if (refusedByAccount++ == 0) {
+                device.loop()
+                        .log()
+                        .error(device.connection().label()
+                                + "MQTT subscription refused: the account's kept sessions may have "
+                                + device.loop().options().mqtt().maxSessionFilters()
+                                + " filters: raise mqtt max_session_filters, or end unused sessions");
+            }
         }
 
         private static boolean wantsRetained(MqttSubscriptionOption option, boolean isNew) {

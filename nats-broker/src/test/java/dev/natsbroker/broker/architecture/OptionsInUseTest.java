@@ -77,7 +77,7 @@ class OptionsInUseTest {
         assertThat(unreadBelow(StreamConfig.class, passive)).containsExactly("StreamConfig.description");
         // Consumers read the limits through SubjectLimitRules.inForce, which also knows their metadata key.
         assertThat(unreadBelow(ConsumerConfig.class, passive))
-                .containsExactly("ConsumerConfig.description", "ConsumerConfig.maxAckPendingPerSubject");
+                .containsExactly("ConsumerConfig.maxAckPendingPerSubject");
     }
 
     @Test

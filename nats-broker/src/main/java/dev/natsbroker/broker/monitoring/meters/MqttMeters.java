@@ -26,6 +26,8 @@ record MqttMeters(BrokerView view, MeterRegistry registry) {
                 Event.TAKEOVER,
                 "Connections that were replaced by one with the same client identifier");
         counter("sessions.expired", Event.SESSION_EXPIRED, "Sessions that were deleted at their expiry");
+        counter("sessions.refused", Event.SESSION_REFUSED, "New kept sessions beyond the limits of their account");
+        counter("filters.refused", Event.FILTER_REFUSED, "New filters beyond the limit of their account");
         counter("store.failures", Event.STORE_FAILURE, "Requests to JetStream that failed or timed out");
     }
 

@@ -33,6 +33,7 @@ public final class AccountSessions {
     private final MqttLoop sweeperLoop;
     private final Map<MqttLoop, AccountStores> stores = new ConcurrentHashMap<>();
     private final Map<String, SessionLease> leases = new ConcurrentHashMap<>();
+    private final SessionQuota quota;
     private final SessionSweeper sweeper;
 
     /** Called on {@code loop}, which then does the account's periodic work. */
@@ -42,6 +43,7 @@ public final class AccountSessions {
         this.domain = StoreDomain.of(loop.options(), account.name());
         this.peers = new SessionPeers(account, self, domain, loop.options().hasOtherServers());
         this.sweeperLoop = loop;
+        this.quota = new SessionQuota(loop.clients().clock().nanoTime());
         this.sweeper = new SessionSweeper(this, storesOn(loop));
         peers.serve(storesOn(loop), this);
         storesOn(loop).onStreamDeleted(sweeper::forget);
@@ -67,6 +69,10 @@ public final class AccountSessions {
     public CompletableFuture<Void> allReleased() {
         return CompletableFuture.allOf(
                 leases.values().stream().map(lease -> lease.released).toArray(CompletableFuture<?>[]::new));
+    }
+
+    SessionQuota quota() {
+        return quota;
     }
 
     SessionPeers peers() {

@@ -113,7 +113,7 @@ final class LegacySessions {
         return consumer == null
                 ? Stages.done()
                 : stores.messages.putSessionConsumer(
-                        consumer.name(), new SubscriptionMatcher(state).subjects(), consumer.start());
+                        consumer.name(), state.id, new SubscriptionMatcher(state).subjects(), consumer.start());
     }
 
     private CompletableFuture<Void> passOn(LegacyStore.Unreleased unreleased) {

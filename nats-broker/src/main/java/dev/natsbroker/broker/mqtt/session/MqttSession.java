@@ -160,6 +160,14 @@ public final class MqttSession {
         return state.outlivesConnection();
     }
 
+    /** Whether the account's limit allows it so many filters more. */
+    public boolean hasRoomForFilters(int more) {
+        return !state.outlivesConnection()
+                || lease.sessions
+                        .quota()
+                        .hasRoomForFilters(more, lease.stores.loop.options().mqtt());
+    }
+
     /** Sets the expiry that a DISCONNECT names. */
     public void expireAfter(long seconds) {
         state.expirySeconds = seconds;

@@ -156,8 +156,8 @@ final class SessionConsumer {
             return stores.messages.deleteConsumer(consumer.name()).thenRun(() -> state.consumer = null);
         }
         CompletableFuture<JsonNode> configured = mustExist
-                ? stores.messages.updateSessionConsumer(consumer.name(), subjects, consumer.start())
-                : stores.messages.putSessionConsumer(consumer.name(), subjects, consumer.start());
+                ? stores.messages.updateSessionConsumer(consumer.name(), state.id, subjects, consumer.start())
+                : stores.messages.putSessionConsumer(consumer.name(), state.id, subjects, consumer.start());
         return configured.thenAccept(info -> read(consumer.name(), info));
     }
 

@@ -118,7 +118,8 @@ final class SessionLease {
     }
 
     private CompletableFuture<Void> write() {
-        return record.write(state, sessions.peers().includeOlderRelease());
+        return record.write(state, sessions.peers().includeOlderRelease())
+                .thenRun(() -> sessions.quota().note(key, state.outlivesConnection(), state.filterCount()));
     }
 
     /** Closes the connection, if it still has one. Any thread. */

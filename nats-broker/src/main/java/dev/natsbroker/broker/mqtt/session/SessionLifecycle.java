@@ -162,6 +162,9 @@ public final class SessionLifecycle {
         if (access == SessionAccess.REFUSED) {
             throw SessionAccess.refusal(connect.clientId());
         }
+        if (connect.expirySeconds() > 0 && !lease.state.outlivesConnection()) {
+            lease.sessions.quota().admitSession(lease.key, loop);
+        }
         SessionPeers peers = lease.sessions.peers();
         if (!hasAskedOwner && claims == 0) {
             peers.announceTakeover(lease);

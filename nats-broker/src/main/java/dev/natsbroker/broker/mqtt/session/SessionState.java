@@ -139,6 +139,14 @@ final class SessionState {
                 : ((ObjectNode) JSON.readTree(json)).without("replays").toString();
     }
 
+    /** The number of its subscriptions, also of a record whose parts were not read. */
+    int filterCount() {
+        if (format == 0 && legacy != null) {
+            return legacy.subscriptions().size();
+        }
+        return parts.isEmpty() ? subscriptions.size() : filters;
+    }
+
     /** The present subscriptions and the ended ones. */
     List<SessionSubscription> allSubscriptions() {
         List<SessionSubscription> all = new ArrayList<>(subscriptions.values());

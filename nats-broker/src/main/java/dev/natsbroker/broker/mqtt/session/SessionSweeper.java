@@ -92,7 +92,9 @@ final class SessionSweeper {
                         stores.streams.applyQueueLimits(),
                         failure -> sessions.report(loop, "apply the limits of queues", failure)))
                 .thenCompose(applied -> stores.records.scan(revision, this::note))
-                .thenCompose(scanned -> settleDue());
+                .thenCompose(scanned -> settleDue())
+                .thenCompose(settled -> sessions.quota()
+                        .recountIfDue(stores.records, loop.clients().clock().nanoTime()));
         Stages.onFailure(swept, failure -> {
                     forget();
                     loop.log().debug("Unable to read the MQTT sessions: " + failure.getMessage());
@@ -108,6 +110,7 @@ final class SessionSweeper {
     /** The stream is out of reach. It may be a new one next time, and it may be this server that is cut off from the others. */
     void forget() {
         watched.clear();
+        sessions.quota().clear();
         missedPings.clear();
         revision = 0;
     }
@@ -127,6 +130,11 @@ final class SessionSweeper {
         SessionOwner self = sessions.peers().self();
         boolean isOurs = state != null && self.equals(state.owner);
         SessionLease lease = sessions.leaseOf(stored.key());
+        sessions.quota()
+                .note(
+                        stored.key(),
+                        state != null && state.outlivesConnection(),
+                        state == null ? 0 : state.filterCount());
         if (lease != null && !isOurs) {
             lease.writtenElsewhere(revision, state == null ? null : state.user);
         }

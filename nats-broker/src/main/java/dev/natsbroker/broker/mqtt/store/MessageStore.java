@@ -28,6 +28,7 @@ public final class MessageStore {
     /** The interval of a consumer's idle heartbeats, which expose lost deliveries and a deleted consumer. */
     public static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
+    private static final int DESCRIPTION_MAX = 256;
     private static final String CREATE_OR_UPDATE = "";
 
     /**
@@ -102,17 +103,21 @@ public final class MessageStore {
     }
 
     /** Creates or updates the consumer of a session, and returns its info. */
-    public CompletableFuture<JsonNode> putSessionConsumer(String name, Collection<String> subjects, long start) {
-        return put(name, sessionConsumer(name, subjects, start), CREATE_OR_UPDATE);
+    public CompletableFuture<JsonNode> putSessionConsumer(
+            String name, String clientId, Collection<String> subjects, long start) {
+        return put(name, sessionConsumer(name, clientId, subjects, start), CREATE_OR_UPDATE);
     }
 
     /** Like {@link #putSessionConsumer}, but fails if the consumer does not exist. */
-    public CompletableFuture<JsonNode> updateSessionConsumer(String name, Collection<String> subjects, long start) {
-        return put(name, sessionConsumer(name, subjects, start), "update");
+    public CompletableFuture<JsonNode> updateSessionConsumer(
+            String name, String clientId, Collection<String> subjects, long start) {
+        return put(name, sessionConsumer(name, clientId, subjects, start), "update");
     }
 
-    private ObjectNode sessionConsumer(String name, Collection<String> subjects, long start) {
+    /** The description tells an operator whose messages a limit drops. */
+    private ObjectNode sessionConsumer(String name, String clientId, Collection<String> subjects, long start) {
         return consumer(name, subjects)
+                .put("description", clientId.length() <= DESCRIPTION_MAX ? clientId : "")
                 .put("deliver_policy", "by_start_sequence")
                 .put("opt_start_seq", start)
                 .put("flow_control", true)

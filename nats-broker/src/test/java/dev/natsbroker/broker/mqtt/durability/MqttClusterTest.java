@@ -85,6 +85,31 @@ class MqttClusterTest {
     }
 
     @Test
+    void shouldLimitAQueueUnderEachLeader() {
+        servers.forEach(server -> server.mqtt("max_queued_messages: 2").reload());
+        MqttTestClient device = servers.get(0).subscriber("device", "a", 2);
+        servers.get(1).publish("a", 2, "1");
+        TestPacket unacknowledged = device.receive();
+        device.disconnect();
+        servers.get(1).publish("a", 1, "2", "3", "4", "5", "6");
+        Await.until("the drops", () -> servers.get(0).messages("$MQTT_msgs") == 3);
+
+        String leader = leaderOf("$MQTT_msgs");
+        servers.sort(Comparator.comparing(server -> server.name().equals(leader)));
+        servers.get(2).close();
+        RestartableServer survivor = servers.get(0);
+        for (String stream : List.of("$MQTT_msgs", "$MQTT_sess", "$MQTT_rmsgs")) {
+            Await.until("another leader", () -> !List.of("", leader).contains(leaderOf(stream)));
+        }
+        survivor.publish("a", 2, "7");
+
+        Await.until("the next drop", () -> survivor.messages("$MQTT_msgs") == 3);
+        MqttTestClient back = survivor.resumeSession("device");
+        PacketFlows.expectAgain(back, unacknowledged);
+        assertThat(take(back, 2)).containsExactly("6", "7");
+    }
+
+    @Test
     void shouldShareASubscriptionAcrossServers() {
         MqttTestClient failing = servers.get(0).subscriber("failing", "$share/g/jobs", 1);
         MqttTestClient working = servers.get(1).subscriber("working", "$share/g/jobs", 1);

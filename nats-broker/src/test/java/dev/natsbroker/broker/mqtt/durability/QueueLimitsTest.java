@@ -57,12 +57,12 @@ class QueueLimitsTest {
 
         awaitMessages(3);
         assertThat(consumer().path("num_dropped").asLong()).isEqualTo(7);
-        assertThat(server.warnings()).singleElement().asString().contains("max_queued_messages");
+        assertThat(server.warnings()).singleElement().asString().contains("\"absent\" at mqtt max_queued_messages");
         assertThat(new Findings(server.broker().view()).ofSystem())
                 .filteredOn(finding -> finding.kind() == FindingKind.MQTT_QUEUE_FULL)
                 .singleElement()
-                .satisfies(
-                        finding -> assertThat(finding.cause()).contains("has lost 7 messages at max_queued_messages"));
+                .satisfies(finding ->
+                        assertThat(finding.cause()).contains("\"absent\" has lost 7 messages at max_queued_messages"));
         MeterRegistry registry = new SimpleMeterRegistry();
         try (BrokerMeters meters = new BrokerMeters(server.broker().view())) {
             meters.bindTo(registry);
