@@ -27,7 +27,15 @@ test('finds an MQTT session by its client id, shows its backlog, and ends it', a
   const closed = once(device, 'close');
 
   await signIn('device', `/mqtt?search=${id}`);
-  await expect(page.getByRole('cell')).toHaveText([id, 'device', 'Connected to east-1', `${id}/#`, '2', '–', 'End session']);
+  await expect(page.getByRole('cell')).toHaveText([
+    id,
+    'device',
+    'Connected to east-1',
+    `${id}/#`,
+    '2',
+    '–',
+    'End session',
+  ]);
   await expectAccessible(page);
   await act(page, 'End session', {}, id);
 
