@@ -8,6 +8,7 @@ import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.connection.WebRequest;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.mqtt.session.AccountSessions;
+import dev.natsbroker.broker.mqtt.session.SessionLifecycle;
 import dev.natsbroker.broker.mqtt.session.SessionOwner;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -75,7 +76,7 @@ public final class MqttServer {
 
     /** Called on {@code loop}. */
     AccountSessions sessionsOf(Account account, MqttLoop loop) {
-        return accounts.computeIfAbsent(account, each -> new AccountSessions(each, self, loop));
+        return accounts.computeIfAbsent(account, each -> SessionLifecycle.sessionsOf(each, self, loop));
     }
 
     /** Closes the MQTT clients, and waits until their sessions are stored, at most for {@code js_api_timeout}. */

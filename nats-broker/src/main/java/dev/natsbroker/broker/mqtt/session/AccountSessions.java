@@ -16,6 +16,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions of one account that this server has, by the hash of their client id. Thread-safe. */
@@ -38,13 +39,13 @@ public final class AccountSessions {
 
     /** Called on {@code loop}, which then does the account's periodic work. */
     @SuppressWarnings("this-escape") // the sweeper only keeps the reference
-    public AccountSessions(Account account, SessionOwner self, MqttLoop loop) {
+    AccountSessions(Account account, SessionOwner self, MqttLoop loop, ObjLongConsumer<SessionLease> settler) {
         this.account = account;
         this.domain = StoreDomain.of(loop.options(), account.name());
         this.peers = new SessionPeers(account, self, domain, loop.options().hasOtherServers());
         this.sweeperLoop = loop;
         this.quota = new SessionQuota(loop.clients().clock().nanoTime());
-        this.sweeper = new SessionSweeper(this, storesOn(loop));
+        this.sweeper = new SessionSweeper(this, storesOn(loop), settler);
         peers.serve(storesOn(loop), this);
         storesOn(loop).onStreamDeleted(sweeper::forget);
     }

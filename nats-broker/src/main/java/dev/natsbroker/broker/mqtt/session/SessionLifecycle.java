@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
@@ -49,6 +50,11 @@ public final class SessionLifecycle {
         this.loop = stores.loop;
     }
 
+    /** Creates the sessions of an account. Called on {@code loop}, which then settles those of absent clients. */
+    public static AccountSessions sessionsOf(Account account, SessionOwner self, MqttLoop loop) {
+        return new AccountSessions(account, self, loop, SessionLifecycle::settle);
+    }
+
     /** Begins to take the session from wherever it is. */
     public static SessionLifecycle connect(
             AccountSessions sessions, AccountStores stores, SessionClient client, SessionRequest request) {
@@ -60,7 +66,7 @@ public final class SessionLifecycle {
     }
 
     /** Does what is due for an absent client, unless its record has changed. The caller has acquired the lease. */
-    static void settle(SessionLease lease, long revision) {
+    private static void settle(SessionLease lease, long revision) {
         SessionLifecycle lifecycle = new SessionLifecycle(lease);
         lifecycle.dueRevision = revision;
         lifecycle.enter(SessionStep.LOADING);

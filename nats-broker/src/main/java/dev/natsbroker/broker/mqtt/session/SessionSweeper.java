@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,7 @@ final class SessionSweeper {
             String clientId, long revision, @Nullable SessionOwner owner, long dueMillis) {}
 
     private final AccountSessions sessions;
+    private final ObjLongConsumer<SessionLease> settler;
     private final AccountStores stores;
     private final MqttLoop loop;
     private final Map<String, Watched> watched = new HashMap<>();
@@ -43,7 +45,9 @@ final class SessionSweeper {
     private boolean isSweeping;
     private boolean isRequested;
 
-    SessionSweeper(AccountSessions sessions, AccountStores stores) {
+    /** @param settler does what is due in a revision of a record, and releases its lease */
+    SessionSweeper(AccountSessions sessions, AccountStores stores, ObjLongConsumer<SessionLease> settler) {
+        this.settler = settler;
         this.sessions = sessions;
         this.stores = stores;
         this.loop = stores.loop;
@@ -176,7 +180,7 @@ final class SessionSweeper {
         if (!sessions.tryAcquire(lease)) {
             return Stages.done();
         }
-        SessionLifecycle.settle(lease, session.revision);
+        settler.accept(lease, session.revision);
         return lease.released.thenRun(() -> {
             if (lease.isLoaded() && lease.revision() != session.revision) {
                 watched.remove(lease.key); // the next scan finds what has replaced it
