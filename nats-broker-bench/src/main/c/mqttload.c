@@ -2,6 +2,7 @@
 //   mqttload qos0|qos1 --msgs N --size BYTES --window N   one publisher, one subscriber; at QoS 1 the subscriber has a kept session
 //   mqttload subscribe --subs N --idle SECONDS            kept sessions with a QoS 1 subscription each, and their memory
 //   mqttload resume --subs N                              connects those sessions again, and sends each a message
+//   Both take --first, the number of their first device.
 // All take --port, --pid (the server's, to measure it) and --seconds (the time limit).
 #include "measure.h"
 #include "sockets.h"
@@ -11,7 +12,7 @@ enum { CONNECT = 1, CONNACK, PUBLISH, PUBACK, SUBSCRIBE = 8, SUBACK };
 // Sessions that connect at the same time: fewer than the smallest listen backlog, Mosquitto's 100.
 enum { CONNECTING_MAX = 96 };
 
-static long connected, resumed, granted, refused, acknowledged;
+static long connected, resumed, granted, refused, acknowledged, firstDevice;
 static double idleSeconds;
 static uint64_t deadline;
 static char *payload;
@@ -131,7 +132,7 @@ static void runMessages(int qos) {
 
 static const char *numbered(const char *prefix, long number) {
     static char text[64];
-    snprintf(text, sizeof text, "%s%ld", prefix, number);
+    snprintf(text, sizeof text, "%s%ld", prefix, firstDevice + number);
     return text;
 }
 
@@ -178,6 +179,7 @@ static void readOption(const char *key, const char *value) {
     else if (!strcmp(key, "--msgs")) msgs = atol(value);
     else if (!strcmp(key, "--size")) size = atoi(value);
     else if (!strcmp(key, "--subs")) subs = atoi(value);
+    else if (!strcmp(key, "--first")) firstDevice = atol(value);
     else if (!strcmp(key, "--window")) window = atoi(value);
     else if (!strcmp(key, "--idle")) idleSeconds = atof(value);
     else if (!strcmp(key, "--seconds")) maxSeconds = atof(value);

@@ -2,7 +2,9 @@
 
 qos0 and qos1 send 128 bytes from one publisher to one subscriber, which checks each message. They run once unmeasured on each server, then in turn;
 the results are medians. `sessions` connects kept sessions with a QoS 1 subscription each, as many as a server takes in 20 s, and restarts the server.
-They are back when each has received a message. Each server syncs as it does by default: Mosquitto writes only when it stops.
+They are back when each has received a message. `fleet` does that with 100,000, of which 15,000 are connected at a time, to stay within the usual
+limit of open files. In `filters`, one client subscribes to 4,000 retained topics with a packet each. `qos2` counts the bytes that a server writes,
+to files and sockets, for a message to a kept session. Each server syncs as it does by default: Mosquitto writes only when it stops.
 """
 import argparse
 import getpass
@@ -11,12 +13,16 @@ import resource
 import shutil
 import statistics
 import sys
+import time
 from pathlib import Path
 
+from mqtt_client import PUBLISH, SUBACK, MqttClient
 from servers import HOST, TIMEOUT_SECONDS, Failure, LoadGenerator, Server, Workspace, add_selection, selected
 
 MESSAGES = {"qos0": (1_000_000, 16_384), "qos1": (500_000, 512)}  # count and window
 SESSIONS = 15_000
+FLEET = 100_000
+FILTERS = 4_000
 SIDES = ["ours", "peer", "mosquitto"]
 # By default, nats-server has room for 1,000 subscriptions with QoS 1.
 NATS = """
@@ -82,6 +88,67 @@ def sessions(generator, server, options):
             "restart, s": start, "until back, s": start + resumed["secs"]}
 
 
+def fleet(generator, server, options):
+    count = max(2, int(FLEET * options.scale))
+    waves = [f"--first {first} --subs {size} --msgs {size} --seconds 120"
+             for first in range(0, count, SESSIONS) for size in [min(SESSIONS, count - first)]]
+    subscribed = sum(generator.run([server], "subscribe " + wave)["sessions"] for wave in waves)
+    begin = time.monotonic()
+    server.process.terminate()
+    server.process.wait(TIMEOUT_SECONDS)
+    stop, begin = time.monotonic() - begin, time.monotonic()
+    start = server.start()
+    for wave in waves:
+        generator.run([server], "resume " + wave)
+    back = time.monotonic() - begin
+    server.kill()
+    return {"subscribed": subscribed, "stop, s": stop, "restart, s": start, "until back, s": back}
+
+
+def state_topics(count):
+    return [f"homeassistant/sensor/0x00158d00{number:08x}/temperature/state" for number in range(count)]
+
+
+def filters(_, server, options):
+    topics = state_topics(max(2, int(FILTERS * options.scale)))
+    with MqttClient(server.port, "") as devices:
+        devices.publish_retained(topics)
+    rounds = []
+    for number in range(1 + options.rounds):
+        with MqttClient(server.port, f"home{number}") as client:
+            begin = time.monotonic()
+            client.subscribe(topics, 1)
+            granted = sum(client.next(SUBACK)[2] == 1 for _ in topics)
+            for _ in range(granted):
+                client.next(PUBLISH)
+            rounds.append(time.monotonic() - begin)
+    return {"granted": granted, "the first time, s": rounds[0], "later, s": statistics.median(rounds[1:])}
+
+
+def qos2(_, server, options):
+    def written():
+        return int(Path(f"/proc/{server.process.pid}/io").read_text().split("wchar:")[1].split()[0])
+
+    figures = {}
+    for count in 1, max(2, int(FILTERS / 2 * options.scale)):
+        topics = [f"{count}/{topic}" for topic in state_topics(count)]
+        with MqttClient(server.port, f"home{count}") as client, MqttClient(server.port, "") as device:
+            client.subscribe(topics, 2)
+            for _ in topics:
+                client.next(SUBACK)
+            sizes = []
+            for _ in range(50):
+                before = written()
+                device.publish_once(topics[0])
+                client.receive_once()
+                sizes.append(written() - before)
+            figures[f"{count} filters, bytes"] = statistics.median(sizes)
+    return figures
+
+
+SCENARIOS = {"sessions": sessions, "fleet": fleet, "filters": filters, "qos2": qos2}
+
+
 def measure(generator, kinds, name, options):
     """The figures of each side, on new servers."""
     with Workspace() as workspace:
@@ -90,11 +157,11 @@ def measure(generator, kinds, name, options):
             server.start()
         if name in MESSAGES:
             return messages(generator, servers, name, options)
-        return [sessions(generator, server, options) for server in servers]
+        return [SCENARIOS[name](generator, server, options) for server in servers]
 
 
 def print_row(name, figure, cells):
-    print(f"{name:<10}{figure:<19}" + "".join(f"{cell:>12}" for cell in cells), flush=True)
+    print(f"{name:<10}{figure:<20}" + "".join(f"{cell:>12}" for cell in cells), flush=True)
 
 
 def main():
@@ -107,7 +174,7 @@ def main():
     parser.add_argument("--idle", type=float, default=0, metavar="SECONDS", help="how long the sessions are idle before memory is read")
     add_selection(parser)
     options = parser.parse_args(arguments)
-    names = selected(parser, options, [*MESSAGES, "sessions"])
+    names = selected(parser, options, [*MESSAGES, *SCENARIOS])
     if "mosquitto" in options.sides and not options.mosquitto:
         parser.error("mosquitto was not found: install it, name it with --mosquitto, or use --sides ours peer")
     kinds = {"ours": (ours, NATS), "peer": (options.peer, NATS), "mosquitto": (options.mosquitto, MOSQUITTO)}
