@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.TestConnect;
+import dev.natsbroker.broker.mqtt.TestPublish;
 import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
 import java.time.Duration;
@@ -108,7 +109,57 @@ class MqttLoginTest extends MqttPortFixture {
         assertThat(logIn("any", "no.jwt.here")).isZero();
     }
 
+    @Test
+    void shouldKeepASessionForAUserWithANewKey() {
+        NKey account = Tokens.key(NKey.Type.ACCOUNT);
+        start("", operator(account));
+        MqttTestClient first = open(V5);
+        assertThat(first.connect(withJwt(account, Tokens.key(NKey.Type.USER), "meter"))
+                        .code())
+                .isZero();
+        first.disconnect();
+
+        assertThat(open(V5).connect(withJwt(account, Tokens.key(NKey.Type.USER), "other"))
+                        .code())
+                .isEqualTo(NOT_AUTHORIZED);
+        assertThat(open(V5).connect(withJwt(account, Tokens.key(NKey.Type.USER), "meter"))
+                        .sessionPresent())
+                .isTrue();
+    }
+
+    @Test
+    void shouldPublishNoWillOfARevokedUserAndFreeItsSession() {
+        NKey account = Tokens.key(NKey.Type.ACCOUNT);
+        NKey stolen = Tokens.key(NKey.Type.USER);
+        start("", operator(account));
+        MqttTestClient thief = open(V5);
+        thief.connect(withJwt(account, stolen, "meter")
+                .will(TestPublish.message("will", "forged").qos(1).retain()));
+
+        String revocation =
+                ",'revocations':{'%s':%d}".formatted(stolen.publicKey(), EmbeddedServer.START.getEpochSecond());
+        server.reload(conf("", operator(account, revocation)));
+        expectDisconnect(thief, NOT_AUTHORIZED);
+
+        MqttTestClient next = open(V5);
+        assertThat(next.connect(withJwt(account, Tokens.key(NKey.Type.USER), "other"))
+                        .code())
+                .isZero();
+        next.subscribe("will", 1);
+        next.publish("will", "end", 1);
+        assertThat(next.receive().text()).isEqualTo("end");
+    }
+
+    private static TestConnect withJwt(NKey account, NKey user, String name) {
+        return TestConnect.kept("id")
+                .login("any", Tokens.user(account, user, "'name':'" + name + "'", "'bearer_token':true"));
+    }
+
     private static String operator(NKey account) {
+        return operator(account, "");
+    }
+
+    private static String operator(NKey account, String claims) {
         NKey operator = OperatedServer.OPERATOR;
         NKey system = OperatedServer.SYSTEM;
         return String.join(
@@ -120,7 +171,10 @@ class MqttLoginTest extends MqttPortFixture {
                 system.publicKey() + ": " + Tokens.account(operator, system, "", ""),
                 account.publicKey() + ": "
                         + Tokens.account(
-                                operator, account, "", OperatedServer.limits("'mem_storage':-1,'disk_storage':-1")),
+                                operator,
+                                account,
+                                "",
+                                OperatedServer.limits("'mem_storage':-1,'disk_storage':-1") + claims),
                 "}");
     }
 

@@ -14,11 +14,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.core.TokenStreamFactory;
-import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /** What is stored of a session: its fields are the JSON of its record. Owned by the event loop that holds its {@link SessionLease}. */
@@ -38,7 +38,9 @@ final class SessionState {
     private interface Divided {}
 
     /** Filters are property names here, and a table of all that it has read would only grow. */
-    static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder().disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES).build())
+    static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
+                    .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+                    .build())
             .enable(MapperFeature.DEFAULT_VIEW_INCLUSION)
             .disable(
                     DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.conformance.differential;
 
 import static dev.natsbroker.broker.conformance.differential.Operation.MIRROR;
 import static dev.natsbroker.broker.conformance.differential.Operation.STREAM;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -20,7 +21,6 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
-import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Our broker, alone and replicated, answers random scenarios like a single nats-server, which is never restarted. */
@@ -46,9 +46,13 @@ class RandomScenariosTest {
         reference = ReferenceServer.start("jetstream { store_dir: \"" + theirs + "\" }\n");
         single = new SingleBroker(ours);
         assumeThat(minorVersionOf(reference)).as("minor version of nats-server").isGreaterThanOrEqualTo(15);
-        // After its last stream, nats-server removes an account's directory in the background, which can fail the next creation.
+        // After its last stream, nats-server removes an account's directory in the background, which can fail the next
+        // creation.
         try (SocketEndpoint endpoint = new SocketEndpoint(reference.port())) {
-            assertThat(endpoint.api("STREAM.CREATE.STAYS", "{'name':'STAYS'}").json().has("error")).isFalse();
+            assertThat(endpoint.api("STREAM.CREATE.STAYS", "{'name':'STAYS'}")
+                            .json()
+                            .has("error"))
+                    .isFalse();
         }
     }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
+import dev.natsbroker.broker.mqtt.TestBytes;
 import dev.natsbroker.broker.mqtt.TestPacket;
 import dev.natsbroker.broker.mqtt.durability.RestartableServer.Ending;
 import dev.natsbroker.broker.runtime.Await;
@@ -30,6 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class MqttClusterTest {
 
+    private static final String USERS =
+            ", no_auth_user: a, authorization { users: [{user: a, password: a}, {user: b, password: b}] }";
+
     private final List<RestartableServer> servers = new ArrayList<>();
 
     @BeforeEach
@@ -41,7 +45,7 @@ class MqttClusterTest {
     private void startAll() {
         StringJoiner routes = new StringJoiner(",");
         for (RestartableServer server : servers) {
-            server.with("cluster { name: C, listen: '127.0.0.1:-1', pool_size: -1, routes: [" + routes + "] }")
+            server.with("cluster { name: C, listen: '127.0.0.1:-1', pool_size: -1, routes: [" + routes + "] }" + USERS)
                     .start();
             routes.add("'" + server.broker().clusterUri() + "'");
         }
@@ -107,6 +111,31 @@ class MqttClusterTest {
         MqttTestClient back = survivor.resumeSession("device");
         PacketFlows.expectAgain(back, unacknowledged);
         assertThat(take(back, 2)).containsExactly("6", "7");
+    }
+
+    @Test
+    void shouldKeepALargeSessionForItsUserOnAllServers() {
+        MqttTestClient first = servers.get(0).newSession(kept("device"));
+        MqttTestClient withoutRecord = servers.get(0).newSession(clean("plain"));
+        List<String> filters = IntStream.range(0, 4000)
+                .mapToObj(i -> "home/floor/room/device/" + i + "/#")
+                .toList();
+        assertThat(first.subscribe(filters, 1, new TestBytes()).codes()).containsOnly(1);
+
+        assertThat(servers.get(1)
+                        .open(5)
+                        .connect(clean("device").login("b", "b"))
+                        .code())
+                .isEqualTo(0x87);
+        servers.get(1).newSession(clean("plain").login("b", "b")).disconnect();
+        servers.get(1).publish("home/floor/room/device/7", 1, "1");
+        TestPacket unacknowledged = first.receive();
+        assertThat(withoutRecord.ping()).isEmpty();
+
+        MqttTestClient second = servers.get(2).resumeSession("device");
+        PacketFlows.expectAgain(second, unacknowledged);
+        servers.get(1).publish("home/floor/room/device/3999/state", 1, "2");
+        assertThat(take(second, 1)).containsExactly("2");
     }
 
     @Test
