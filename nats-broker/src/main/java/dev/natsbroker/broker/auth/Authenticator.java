@@ -13,6 +13,11 @@ public interface Authenticator {
     /** Authenticates immediately, or asynchronously if that is expensive: a slow password hash, a signature, an auth callout. */
     CompletionStage<AuthResult> authenticate(Credentials credentials);
 
+    /** Whether {@link #authenticate} may have to wait for a worker or a service. */
+    default boolean isExpensive(Credentials credentials) {
+        return true;
+    }
+
     /** Reauthenticates a peer that an earlier authenticator has admitted as {@code known}, without checking its {@link LoginProof} again. */
     CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known);
 

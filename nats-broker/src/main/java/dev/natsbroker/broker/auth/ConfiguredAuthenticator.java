@@ -39,8 +39,8 @@ public final class ConfiguredAuthenticator implements Authenticator {
                 : CompletableFuture.completedFuture(claim(credentials).check());
     }
 
-    /** Whether checking these credentials is so expensive that it must be kept off the event loops. */
-    boolean isExpensive(Credentials credentials) {
+    @Override
+    public boolean isExpensive(Credentials credentials) {
         return mapsCertificates() || claim(credentials).isExpensive();
     }
 

@@ -79,6 +79,11 @@ public final class ConnectionAdmission {
         return portOf(type).requirements();
     }
 
+    /** Whether the check of these credentials may have to wait for a worker or a service. */
+    public boolean isExpensive(Credentials credentials) {
+        return portOf(credentials).authenticator().isExpensive(credentials.withMqttToken());
+    }
+
     /** Authenticates a peer. Does not block. */
     public CompletionStage<AuthResult> admit(Credentials credentials) {
         if (isUnpinned(credentials)) { // a reload happened between the TLS handshake and CONNECT

@@ -3,6 +3,8 @@ package dev.natsbroker.broker.auth;
 import dev.natsbroker.broker.config.PermissionOptions;
 import dev.natsbroker.broker.config.ResponseOptions;
 import dev.natsbroker.broker.config.SubjectRules;
+import dev.natsbroker.broker.subject.Subjects;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +23,7 @@ public final class Permissions {
     private final @Nullable SubjectFilters subscribeAllow;
     private final SubjectFilters subscribeDeny;
     private final @Nullable ResponseOptions responses;
+    private final boolean maySubscribeToAll;
 
     private Permissions(PermissionOptions options) {
         this.options = options;
@@ -37,6 +40,7 @@ public final class Permissions {
         List<String> allowed = subscribe.allow();
         this.subscribeAllow = allowed == null ? null : SubjectFilters.ofSubjectsAndQueues(allowed);
         this.subscribeDeny = SubjectFilters.ofSubjectsAndQueues(BrokerApiDenials.addedTo(subscribe.deny()));
+        this.maySubscribeToAll = subscribeDeny.isEmpty() && (allowed == null || allowed.contains(">"));
     }
 
     /**
@@ -89,6 +93,30 @@ public final class Permissions {
     /** Whether the user may subscribe to this literal subject, without a queue. */
     public boolean maySubscribeTo(byte[] b, int off, int len) {
         return (subscribeAllow == null || subscribeAllow.matches(b, off, len)) && !isDenied(b, off, len, null);
+    }
+
+    /** Whether the user may subscribe to every subject. */
+    public boolean maySubscribeToAll() {
+        return maySubscribeToAll;
+    }
+
+    /** Whether an entry of the allow list for publishing that does not begin with a wildcard covers this subject. */
+    public boolean namesForPublishing(byte[] b, int off, int len) {
+        return names(options.publish().allow(), b, off, len);
+    }
+
+    /** Like {@link #namesForPublishing}, for subscribing; the queues of the entries do not count. */
+    public boolean namesForSubscribing(byte[] b, int off, int len) {
+        return names(options.subscribe().allow(), b, off, len);
+    }
+
+    private static boolean names(@Nullable List<String> allowed, byte[] b, int off, int len) {
+        return allowed != null
+                && allowed.stream()
+                        .map(String::strip)
+                        .filter(entry -> !entry.startsWith("*") && !entry.startsWith(">"))
+                        .map(entry -> entry.split("\\s", 2)[0].getBytes(StandardCharsets.UTF_8))
+                        .anyMatch(entry -> Subjects.covers(entry, 0, entry.length, b, off, len));
     }
 
     /** Whether any message may have to be filtered at delivery. */

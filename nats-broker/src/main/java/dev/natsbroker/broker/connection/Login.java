@@ -72,7 +72,7 @@ public final class Login implements Authentication.Peer {
     }
 
     /** The current authentication requirements of the client's port. */
-    LoginRequirements requirements() {
+    public LoginRequirements requirements() {
         ConnectionAdmission admission = clients.admission().get();
         return connection.isAtConsole()
                 ? admission.requirementsOfConsole()
@@ -118,6 +118,11 @@ public final class Login implements Authentication.Peer {
     /** Whether authentication is in progress; nothing is decoded meanwhile. */
     public boolean isDeciding() {
         return authentication.isLoggingIn();
+    }
+
+    /** Whether {@link #logIn} may have to wait for a worker or a service. */
+    public boolean isExpensive() {
+        return clients.admission().get().isExpensive(credentials());
     }
 
     /** Authenticates with the session's CONNECT options; the session resumes when the result is available. */

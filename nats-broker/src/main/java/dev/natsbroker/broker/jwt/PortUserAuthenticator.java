@@ -23,6 +23,11 @@ public record PortUserAuthenticator(Authenticator configured, OperatorMode mode,
     }
 
     @Override
+    public boolean isExpensive(Credentials credentials) {
+        return configured.isExpensive(credentials);
+    }
+
+    @Override
     public CompletionStage<AuthResult> reauthenticate(Credentials credentials, UserIdentity known) {
         return configured.reauthenticate(credentials, known).thenApply(this::untilAccountEnds);
     }

@@ -5,15 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.natsbroker.broker.config.MqttOptions;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.mqtt.message.MessageProperties;
+import dev.natsbroker.broker.mqtt.message.MqttHeaders;
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.packet.PacketException;
 import dev.natsbroker.broker.mqtt.packet.PropertyValues;
+import dev.natsbroker.broker.mqtt.packet.ProtocolLevel;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.session.SessionRequest;
 import dev.natsbroker.broker.mqtt.session.Will;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.protocol.ConnectOptions;
-import dev.natsbroker.broker.subject.Subjects;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.mqtt.MqttConnectMessage;
 import io.netty.handler.codec.mqtt.MqttConnectPayload;
@@ -24,31 +25,30 @@ import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.IntegerProperty;
 import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
-import io.netty.handler.codec.mqtt.MqttVersion;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A CONNECT, with what the server's options grant of it. */
 final class ConnectRequest {
 
-    private static final byte[] PROTOCOL_NAME = "\0\4MQTT".getBytes(UTF_8);
-    private static final byte[] PROTOCOL_NAME_OF_3_1 = "\0\6MQIsdp".getBytes(UTF_8);
     private static final int RECEIVE_MAXIMUM_DEFAULT = 0xffff;
 
     private final MqttConnectVariableHeader header;
     private final MqttConnectPayload payload;
     private final MqttLoop loop;
     private final MqttOptions options;
+    private final ProtocolLevel level;
     private final boolean isV5;
     private final String clientId;
 
     /** @throws PacketException if the server does not accept it from any user */
-    ConnectRequest(MqttConnectMessage packet, MqttLoop loop) {
+    ConnectRequest(MqttConnectMessage packet, ProtocolLevel level, MqttLoop loop) {
         this.header = packet.variableHeader();
         this.payload = packet.payload();
         this.loop = loop;
         this.options = loop.options().mqtt();
-        this.isV5 = header.version() == MqttVersion.MQTT_5.protocolLevel();
+        this.level = level;
+        this.isV5 = level.isV5();
         this.clientId = isAnonymous() ? loop.uniqueId() : payload.clientIdentifier();
         requireShort("client id", clientId, ReasonCode.CLIENT_IDENTIFIER_NOT_VALID);
         requireShort("user name", Objects.requireNonNullElse(payload.userName(), ""), ReasonCode.NOT_AUTHORIZED);
@@ -67,6 +67,8 @@ final class ConnectRequest {
 
     private void requireSupported() {
         PacketException.require(
+                !isAnonymous() || !level.isV31(), ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "MQTT 3.1 needs a client id");
+        PacketException.require(
                 !isAnonymous() || isV5 || header.isCleanSession(),
                 ReasonCode.CLIENT_IDENTIFIER_NOT_VALID,
                 "a session that is kept needs a client id");
@@ -82,26 +84,6 @@ final class ConnectRequest {
                 header.willQos() < 2 || !options.rejectQos2Publish(),
                 ReasonCode.QOS_NOT_SUPPORTED,
                 "the will has QoS 2, and reject_qos2_publish is set");
-    }
-
-    /** Whether the CONNECT whose variable header begins at {@code body} has version 5 rather than 3.1.1. */
-    static boolean isV5(byte[] bytes, int body, int end) {
-        boolean isCurrent = hasName(PROTOCOL_NAME, bytes, body, end);
-        PacketException.require(
-                isCurrent || hasName(PROTOCOL_NAME_OF_3_1, bytes, body, end),
-                ReasonCode.MALFORMED_PACKET,
-                "the protocol name is not MQTT");
-        int level = isCurrent ? bytes[body + PROTOCOL_NAME.length] : 0;
-        boolean isV5 = level == MqttVersion.MQTT_5.protocolLevel();
-        PacketException.require(
-                isV5 || level == MqttVersion.MQTT_3_1_1.protocolLevel(),
-                ReasonCode.UNSUPPORTED_PROTOCOL_VERSION,
-                "unsupported protocol version; use MQTT 3.1.1 or 5");
-        return isV5;
-    }
-
-    private static boolean hasName(byte[] name, byte[] bytes, int body, int end) {
-        return end - body > name.length && Subjects.equal(name, 0, bytes, body, name.length);
     }
 
     private boolean isAnonymous() {
@@ -153,8 +135,9 @@ final class ConnectRequest {
     /** Version 3.1.1 cannot be told that its will is denied, and connects without it, as at nats-server. */
     private @Nullable Will will(PublishGuard guard) {
         MqttProperties properties = payload.willProperties();
-        String headers = MessageProperties.toHeaders(header.willQos(), header.isWillRetain(), properties);
-        PublishGuard.Verdict verdict = guard.check(new Publication(
+        String headers = MessageProperties.toHeaders(header.willQos(), header.isWillRetain(), properties)
+                + (level.hasNoLocal() ? MqttHeaders.line(MqttHeaders.CLIENT, ShortHash.of(clientId)) : "");
+        PublishGuard.Verdict verdict = guard.checkWill(new Publication(
                 guard.subjectOf(Objects.requireNonNullElse(payload.willTopic(), "")),
                 header.willQos(),
                 headers,
@@ -174,11 +157,11 @@ final class ConnectRequest {
                                 properties, MqttProperties.PUBLICATION_EXPIRY_INTERVAL, Publication.NEVER));
     }
 
-    MqttMessage connAck(boolean isSessionPresent, int maxPayload) {
+    MqttMessage connAck(boolean isSessionPresent, int packetMax) {
         MqttProperties properties = new MqttProperties();
         properties.add(new IntegerProperty(MqttProperties.RECEIVE_MAXIMUM, receiveMaximum()));
         properties.add(new IntegerProperty(MqttProperties.TOPIC_ALIAS_MAXIMUM, PacketWriter.ALIASES_MAX));
-        properties.add(new IntegerProperty(MqttProperties.MAXIMUM_PACKET_SIZE, Math.max(1, maxPayload)));
+        properties.add(new IntegerProperty(MqttProperties.MAXIMUM_PACKET_SIZE, Math.max(1, packetMax)));
         if (isAnonymous()) {
             properties.add(new StringProperty(MqttProperties.ASSIGNED_CLIENT_IDENTIFIER, clientId));
         }
@@ -193,11 +176,12 @@ final class ConnectRequest {
             properties.add(new IntegerProperty(MqttProperties.SESSION_EXPIRY_INTERVAL, (int) expiry));
         }
         if (PropertyValues.number(header.properties(), MqttProperties.REQUEST_RESPONSE_INFORMATION, 0) == 1) {
-            properties.add(new StringProperty(MqttProperties.RESPONSE_INFORMATION, "_INBOX/" + ShortHash.of(clientId)));
+            properties.add(
+                    new StringProperty(MqttProperties.RESPONSE_INFORMATION, DevicePermissions.inboxTopicOf(clientId)));
         }
         return MqttMessageBuilders.connAck()
                 .returnCode(MqttConnectReturnCode.CONNECTION_ACCEPTED)
-                .sessionPresent(isSessionPresent)
+                .sessionPresent(isSessionPresent && !level.isV31())
                 .properties(properties)
                 .build();
     }

@@ -17,6 +17,7 @@ record Device(
         LoopResources resources,
         PacketWriter writer,
         AccountStores stores,
+        DevicePermissions permissions,
         PublishGuard guard) {
 
     MqttLoop loop() {
@@ -41,6 +42,6 @@ record Device(
     /** Checks the allow list too, because a stored message may belong to a subscription that another user has made. */
     boolean mayReceive(String subject, @Nullable String group) {
         return login().permissions() == null
-                || login().maySubscribe(subject.getBytes(UTF_8), group == null ? null : group.getBytes(UTF_8));
+                || permissions.maySubscribe(subject.getBytes(UTF_8), group == null ? null : group.getBytes(UTF_8));
     }
 }

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a client the messages that are not stored, with QoS 0. The publisher's thread writes a message itself if it needs no properties and no
+ * Sends a client the messages that are not stored, with QoS 0. The publisher's thread writes a message itself if it needs no properties, flag or trace, and no
  * earlier one is on its way through the connection's event loop.
  */
 final class LiveDelivery {
@@ -54,7 +54,8 @@ final class LiveDelivery {
         }
         boolean needsProperties = writer.isV5()
                 && (message.hasReply() || granted.id() != 0 || writer.usesAliases() || !MqttHeaders.arePlain(message));
-        return needsProperties || onLoop.get() > 0
+        boolean needsRetainFlag = granted.retainAsPublished() && !MqttHeaders.arePlain(message);
+        return needsProperties || needsRetainFlag || writer.isTraced() || onLoop.get() > 0
                 ? passToLoop(message, granted, batch)
                 : write(message, target, batch);
     }

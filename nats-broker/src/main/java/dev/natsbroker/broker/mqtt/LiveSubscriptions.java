@@ -120,7 +120,7 @@ final class LiveSubscriptions {
         @Override
         public boolean denies(Message message, Subscription subscription) {
             return (beginsWithWildcard && message.shownBuffer()[message.shownOffset()] == '$')
-                    || !device.login().mayReceive(message, subscription);
+                    || !device.permissions().mayReceive(message, subscription);
         }
 
         @Override

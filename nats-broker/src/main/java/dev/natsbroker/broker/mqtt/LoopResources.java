@@ -14,6 +14,7 @@ final class LoopResources {
 
     private final MqttLoop loop;
     private final PartialPackets partialPackets;
+    private final LoginQueue logins;
     private final PacketCodec v3 = new PacketCodec(false);
     private final PacketCodec v5 = new PacketCodec(true);
     private final byte[] subject = new byte[Topics.EXPANSION * Topics.LENGTH_MAX];
@@ -21,11 +22,16 @@ final class LoopResources {
 
     LoopResources(MqttLoop loop, int loopCount) {
         this.loop = loop;
+        this.logins = new LoginQueue(loop, loopCount);
         this.partialPackets = new PartialPackets(Runtime.getRuntime().maxMemory() / HEAP_SHARE / loopCount);
     }
 
     PartialPackets partialPackets() {
         return partialPackets;
+    }
+
+    LoginQueue logins() {
+        return logins;
     }
 
     MqttLoop loop() {

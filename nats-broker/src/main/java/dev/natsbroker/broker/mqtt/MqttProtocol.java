@@ -7,7 +7,7 @@ import dev.natsbroker.broker.connection.Login;
 import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.link.Inbound;
 import dev.natsbroker.broker.message.Subscription;
-import dev.natsbroker.broker.mqtt.message.Topics;
+import dev.natsbroker.broker.mqtt.packet.ProtocolLevel;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.session.AccountSessions;
 import dev.natsbroker.broker.mqtt.session.SessionLifecycle;
@@ -22,19 +22,27 @@ import dev.natsbroker.broker.runtime.Timers;
 import dev.natsbroker.broker.subject.Subjects;
 import io.netty.handler.codec.mqtt.MqttConnectMessage;
 import io.netty.handler.codec.mqtt.MqttProperties;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The life cycle of an MQTT connection: CONNECT, login, session, CONNACK, and the reason of its end. Owned by the event loop. */
-final class MqttProtocol implements ClientProtocol {
+final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
+
+    /** The time for the CONNECT on a port without logins, where a slow link is the only reason to be late. */
+    private static final Duration OPEN_PORT_TIMEOUT = Duration.ofMinutes(1);
+
+    /** The time that the server may take for a login. */
+    private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(10);
 
     private final MqttServer server;
     private final ClientConnection connection;
     private final LoopResources resources;
     private final MqttLoop loop;
     private final Login login;
+    private final PacketTrace trace;
     private final PacketReader reader;
 
     private volatile ConnectOptions options = ConnectOptions.DEFAULTS;
@@ -45,8 +53,8 @@ final class MqttProtocol implements ClientProtocol {
     private @Nullable SessionLifecycle lifecycle;
     private @Nullable Disconnection disconnection;
     private Timers.@Nullable Timer loginTimeout;
-    private int maxPayload;
-    private boolean isV5;
+    private SizeLimits limits = SizeLimits.ofMessages(0, 0);
+    private volatile ProtocolLevel level = ProtocolLevel.DEFAULT;
     private int suspensions;
 
     MqttProtocol(MqttServer server, ClientConnection connection, LoopResources resources) {
@@ -55,7 +63,8 @@ final class MqttProtocol implements ClientProtocol {
         this.resources = resources;
         this.loop = resources.loop();
         this.login = new Login(this, connection, loop.clients(), loop.context());
-        this.reader = new PacketReader(connection, this, resources);
+        this.trace = new PacketTrace(connection, loop.log());
+        this.reader = new PacketReader(connection, this, resources, trace);
     }
 
     @Override
@@ -72,29 +81,73 @@ final class MqttProtocol implements ClientProtocol {
 
     @Override
     public void begin() {
-        loginTimeout = loop.after(
-                loop.options().mqtt().authTimeout(loop.options()), () -> fail(ProtocolError.AUTHENTICATION_TIMEOUT));
+        Duration configured = loop.options().mqtt().authTimeout(loop.options());
+        Duration timeout = login.requirements().authRequired() || configured.compareTo(OPEN_PORT_TIMEOUT) > 0
+                ? configured
+                : OPEN_PORT_TIMEOUT;
+        // A busy loop reads its sockets first, in which the CONNECT may have waited.
+        loginTimeout = loop.after(timeout, () -> loop.context().executeNext(() -> closeWithoutConnect(timeout)));
+    }
+
+    private void closeWithoutConnect(Duration timeout) {
+        if (clientId == null && !connection.isClosing()) {
+            loop.log()
+                    .warn(connection.label() + "Authentication Timeout: no MQTT CONNECT within " + timeout.toMillis()
+                            + " ms; for slow links, raise the timeout in the authorization block of mqtt");
+            connection.close(CloseReason.AUTHENTICATION_TIMEOUT);
+        }
     }
 
     /** A refusal is written with as much as is known of the client by then. */
     void onConnect(byte[] bytes, int start, int body, int end) {
-        writer = new PacketWriter(connection, resources, false, MqttProperties.NO_PROPERTIES);
-        isV5 = ConnectRequest.isV5(bytes, body, end);
-        writer = new PacketWriter(connection, resources, isV5, MqttProperties.NO_PROPERTIES);
-        MqttConnectMessage packet = (MqttConnectMessage) resources.codec(isV5).decode(bytes, start, end);
-        writer = new PacketWriter(
-                connection, resources, isV5, packet.variableHeader().properties());
-        connect = new ConnectRequest(packet, loop);
+        writer = newWriter(MqttProperties.NO_PROPERTIES);
+        level = ProtocolLevel.of(bytes, body, end);
+        writer = newWriter(MqttProperties.NO_PROPERTIES);
+        byte[] translated = level.translateConnect(bytes, start, body, end);
+        MqttConnectMessage packet =
+                (MqttConnectMessage) resources.codec(level.isV5()).decode(translated, 0, translated.length);
+        trace.connect(packet, level);
+        writer = newWriter(packet.variableHeader().properties());
+        connect = new ConnectRequest(packet, level, loop);
         clientId = connect.clientId();
         options = connection.complete(connect.credentials());
-        login.logIn();
+        if (login.isExpensive()) {
+            awaitTurn();
+        } else {
+            logIn();
+        }
+    }
+
+    private PacketWriter newWriter(MqttProperties requested) {
+        return new PacketWriter(connection, resources, trace, level.isV5(), requested);
+    }
+
+    private void awaitTurn() {
+        loop.cancel(loginTimeout);
+        loginTimeout = loop.after(LOGIN_TIMEOUT, () -> {
+            String problem = "the login was not checked within " + LOGIN_TIMEOUT.toMinutes() + " minutes";
+            loop.log().warn(connection.label() + "Authentication Timeout: " + problem);
+            close(new Disconnection(CloseReason.AUTHENTICATION_TIMEOUT, ReasonCode.SERVER_BUSY, problem));
+        });
+        resources.logins().add(this);
+    }
+
+    /** Whether the login waits for those of other devices. */
+    boolean awaitsTurn() {
+        return resources.logins().isWaiting(this);
+    }
+
+    @Override
+    public void logIn() {
+        guarded(login::logIn);
     }
 
     @Override
     public void admitted() {
+        resources.logins().remove(this);
         loop.cancel(loginTimeout);
         loginTimeout = null;
-        maxPayload = login.maxPayload(connection.settings().maxPayload());
+        limits = currentLimits();
         connection.identify();
         loop.clients().watcher().loggedIn(connection);
         guarded(() -> attach(Objects.requireNonNull(connect)));
@@ -103,13 +156,15 @@ final class MqttProtocol implements ClientProtocol {
     private void attach(ConnectRequest request) {
         AccountSessions sessions = server.sessionsOf(login.account(), loop);
         AccountStores stores = sessions.storesOn(loop);
+        DevicePermissions permissions = new DevicePermissions(login, request.clientId());
         Device device = new Device(
                 connection,
                 this,
                 resources,
                 Objects.requireNonNull(writer),
                 stores,
-                new PublishGuard(connection, login, stores));
+                permissions,
+                new PublishGuard(connection, login, this::limits, permissions, stores));
         LiveDelivery delivery = new LiveDelivery(device);
         Permissions checked = login.permissions();
         lifecycle = SessionLifecycle.connect(
@@ -118,7 +173,7 @@ final class MqttProtocol implements ClientProtocol {
             if (connection.isClosing()) {
                 return Stages.done();
             }
-            device.writer().accept(request.connAck(session.isPresent(), maxPayload));
+            device.writer().accept(request.connAck(session.isPresent(), limits.packetMax()));
             PacketDispatcher accepted = new PacketDispatcher(device, session, delivery, request.receiveMaximum());
             connect = null;
             dispatcher = accepted;
@@ -192,8 +247,7 @@ final class MqttProtocol implements ClientProtocol {
     @Override
     public void fail(ProtocolError error, @Nullable CloseReason reason) {
         switch (error) {
-            case AUTHORIZATION_VIOLATION, AUTHENTICATION_TIMEOUT, STALE_CONNECTION ->
-                loop.clients().debug(connection, error.text());
+            case AUTHORIZATION_VIOLATION, STALE_CONNECTION -> loop.clients().debug(connection, error.text());
             default -> loop.log().error(connection.label() + error.text());
         }
         if (reason != null) {
@@ -216,6 +270,7 @@ final class MqttProtocol implements ClientProtocol {
             writer.disconnect(told.code(), told.problem());
         }
         loop.cancel(loginTimeout);
+        resources.logins().remove(this);
         reader.close();
         if (lifecycle != null) {
             lifecycle.detach(packets == null ? Stages.done() : packets.close());
@@ -225,7 +280,7 @@ final class MqttProtocol implements ClientProtocol {
 
     @Override
     public boolean canDepart() {
-        return dispatcher != null && isV5;
+        return dispatcher != null && level.isV5();
     }
 
     @Override
@@ -235,25 +290,33 @@ final class MqttProtocol implements ClientProtocol {
 
     @Override
     public void settingsChanged() {
+        trace.settingsChanged();
         login.settingsChanged();
     }
 
     @Override
     public void rightsChanged() {
-        maxPayload = login.maxPayload(connection.settings().maxPayload());
+        limits = currentLimits();
         PacketDispatcher packets = dispatcher;
         if (packets != null && !connection.isClosing()) {
             packets.rightsChanged();
         }
     }
 
-    int maxPayload() {
-        return maxPayload;
+    private SizeLimits currentLimits() {
+        int serverMax = connection.settings().maxPayload();
+        int userMax = login.maxPayload(serverMax);
+        return level.isV5()
+                ? SizeLimits.ofPackets(userMax, serverMax, loop.options().hasOtherServers())
+                : SizeLimits.ofMessages(userMax, serverMax);
     }
 
-    /** Version 5 was told the limit of a whole packet. */
-    long packetMax() {
-        return (long) maxPayload + (isV5 ? 0 : Topics.LENGTH_MAX);
+    SizeLimits limits() {
+        return limits;
+    }
+
+    ProtocolLevel level() {
+        return level;
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.link.Inbound;
 import dev.natsbroker.broker.mqtt.packet.PacketException;
 import dev.natsbroker.broker.mqtt.packet.PacketFramer;
+import dev.natsbroker.broker.mqtt.packet.ProtocolLevel;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -27,15 +28,20 @@ final class PacketReader implements Inbound.Reader, PacketFramer.Handler, Partia
     private final MqttProtocol protocol;
     private final MqttLoop loop;
     private final PartialPackets partialPackets;
+    private final LoopResources resources;
+    private final PacketTrace trace;
     private final PacketFramer framer = new PacketFramer();
     private @Nullable PacketDispatcher dispatcher;
     private Timers.@Nullable Timer keepAlive;
     private volatile long lastPacketNanos;
     private boolean hasReadPacket;
+    private boolean hasUnreadInput;
 
-    PacketReader(ClientConnection connection, MqttProtocol protocol, LoopResources resources) {
+    PacketReader(ClientConnection connection, MqttProtocol protocol, LoopResources resources, PacketTrace trace) {
         this.connection = connection;
         this.protocol = protocol;
+        this.resources = resources;
+        this.trace = trace;
         this.loop = resources.loop();
         this.partialPackets = resources.partialPackets();
         this.lastPacketNanos = now();
@@ -62,7 +68,9 @@ final class PacketReader implements Inbound.Reader, PacketFramer.Handler, Partia
     @Override
     public int decode(byte[] bytes, int from, int to, boolean hasMore) {
         try {
-            return framer.read(bytes, from, to, hasMore, this);
+            int consumed = framer.read(bytes, from, to, hasMore, this);
+            hasUnreadInput = consumed < to - from;
+            return consumed;
         } catch (PacketException e) {
             protocol.failed(e);
             return 0;
@@ -100,7 +108,7 @@ final class PacketReader implements Inbound.Reader, PacketFramer.Handler, Partia
                 isConnect == (dispatcher == null),
                 ReasonCode.PROTOCOL_ERROR,
                 "the first packet must be a CONNECT, and no other");
-        long max = isConnect ? CONNECT_BYTES_MAX : protocol.packetMax();
+        long max = isConnect ? CONNECT_BYTES_MAX : protocol.limits().packetMax();
         if (size > max) {
             throw new PacketException(
                     ReasonCode.PACKET_TOO_LARGE, "the packet has " + size + " bytes, but the maximum is " + max);
@@ -112,9 +120,15 @@ final class PacketReader implements Inbound.Reader, PacketFramer.Handler, Partia
         hasReadPacket = true;
         if (dispatcher == null) {
             protocol.onConnect(bytes, start, body, end);
-        } else {
-            dispatcher.onPacket(bytes, start, body, end);
+            return;
         }
+        if (protocol.level().isV31()) {
+            bytes[start] = ProtocolLevel.translateFirstByte(bytes[start]);
+        }
+        if (trace.isOn()) {
+            trace.in(resources.codec(protocol.level().isV5()), bytes, start, end);
+        }
+        dispatcher.onPacket(bytes, start, body, end);
     }
 
     @Override
@@ -122,9 +136,10 @@ final class PacketReader implements Inbound.Reader, PacketFramer.Handler, Partia
         return protocol.isDecoding();
     }
 
+    /** A device that gives up before its turn to log in is closed at once, unless it has sent more than its CONNECT. */
     @Override
     public boolean isWaiting() {
-        return !protocol.isDecoding();
+        return !protocol.isDecoding() && (hasUnreadInput || !protocol.awaitsTurn());
     }
 
     @Override

@@ -31,6 +31,7 @@ import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 
 /** Sends packets to one client. The frequent ones are written in place, all others by the codec. Owned by the event loop. */
@@ -46,16 +47,23 @@ final class PacketWriter {
     private final ClientConnection connection;
     private final PacketCodec codec;
     private final MqttLoop loop;
+    private final PacketTrace trace;
     private final boolean isV5;
     private final long packetMax;
     private final int aliasesMax;
     private final Map<String, Integer> aliases;
 
     /** @param requested the properties of the client's CONNECT */
-    PacketWriter(ClientConnection connection, LoopResources resources, boolean isV5, MqttProperties requested) {
+    PacketWriter(
+            ClientConnection connection,
+            LoopResources resources,
+            PacketTrace trace,
+            boolean isV5,
+            MqttProperties requested) {
         this.connection = connection;
         this.codec = resources.codec(isV5);
         this.loop = resources.loop();
+        this.trace = trace;
         this.isV5 = isV5;
         this.packetMax = PropertyValues.number(requested, MqttProperties.MAXIMUM_PACKET_SIZE, Long.MAX_VALUE);
         this.aliasesMax =
@@ -65,6 +73,11 @@ final class PacketWriter {
 
     boolean isV5() {
         return isV5;
+    }
+
+    /** Any thread. */
+    boolean isTraced() {
+        return trace.isOn();
     }
 
     boolean usesAliases() {
@@ -89,6 +102,7 @@ final class PacketWriter {
     private boolean trySend(MqttMessage packet) {
         byte[] bytes = codec.encode(packet);
         if (bytes.length <= packetMax) {
+            trace.out(packet);
             connection.send(bytes);
         }
         return bytes.length <= packetMax;
@@ -96,6 +110,7 @@ final class PacketWriter {
 
     void pingResponse() {
         if (!connection.isClosing()) {
+            trace.out("PINGRESP");
             connection.send(PING_RESPONSE);
         }
     }
@@ -109,6 +124,9 @@ final class PacketWriter {
                     new MqttPubReplyMessageVariableHeader(
                             packetId, (byte) reason.code(), MqttProperties.NO_PROPERTIES)));
         } else if (!connection.isClosing()) {
+            if (trace.isOn()) {
+                trace.out(type + " pi=" + packetId);
+            }
             connection
                     .link()
                     .staged()
@@ -128,6 +146,7 @@ final class PacketWriter {
                             .properties(properties)
                             .build());
         } else if (code > 0) {
+            trace.out("CONNACK sp=false rc=" + code);
             connection.send(new byte[] {(byte) (MqttMessageType.CONNACK.value() << 4), 2, 0, (byte) code});
         }
     }
@@ -166,6 +185,9 @@ final class PacketWriter {
         boolean isSent = topic != null
                 && (publish.dup() || now == 0 || message.secondsLeft(now) > 0)
                 && write(publish, topic, now);
+        if (isSent) {
+            trace.out(publish, Objects.requireNonNull(topic));
+        }
         if (!isSent || publish.dup()) {
             loop.count(isSent ? MqttCounters.Event.RESENT : MqttCounters.Event.DROPPED);
         }

@@ -13,6 +13,7 @@ import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.subject.Subjects;
 import io.netty.buffer.ByteBufUtil;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies to a device's messages what applies to a NATS client's: mappings, permissions, the verified sender and limits. Owned by the event loop. */
@@ -30,11 +31,20 @@ final class PublishGuard {
 
     private final ClientConnection connection;
     private final Login login;
+    private final Supplier<SizeLimits> currentLimits;
+    private final DevicePermissions permissions;
     private final AccountStores stores;
 
-    PublishGuard(ClientConnection connection, Login login, AccountStores stores) {
+    PublishGuard(
+            ClientConnection connection,
+            Login login,
+            Supplier<SizeLimits> currentLimits,
+            DevicePermissions permissions,
+            AccountStores stores) {
         this.connection = connection;
         this.login = login;
+        this.currentLimits = currentLimits;
+        this.permissions = permissions;
         this.stores = stores;
     }
 
@@ -55,15 +65,39 @@ final class PublishGuard {
 
     /** Returns the message to route, or null. */
     @Nullable
-    Message admit(Message message, int maxPayload) {
-        requireSize(message.bodyLength(), maxPayload);
-        return Router.map(message, login.matchCache()) && isAllowed(message) ? withSender(message) : null;
+    Message admit(Message message) {
+        SizeLimits limits = currentLimits.get();
+        requireSize(message.bodyLength(), limits.publishedMax());
+        if (!Router.map(message, login.matchCache()) || !isAllowed(message)) {
+            return null;
+        }
+        Message verified = withSender(message);
+        requireSize(verified.bodyLength(), limits.routedMax());
+        return verified;
     }
 
+    /** A client that has kept to the announced size is not disconnected, since it would repeat its message after each reconnect. */
     Verdict check(Publication message) {
-        Message head = stores.client.compose(message.subject(), "", message.headers(), new byte[0]);
+        SizeLimits limits = currentLimits.get();
+        try {
+            return check(message, limits);
+        } catch (PacketException tooLarge) {
+            if (!limits.isAnnounced() || message.qos() == 0) {
+                throw tooLarge;
+            }
+            stores.loop.log().error(connection.label() + "MQTT message refused: " + tooLarge.getMessage());
+            return new Verdict(null, ReasonCode.QUOTA_EXCEEDED);
+        }
+    }
+
+    Verdict checkWill(Publication message) {
         int serverMax = connection.settings().maxPayload();
-        requireSize(head.bodyLength() + message.payload().length, login.maxPayload(serverMax));
+        return check(message, SizeLimits.ofMessages(login.maxPayload(serverMax), serverMax));
+    }
+
+    private Verdict check(Publication message, SizeLimits limits) {
+        Message head = stores.client.compose(message.subject(), "", message.headers(), new byte[0]);
+        requireSize(head.bodyLength() + message.payload().length, limits.publishedMax());
         if (!Router.map(head, login.matchCache())) {
             return new Verdict(null, ReasonCode.SUCCESS);
         }
@@ -75,7 +109,7 @@ final class PublishGuard {
         if (stores.loop.options().hasOtherServers()) {
             requireSize(
                     verified.bodyLength() + message.payload().length + verified.subjectLength() + STORED_HEADER_BYTES,
-                    serverMax);
+                    limits.routedMax());
         }
         if (verified == head && head.subjectBuffer() == head.buffer()) {
             return new Verdict(message, ReasonCode.SUCCESS);
@@ -92,8 +126,7 @@ final class PublishGuard {
     }
 
     private boolean isAllowed(Message message) {
-        if (!Topics.isInternal(message.subjectBuffer(), message.subjectOffset(), message.subjectLength())
-                && login.mayPublish(message)) {
+        if (permissions.mayPublish(message)) {
             return true;
         }
         stores.loop
@@ -104,19 +137,16 @@ final class PublishGuard {
     }
 
     private Message withSender(Message message) {
-        if (!login.account().verifiesSenders()) {
-            return message;
-        }
-        Message verified = login.sender().applyTo(message, connection.loop().router());
-        requireSize(verified.bodyLength(), connection.settings().maxPayload());
-        return verified;
+        return login.account().verifiesSenders()
+                ? login.sender().applyTo(message, connection.loop().router())
+                : message;
     }
 
     private static void requireSize(int size, int max) {
         if (size > max) {
             throw new PacketException(
                     ReasonCode.PACKET_TOO_LARGE,
-                    "the message has " + size + " bytes with its headers, but max_payload is " + max);
+                    "the message has " + size + " bytes with its headers, but max_payload allows " + max);
         }
     }
 }

@@ -97,7 +97,7 @@ final class PublishReader {
     }
 
     private void route(Message message) {
-        Message admitted = device.guard().admit(message, device.protocol().maxPayload());
+        Message admitted = device.guard().admit(message);
         if (admitted != null) {
             device.stores().client.route(admitted, device.connection());
         }
@@ -145,7 +145,7 @@ final class PublishReader {
     }
 
     private void submit(Publication read, int packetId, boolean isWithinRate) {
-        boolean needsPublisher = device.writer().isV5() && (read.qos() > 0 || read.hasRetainFlag());
+        boolean needsPublisher = device.protocol().level().hasNoLocal() && (read.qos() > 0 || read.hasRetainFlag());
         Publication message = needsPublisher ? read.with(MqttHeaders.line(MqttHeaders.CLIENT, clientHash)) : read;
         if (isWithinRate) {
             pipeline.publish(message, packetId);

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.mqtt.message.TopicFilter;
-import dev.natsbroker.broker.mqtt.message.Topics;
 import dev.natsbroker.broker.mqtt.packet.PacketException;
 import dev.natsbroker.broker.mqtt.packet.PropertyValues;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
@@ -155,10 +154,9 @@ final class SubscribeHandler {
         MqttMessageBuilders.UnsubAckBuilder unsubAck =
                 MqttMessageBuilders.unsubAck().packetId(packet.variableHeader().messageId());
         Set<String> removed = new HashSet<>();
+        packet.payload().topics().forEach(SubscribeHandler::parse);
         for (String filter : packet.payload().topics()) {
-            ReasonCode reason = TopicFilter.parse(filter) == null
-                    ? ReasonCode.TOPIC_FILTER_INVALID
-                    : ReasonCode.NO_SUBSCRIPTION_EXISTED;
+            ReasonCode reason = ReasonCode.NO_SUBSCRIPTION_EXISTED;
             if (live.remove(filter)) {
                 removed.add(filter);
                 reason = ReasonCode.SUCCESS;
@@ -170,13 +168,20 @@ final class SubscribeHandler {
         return session.unsubscribe(removed).thenRun(() -> device.writer().send(unsubAck.build()));
     }
 
+    private static TopicFilter parse(String text) {
+        TopicFilter filter = TopicFilter.parse(text);
+        if (filter == null) {
+            throw new PacketException(ReasonCode.MALFORMED_PACKET, "invalid topic filter " + Subjects.quote(text));
+        }
+        return filter;
+    }
+
     private boolean isAllowed(TopicFilter filter) {
         byte[] queue = filter.group() == null ? null : filter.group().getBytes(UTF_8);
         for (String text : filter.subjects()) {
             byte[] subject = text.getBytes(UTF_8);
-            if (Topics.isInternal(subject, 0, subject.length)
-                    || device.connection().settings().hasTooManyTokens(subject)
-                    || !device.login().maySubscribe(subject, queue)) {
+            if (device.connection().settings().hasTooManyTokens(subject)
+                    || !device.permissions().maySubscribe(subject, queue)) {
                 device.loop()
                         .log()
                         .error(device.connection().label() + "Subscription Violation - Subject "
@@ -208,10 +213,9 @@ final class SubscribeHandler {
         /** Returns the code for the SUBACK. */
         private int decide(MqttTopicSubscription request, int subscriptionId) {
             String text = request.topicFilter();
-            TopicFilter filter = TopicFilter.parse(text);
-            if (filter == null
-                    || ByteBufUtil.utf8Bytes(filter.subjects().get(0) + Objects.toString(filter.group(), ""))
-                            > device.connection().settings().maxControlLine()) {
+            TopicFilter filter = parse(text);
+            if (ByteBufUtil.utf8Bytes(filter.subjects().get(0) + Objects.toString(filter.group(), ""))
+                    > device.connection().settings().maxControlLine()) {
                 return codeOf(ReasonCode.TOPIC_FILTER_INVALID);
             }
             MqttSubscriptionOption option = request.option();
@@ -230,8 +234,14 @@ final class SubscribeHandler {
             if (isNew && !reserve()) {
                 return codeOf(ReasonCode.QUOTA_EXCEEDED);
             }
-            MqttSubscription subscription =
-                    new MqttSubscription(text, qos, option.isNoLocal(), option.isRetainAsPublished(), subscriptionId);
+            // A bridge cannot ask for these options, without which its messages would circulate and lose their flag.
+            boolean isBridge = device.protocol().level().isBridge();
+            MqttSubscription subscription = new MqttSubscription(
+                    text,
+                    qos,
+                    option.isNoLocal() || (isBridge && !isShared),
+                    option.isRetainAsPublished() || isBridge,
+                    subscriptionId);
             granted.put(text, subscription);
             if (!isShared && wantsRetained(option, isNew)) {
                 withRetained.put(text, subscription);

@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.TestConnect;
 import dev.natsbroker.broker.mqtt.TestPacket;
+import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +21,9 @@ abstract class MqttPortFixture {
     static final int NOT_AUTHORIZED = 0x87;
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+    /** The lines that the server has written after {@link #startWithLog}. */
+    final List<String> log = new CopyOnWriteArrayList<>();
 
     @TempDir
     private Path store;
@@ -32,6 +38,20 @@ abstract class MqttPortFixture {
 
     void start(String mqtt, String... more) {
         server = keep(EmbeddedServer.start(conf(mqtt, more)));
+    }
+
+    void startWithLog(String mqtt, String... more) {
+        server = keep(EmbeddedServer.start(conf(mqtt, more), new ServerLog() {
+            @Override
+            public void write(Level level, String text) {
+                log.add(level + " " + text);
+            }
+
+            @Override
+            public boolean isEnabled(Level level) {
+                return true;
+            }
+        }));
     }
 
     MqttTestClient open(int version) {

@@ -34,6 +34,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MqttTestClient implements AutoCloseable {
 
+    /** The protocol level of MQTT 3.1. */
+    public static final int V31 = 3;
+
+    /** The bit that Mosquitto's bridges set in their protocol level. */
+    public static final int BRIDGE = 0x80;
+
     /** The protocol level of MQTT 3.1.1. */
     public static final int V3 = 4;
 

@@ -63,7 +63,8 @@ public final class TestConnect {
     }
 
     public byte[] toPacket(int version) {
-        TestBytes out = new TestBytes().string("MQTT").u8(version).u8(flags).u16(keepAliveSeconds);
+        String name = (version & ~MqttTestClient.BRIDGE) == MqttTestClient.V31 ? "MQIsdp" : "MQTT";
+        TestBytes out = new TestBytes().string(name).u8(version).u8(flags).u16(keepAliveSeconds);
         out.properties(version, properties).string(clientId);
         if (will != null) {
             will.writeAsWill(version, out);

@@ -15,6 +15,8 @@ public final class Sparkplug {
 
     private static final String NAMESPACE = "spBv1//0.";
     private static final byte[] NAMESPACE_BYTES = NAMESPACE.getBytes(UTF_8);
+    private static final String CERTIFICATES = "$sparkplug.certificates.";
+    private static final byte[] CERTIFICATES_BYTES = CERTIFICATES.getBytes(UTF_8);
     private static final Pattern BIRTH = messagesOf("BIRTH");
     private static final Pattern DEATH = messagesOf("DEATH");
 
@@ -36,12 +38,13 @@ public final class Sparkplug {
     /** The certificate to retain if the message announces a birth, else null. */
     public static @Nullable Publication certificateOf(Publication message) {
         return is(BIRTH, message)
-                ? new Publication(
-                        "$sparkplug.certificates." + message.subject(),
-                        message.qos(),
-                        message.headers(),
-                        message.payload())
+                ? new Publication(CERTIFICATES + message.subject(), message.qos(), message.headers(), message.payload())
                 : null;
+    }
+
+    /** Where the subject of the birth begins in that of its certificate; -1 for any other subject. */
+    public static int birthOffset(byte[] subject, int offset, int length) {
+        return Topics.startsWith(CERTIFICATES_BYTES, subject, offset, length) ? offset + CERTIFICATES_BYTES.length : -1;
     }
 
     /** The message with the current time if it announces a death: as a will, it was written at the birth. */

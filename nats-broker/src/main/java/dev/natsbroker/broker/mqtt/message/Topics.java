@@ -135,7 +135,8 @@ public final class Topics {
                         && new String(subject, offset, length, UTF_8).contains(".$MQTT_"));
     }
 
-    private static boolean startsWith(byte[] prefix, byte[] subject, int offset, int length) {
+    /** Whether the subject begins with these bytes. */
+    public static boolean startsWith(byte[] prefix, byte[] subject, int offset, int length) {
         return length >= prefix.length && Subjects.equal(prefix, 0, subject, offset, prefix.length);
     }
 

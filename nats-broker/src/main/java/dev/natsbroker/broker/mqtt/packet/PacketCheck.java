@@ -8,6 +8,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import java.util.Arrays;
+import java.util.Set;
 
 /** Rejects what Netty's decoder lets through, and what its result no longer shows: reserved bits, surplus bytes, repeated and misplaced properties. */
 final class PacketCheck {
@@ -34,6 +35,11 @@ final class PacketCheck {
     private static final long OF_ACK = setOf(MqttProperties.REASON_STRING);
     private static final long OF_DISCONNECT =
             OF_ACK | setOf(MqttProperties.SESSION_EXPIRY_INTERVAL, MqttProperties.SERVER_REFERENCE);
+
+    private static final Set<Integer> REASONS_FOR_PUBLISH = Set.of(0, 0x10, 0x80, 0x83, 0x87, 0x90, 0x91, 0x97, 0x99);
+    private static final Set<Integer> REASONS_FOR_RELEASE = Set.of(0, 0x92);
+    private static final Set<Integer> REASONS_TO_DISCONNECT =
+            Set.of(0, 0x04, 0x80, 0x81, 0x82, 0x83, 0x90, 0x93, 0x94, 0x95, 0x96, 0x97, 0x98, 0x99);
 
     private static final int WILL = 0x04;
     private static final int WILL_QOS = 0x18;
@@ -66,13 +72,11 @@ final class PacketCheck {
         switch (type) {
             case CONNECT -> connect();
             case PUBLISH -> publish(first);
-            case PUBACK, PUBREC, PUBREL, PUBCOMP -> {
-                in.skipBytes(Short.BYTES);
-                reason(OF_ACK);
-            }
+            case PUBACK, PUBREC -> acknowledgement(REASONS_FOR_PUBLISH);
+            case PUBREL, PUBCOMP -> acknowledgement(REASONS_FOR_RELEASE);
             case SUBSCRIBE -> filters(true);
             case UNSUBSCRIBE -> filters(false);
-            case DISCONNECT -> reason(OF_DISCONNECT);
+            case DISCONNECT -> reason(REASONS_TO_DISCONNECT, OF_DISCONNECT);
             case PINGREQ -> {}
             default -> throw new PacketException(PROTOCOL_ERROR, type + " is not expected from this client");
         }
@@ -129,9 +133,22 @@ final class PacketCheck {
         }
     }
 
-    private void reason(long allowed) {
-        if (isV5 && in.isReadable() && in.skipBytes(1).isReadable()) {
-            properties(allowed);
+    private void acknowledgement(Set<Integer> reasons) {
+        in.skipBytes(Short.BYTES);
+        reason(reasons, OF_ACK);
+    }
+
+    private void reason(Set<Integer> reasons, long allowedProperties) {
+        if (!isV5 || !in.isReadable()) {
+            return;
+        }
+        int code = in.readUnsignedByte();
+        if (in.isReadable()) {
+            properties(allowedProperties);
+        }
+        if (!reasons.contains(code)) {
+            throw new PacketException(
+                    PROTOCOL_ERROR, "reason code 0x" + Integer.toHexString(code) + " does not belong to this packet");
         }
     }
 

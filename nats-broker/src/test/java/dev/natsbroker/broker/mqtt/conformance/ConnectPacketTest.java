@@ -78,15 +78,24 @@ class ConnectPacketTest extends MqttWire {
     @Test
     @Normative(v3 = "3.1.2-2", v5 = "3.1.2-2")
     void shouldRefuseOtherProtocolLevels() {
-        byte[] version31 =
-                new TestBytes().string("MQIsdp").u8(3).u8(2).u16(0).string("a").toPacket(0x10);
-        for (byte[] connect : List.of(clean("a").toPacket(3), clean("a").toPacket(6), version31)) {
+        for (byte[] connect : List.of(
+                connectWith("MQTT", 3), connectWith("MQTT", 6), connectWith("MQTT", 0x85), connectWith("MQIsdp", 4))) {
             MqttTestClient client = open(V3);
 
             client.send(connect);
 
             assertThat(client.awaitClose()).extracting(TestPacket::code).containsExactly(1);
         }
+    }
+
+    private static byte[] connectWith(String protocol, int level) {
+        return new TestBytes()
+                .string(protocol)
+                .u8(level)
+                .u8(2)
+                .u16(0)
+                .string("a")
+                .toPacket(0x10);
     }
 
     @BothVersions

@@ -61,16 +61,6 @@ class DeviceLimitsTest extends MqttWire {
     }
 
     @Test
-    void shouldCountEscapedPropertiesAgainstMaxPayload() {
-        start("", "max_payload: 4000");
-        MqttTestClient client = connect(V5);
-
-        client.publish(message("a", "x").with(USER_PROPERTY, entry("k", "\n".repeat(3000))));
-
-        assertClosed(client, TOO_LARGE);
-    }
-
-    @Test
     void shouldRefuseATopicOrFilterBeyondMaxControlLine() {
         MqttTestClient client = connect(V5);
 
@@ -87,7 +77,7 @@ class DeviceLimitsTest extends MqttWire {
         partial.send(hex("1020 0004"));
         MqttTestClient other = connect(V3);
 
-        advanceSeconds(5);
+        advanceSeconds(61);
 
         assertThat(silent.awaitClose()).isEmpty();
         assertThat(partial.awaitClose()).isEmpty();

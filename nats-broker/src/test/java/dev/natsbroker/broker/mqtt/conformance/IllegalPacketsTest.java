@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Test;
 /** Packets that the standards forbid, and the reason codes that they get. */
 class IllegalPacketsTest extends MqttWire {
 
-    private static final int FILTER_INVALID = 0x8f;
     private static final int TOPIC_INVALID = 0x90;
     private static final int ALIAS_INVALID = 0x94;
 
@@ -193,8 +192,7 @@ class IllegalPacketsTest extends MqttWire {
 
     @BothVersions
     @Normative(v3 = "4.7.1-2..3 4.7.3-1", v5 = "4.7.1-1..2 4.7.3-1 4.8.2-1..2")
-    void shouldRefuseAnIllegalFilterInItsSubAck(int version) {
-        MqttTestClient client = connect(version);
+    void shouldCloseOnAnIllegalFilter(int version) {
         for (String filter : List.of(
                 "",
                 "a/#/b",
@@ -207,7 +205,19 @@ class IllegalPacketsTest extends MqttWire {
                 "$share/g/",
                 "$share/+/a",
                 "$share/g#/a")) {
-            assertThat(client.subscribe(filter, 0)).as(filter).isEqualTo(version == V3 ? 0x80 : FILTER_INVALID);
+            reject(
+                    version,
+                    withId(version).string("a").u8(0).string(filter).u8(0).toPacket(0x82),
+                    MALFORMED);
+            reject(version, withId(version).string(filter).toPacket(0xa2), MALFORMED);
+        }
+    }
+
+    @Test
+    void shouldCloseOnAReasonCodeThatThePacketCannotHave() {
+        for (String packet :
+                List.of("4003 0001 92", "5003 0001 ff", "6203 0001 80", "7003 0001 10", "e001 8e", "e001 01")) {
+            reject(V5, hex(packet), PROTOCOL_ERROR);
         }
     }
 

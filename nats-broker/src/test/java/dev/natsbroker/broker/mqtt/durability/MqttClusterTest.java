@@ -11,6 +11,7 @@ import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.TestBytes;
 import dev.natsbroker.broker.mqtt.TestPacket;
+import dev.natsbroker.broker.mqtt.TestProperty;
 import dev.natsbroker.broker.mqtt.durability.RestartableServer.Ending;
 import dev.natsbroker.broker.runtime.Await;
 import dev.natsbroker.broker.runtime.Sweep;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.StringJoiner;
 import java.util.stream.IntStream;
@@ -63,6 +65,21 @@ class MqttClusterTest {
         // The last server has no quorum, and would wait in vain to store its sessions.
         servers.forEach(RestartableServer::closeClients);
         servers.forEach(RestartableServer::close);
+    }
+
+    @Test
+    void shouldCarryAPacketOfTheAnnouncedSizeToTheOtherServers() {
+        MqttTestClient subscriber = servers.get(1).subscriber("subscriber", "a", 1);
+        MqttTestClient camera = servers.get(0).open(MqttTestClient.V5);
+        int size = (Integer)
+                Objects.requireNonNull(camera.connect(clean("camera")).property(TestProperty.MAXIMUM_PACKET_SIZE));
+        byte[] payload = new byte[2 * size - message("a", new byte[size]).qos(1).toPacket(MqttTestClient.V5, 1).length];
+
+        assertThat(camera.publish(message("a", payload).qos(1).retain())).isZero();
+
+        assertThat(subscriber.receive().payload()).isEqualTo(payload);
+        assertThat(servers.get(2).subscriber("late", "a", 1).receive().payload())
+                .isEqualTo(payload);
     }
 
     @Test
