@@ -33,6 +33,9 @@ final class ConnectRequest {
 
     private static final int RECEIVE_MAXIMUM_DEFAULT = 0xffff;
 
+    /** A worker that names no Receive Maximum would otherwise take the jobs that the others could do sooner. Mosquitto allows it as many. */
+    private static final int GROUP_WINDOW_DEFAULT = 20;
+
     private final MqttConnectVariableHeader header;
     private final MqttConnectPayload payload;
     private final MqttLoop loop;
@@ -122,6 +125,7 @@ final class ConnectRequest {
                 SessionRequest.grantedExpiry(requestedExpiry(), options),
                 header.isWillFlag() ? will(guard) : null,
                 (int) window,
+                (int) PropertyValues.number(header.properties(), MqttProperties.RECEIVE_MAXIMUM, GROUP_WINDOW_DEFAULT),
                 !isV5);
     }
 

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.consumer;
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.Nuid;
+import dev.natsbroker.broker.jetstream.model.MqttAssets;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
@@ -85,6 +86,11 @@ final class ConsumerContext {
 
     SubjectFilter filter() {
         return filter;
+    }
+
+    /** The push consumer of an MQTT shared subscription serves pull requests too, and first: its members pull, except on older servers. */
+    boolean servesPullRequests() {
+        return !config.isPush() || (MqttAssets.isQueue(streamName, config) && !config.deliverGroup().isEmpty());
     }
 
     /** Whether deliveries wait for an acknowledgement. */

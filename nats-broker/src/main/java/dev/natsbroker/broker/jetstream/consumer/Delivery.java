@@ -96,7 +96,7 @@ final class Delivery {
     /** Delivers what can be delivered, up to a limit. */
     End round() {
         boolean isPush = context.config().isPush();
-        if (isPush ? !push.isOpen() : requests.isEmpty()) {
+        if (!(isPush && push.isOpen()) && requests.isEmpty()) {
             return End.NO_RECEIVER;
         }
         nowNanos = context.clock.nanoTime();
@@ -123,7 +123,7 @@ final class Delivery {
         try {
             End end = null;
             while (end == null && budget > 0) {
-                end = isPush ? pushOne() : pullOne();
+                end = isPush && requests.isEmpty() ? pushOne() : pullOne();
             }
             return end == null ? End.YIELDED : end;
         } finally {
@@ -143,7 +143,8 @@ final class Delivery {
         if (requests.isEmpty()) {
             return End.NO_RECEIVER;
         }
-        End end = peek();
+        // The members of an MQTT shared subscription have limits of their own, and one must not use up the group's.
+        End end = peek(context.config().isPush() ? 0 : context.maxAckPending());
         if (end != null) {
             return end;
         }
@@ -151,7 +152,7 @@ final class Delivery {
             long size = prepare();
             PullRequest request = requests.next(size, available(), nowNanos);
             if (request == null) {
-                return requests.isEmpty() ? End.NO_RECEIVER : End.DRAINED;
+                return requests.isEmpty() ? null : End.DRAINED;
             }
             if (isTooEarly(size)) {
                 return End.PACED;
@@ -175,7 +176,7 @@ final class Delivery {
         if (!push.hasSpace()) {
             return End.NO_RECEIVER;
         }
-        End end = peek();
+        End end = peek(context.maxAckPending());
         if (end != null) {
             return end;
         }
@@ -196,8 +197,8 @@ final class Delivery {
         return null;
     }
 
-    /** Finds the next message without advancing. */
-    private @Nullable End peek() {
+    /** Finds the next message without advancing; a new one only with fewer than {@code maxAckPending} pending, unless that is 0. */
+    private @Nullable End peek(long maxAckPending) {
         for (entry = pending.queueHead(); entry != PendingMessages.NONE; entry = pending.queueHead()) {
             if (context.read(pending.sequence(entry), message)) {
                 if (!redelivery.exhaustIfDone(entry)) {
@@ -207,8 +208,7 @@ final class Delivery {
                 redelivery.gone(entry);
             }
         }
-        long max = context.maxAckPending();
-        if (max > 0 && context.ackPending() >= max) {
+        if (maxAckPending > 0 && context.ackPending() >= maxAckPending) {
             push.stalledOnPending();
             return End.STALLED;
         }

@@ -60,7 +60,7 @@ final class Inactivity {
     }
 
     private long pushWait() {
-        return push.isOpen()
+        return push.isOpen() || requests.count() > 0
                 ? thresholdNanos
                 : Math.max(leftSince(push.lostNanos()), leftSince(requests.lastActiveNanos()));
     }

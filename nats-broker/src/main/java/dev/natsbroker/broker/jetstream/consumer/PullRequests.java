@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
 final class PullRequests {
     private static final long FULL_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** An MQTT shared subscription has a request for each member, and as a push consumer no {@code max_waiting}. */
+    private static final int SHARED_WAITING_MAX = 100_000;
+
+    /** A check visits all requests, so the next one waits this long for each full thousand. */
+    private static final long CHECK_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final ConsumerContext context;
     private final StatusMessages statuses;
     private final PriorityGroup group;
@@ -77,7 +83,7 @@ final class PullRequests {
     boolean take(byte[] bytes, int offset, int length, byte[] buffer, int replyOffset, int replyLength) {
         ConsumerConfig config = context.config();
         String rejection;
-        if (config.isPush()) {
+        if (!context.servesPullRequests()) {
             rejection = "409 Consumer is push based";
         } else {
             try {
@@ -112,11 +118,16 @@ final class PullRequests {
 
     private void setAlarm(PullRequest request) {
         if (request.asked.expiresNanos != 0) {
-            alarm.at(request.expiresNanos);
+            checkAt(request.expiresNanos);
         }
         if (request.hasHeartbeat()) {
-            alarm.at(request.heartbeatNanos);
+            checkAt(request.heartbeatNanos);
         }
+    }
+
+    private void checkAt(long nanos) {
+        long earliest = lastCheckNanos + ring.size() / 1000 * CHECK_PAUSE_NANOS;
+        alarm.at(nanos - earliest < 0 ? earliest : nanos);
     }
 
     /** The status line to reject with, empty to reject silently, or null to accept. */
@@ -128,7 +139,8 @@ final class PullRequests {
         if (rejection != null) {
             return rejection;
         }
-        boolean isFull = ring.size() >= config.maxWaiting();
+        long maxWaiting = config.isPush() ? SHARED_WAITING_MAX : config.maxWaiting();
+        boolean isFull = ring.size() >= maxWaiting;
         if (isFull && nowNanos - lastCheckNanos > FULL_CHECK_NANOS) {
             check(false, nowNanos);
         }
@@ -139,7 +151,7 @@ final class PullRequests {
                 return rejection;
             }
         }
-        if (ring.size() >= config.maxWaiting()) {
+        if (ring.size() >= maxWaiting) {
             return asked.heartbeatNanos > 0 ? "" : "409 Exceeded MaxWaiting";
         }
         return null;

@@ -23,6 +23,7 @@ public final class MqttSession {
     private final SessionOutbox outbox;
     private final SessionConsumer consumer;
     private final RetainedReplay retained;
+    private final GroupMembers members;
     private final SessionSubscriptions subscriptions;
     private CompletableFuture<Void> lastChange = Stages.done();
 
@@ -34,12 +35,14 @@ public final class MqttSession {
         this.outbox = new SessionOutbox(lease, client, request, this::outboxDrained);
         this.consumer = new SessionConsumer(lease, client, outbox);
         this.retained = new RetainedReplay(lease, client, outbox, consumer);
-        this.subscriptions = new SessionSubscriptions(lease, client, outbox, consumer);
+        this.members = new GroupMembers(lease, client, outbox);
+        this.subscriptions = new SessionSubscriptions(lease, consumer, members);
     }
 
     private void outboxDrained() {
         retained.outboxDrained();
         consumer.outboxDrained();
+        members.outboxDrained();
     }
 
     /** Whether it continues that of an earlier connection. */

@@ -15,6 +15,11 @@ final class OutboxEntry {
         /** The client has it with QoS 2: the record that is stored next must say so. */
         default void received(OutboxEntry entry) {}
 
+        /** Whether version 3.1.1 gets it again on the same connection after {@code ack_wait}. */
+        default boolean allowsResend() {
+            return true;
+        }
+
         /** It need never be sent again. */
         void settled(OutboxEntry entry);
     }

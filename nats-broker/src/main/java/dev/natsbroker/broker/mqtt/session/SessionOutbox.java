@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -30,6 +31,7 @@ final class SessionOutbox {
     private final SessionClient client;
     private final MqttLoop loop;
     private final int window;
+    private final int groupWindow;
     private final boolean resends;
     private final Runnable onDrained;
     private final Queue<OutboxEntry> retained = new ArrayDeque<>(1);
@@ -58,6 +60,7 @@ final class SessionOutbox {
         this.client = client;
         this.loop = lease.stores.loop;
         this.window = request.window();
+        this.groupWindow = request.groupWindow();
         this.resends = request.resends();
         this.onDrained = onDrained;
     }
@@ -86,6 +89,25 @@ final class SessionOutbox {
     /** Whether the sources should leave further messages in their streams. */
     boolean isFull() {
         return bytes > BYTES_MAX || (bytes > 0 && loop.holdsTooMuch());
+    }
+
+    /** How many further messages of a shared subscription could be sent at once, if the client has {@code held} of them. */
+    int roomForShared(int held) {
+        int room = Math.min(groupWindow - held, window - inFlight.size() - lease.state.released.size());
+        boolean isBlocked = heldAfter == 0 || hasWaitingRetained() || hasWaitingShared() || isFull();
+        return room > 0 && !isBlocked && hasSpace() ? room : 0;
+    }
+
+    boolean hasWaitingShared() {
+        return !shared.isEmpty();
+    }
+
+    /** Removes and returns the messages of a shared subscription that were not sent. */
+    List<OutboxEntry> withdrawShared(OutboxEntry.EntrySource source) {
+        List<OutboxEntry> unsent = shared.stream().filter(entry -> entry.source == source).toList();
+        shared.removeIf(entry -> entry.source == source);
+        unsent.forEach(entry -> hold(-entry.packet().message().memoryBytes()));
+        return unsent;
     }
 
     boolean hasWaitingRetained() {
@@ -262,7 +284,7 @@ final class SessionOutbox {
         for (OutboxEntry entry : inFlight.values()) {
             if (now - entry.sentNanos < ackWait) {
                 longestWait = Math.max(longestWait, now - entry.sentNanos);
-            } else if (client.hasSpace()) {
+            } else if (entry.source.allowsResend() && client.hasSpace()) {
                 client.send(entry.packet().asDuplicate());
                 entry.sentNanos = now;
             }

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * What a CONNECT says about its session.
  *
  * @param window the most QoS 1 and 2 messages in flight to the client
- * @param resends whether these are sent again after {@code ack_wait}, which version 5 forbids
+ * @param groupWindow the most of them from one shared subscription
+ * @param resends whether they are sent again after {@code ack_wait}, which version 5 forbids
  */
 public record SessionRequest(
         String clientId,
@@ -15,6 +16,7 @@ public record SessionRequest(
         long expirySeconds,
         @Nullable Will will,
         int window,
+        int groupWindow,
         boolean resends) {
 
     /** The expiry of a session that is kept for ever. */

@@ -5,9 +5,7 @@ import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -21,18 +19,14 @@ final class SessionSubscriptions {
 
     private final SessionLease lease;
     private final SessionState state;
-    private final SessionClient client;
-    private final SessionOutbox outbox;
     private final SessionConsumer consumer;
-    private final Map<String, GroupMember> members = new HashMap<>();
-    private boolean isClosed;
+    private final GroupMembers members;
 
-    SessionSubscriptions(SessionLease lease, SessionClient client, SessionOutbox outbox, SessionConsumer consumer) {
+    SessionSubscriptions(SessionLease lease, SessionConsumer consumer, GroupMembers members) {
         this.lease = lease;
         this.state = lease.state;
-        this.client = client;
-        this.outbox = outbox;
         this.consumer = consumer;
+        this.members = members;
     }
 
     CompletableFuture<Void> resume() {
@@ -124,36 +118,15 @@ final class SessionSubscriptions {
     private CompletableFuture<Void> reconcileGroups() {
         return Stages.forEach(state.groups, filter -> {
             MqttSubscription granted = find(filter);
-            return granted == null || granted.qos() == 0 ? leave(filter) : join(granted);
+            return granted == null || granted.qos() == 0
+                    ? members.leave(filter).thenRun(() -> state.groups.remove(filter))
+                    : members.join(granted);
         });
     }
 
-    private CompletableFuture<Void> join(MqttSubscription granted) {
-        GroupMember member = members.get(granted.filter());
-        if (member != null) {
-            member.replace(granted);
-            return Stages.done();
-        }
-        member = new GroupMember(lease, client, outbox, granted);
-        members.put(granted.filter(), member);
-        if (isClosed) {
-            member.stop();
-        }
-        return member.join();
-    }
-
-    private CompletableFuture<Void> leave(String filter) {
-        GroupMember member = members.remove(filter);
-        if (member != null) {
-            member.stop();
-        }
-        return SharedGroups.leave(lease.stores, filter, lease.key).thenRun(() -> state.groups.remove(filter));
-    }
-
     void close() {
-        isClosed = true;
         consumer.close();
-        members.values().forEach(GroupMember::close);
+        members.close();
     }
 
     /** Drops the filters of ended subscriptions, which would collect messages while the client is absent. */

@@ -132,6 +132,23 @@ public final class MessageStore {
                 CREATE_OR_UPDATE);
     }
 
+    /** Asks the consumer of a shared subscription for messages; returns whether anyone has accepted the request. */
+    public boolean pull(String name, String inbox, int batch, Duration expiry) {
+        return store.send(
+                "CONSUMER.MSG.NEXT." + MqttStreams.MESSAGES + '.' + name,
+                inbox,
+                "{\"batch\":" + batch + ",\"expires\":" + expiry.toNanos() + '}');
+    }
+
+    /** Acknowledges a message of a shared subscription. If that were lost at a change of leader, another member would get the message. */
+    public void acknowledge(String ackSubject) {
+        if (loop.options().hasOtherServers()) {
+            store.repeatUntilAnswered(ackSubject);
+        } else {
+            client.publish(ackSubject, "");
+        }
+    }
+
     private ObjectNode consumer(String name, Collection<String> subjects) {
         MqttOptions options = loop.options().mqtt();
         ObjectNode config = JsonNodeFactory.instance

@@ -35,6 +35,7 @@ public final class StoreClient {
     public record StoredPage(List<MessageSnapshot> messages, boolean isLast) {}
 
     private final MqttLoop loop;
+    private final InternalClient client;
     private final StoreDomain domain;
     private final Exchanges exchanges;
     private final Queue<Exchange<?>> waiting = new ArrayDeque<>();
@@ -43,6 +44,7 @@ public final class StoreClient {
 
     StoreClient(MqttLoop loop, InternalClient client, StoreDomain domain, Runnable onNoResponders) {
         this.loop = loop;
+        this.client = client;
         this.domain = domain;
         String ofDomain = domain.name() == null || domain.name().isEmpty()
                 ? ""
@@ -72,6 +74,11 @@ public final class StoreClient {
                         return json;
                     }
                 });
+    }
+
+    /** Sends an API request whose responses go to {@code inbox}; returns whether anyone has accepted it. */
+    boolean send(String endpoint, String inbox, String json) {
+        return client.publish(domain.apiPrefix() + endpoint, inbox, "", json.getBytes(UTF_8));
     }
 
     /** Reads the last message of a subject. */
@@ -153,6 +160,20 @@ public final class StoreClient {
         return ack.length > start + 1 && Subjects.equal(plainAckStart, 0, ack, 0, start)
                 ? Digits.parse(ack, start, ack.length - start - 1)
                 : -1;
+    }
+
+    /** Sends an empty message until it gets a response, at most for {@code js_api_timeout}. */
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing more can be done if it fails
+    void repeatUntilAnswered(String subject) {
+        exchanges.begin(
+                new Exchange<Boolean>(subject, "", InternalClient.EMPTY, true) {
+                    @Override
+                    Boolean read(MessageSnapshot response) {
+                        requireNoStatus(response);
+                        return true;
+                    }
+                },
+                loop.options().mqtt().jsApiTimeout());
     }
 
     /** Sends a request to another server; the result says whether it has responded. */

@@ -2,7 +2,9 @@ package dev.natsbroker.broker.mqtt.conformance;
 
 import static dev.natsbroker.broker.mqtt.MqttTestClient.V3;
 import static dev.natsbroker.broker.mqtt.MqttTestClient.V5;
+import static dev.natsbroker.broker.mqtt.TestConnect.clean;
 import static dev.natsbroker.broker.mqtt.TestConnect.kept;
+import static dev.natsbroker.broker.mqtt.TestProperty.RECEIVE_MAXIMUM;
 import static dev.natsbroker.broker.mqtt.TestProperty.SUBSCRIPTION_ID;
 import static dev.natsbroker.broker.mqtt.TestPublish.message;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,9 +31,9 @@ class SharedFiltersTest extends MqttWire {
     void shouldGiveEachMessageToOneMemberOfEachGroup(int firstQos, int secondQos, int published) {
         publish(V5, message("a", "retained").retain());
         MqttTestClient first = subscriber(V3, "$share/my group/a/#", firstQos);
-        MqttTestClient second = subscriber(V5, "$share/my group/a/#", secondQos);
-        MqttTestClient otherName = subscriber(V5, "$share/other/a/#", secondQos);
-        MqttTestClient otherFilter = subscriber(V5, "$share/my group/a", secondQos);
+        MqttTestClient second = worker("$share/my group/a/#", secondQos, 60);
+        MqttTestClient otherName = worker("$share/other/a/#", secondQos, 60);
+        MqttTestClient otherFilter = worker("$share/my group/a", secondQos, 60);
         List<String> texts = IntStream.range(0, 60).mapToObj(Integer::toString).toList();
 
         publish(
@@ -92,5 +94,9 @@ class SharedFiltersTest extends MqttWire {
         publish(V5, message("a", "new").qos(1));
 
         assertThat(member.receive().text()).isEqualTo("new");
+    }
+
+    private MqttTestClient worker(String filter, int qos, int receiveMaximum) {
+        return subscribed(connect(V5, clean("").with(RECEIVE_MAXIMUM, receiveMaximum)), filter, qos);
     }
 }
