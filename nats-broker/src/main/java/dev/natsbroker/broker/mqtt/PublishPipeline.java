@@ -14,11 +14,12 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes and stores a client's messages in their order, and responds to its packets in theirs. Many messages are in it at once, so that they share
- * the syncs of the disk. What was read is completed even if the connection closes. Owned by the event loop.
+ * Retains, routes and stores a client's messages in their order, and responds to its packets in theirs. Many messages are in it at once, so that
+ * they share the syncs of the disk. What was read is completed even if the connection closes. Owned by the event loop.
  */
 final class PublishPipeline {
 
@@ -29,10 +30,14 @@ final class PublishPipeline {
 
     /** A message passes through these in order, and skips to {@code DONE} when it fails. Other packets begin at {@code STORING}. */
     private enum State {
-        /** It is being retained, and with QoS 2 its packet id is being recorded. */
-        PREPARING,
+        /** With QoS 2, its packet id is being stored. That fails if another server has the session, and may have completed the message long ago. */
+        RECORDING,
+        /** It waits until the earlier messages have begun to be retained. */
+        RECORDED,
+        /** It waits for the stream of retained messages, if it belongs there. */
+        RETAINING,
         /** It waits until the earlier messages are routed. */
-        PREPARED,
+        RETAINED,
         /** It waits for a stream. A message with QoS 2 is routed only once that has found it to be new; the others are by now. */
         STORING,
         /** It waits until the earlier packets have their responses. */
@@ -43,6 +48,7 @@ final class PublishPipeline {
     private final ReceivedPackets received;
     private final ServiceCalls calls;
     private final int receiveMaximum;
+    private final Queue<PendingMessage> unretained = new ArrayDeque<>(0);
     private final Queue<PendingMessage> unrouted = new ArrayDeque<>(0);
     private final Queue<PendingPacket> unanswered = new ArrayDeque<>(0);
     private int pendingBytes;
@@ -81,7 +87,7 @@ final class PublishPipeline {
         if (read.qos() == 2 && isRepeated(packetId)) {
             pending.state = State.DONE;
         } else {
-            pending.prepare(device.guard().check(read));
+            pending.begin(device.guard().check(read));
         }
         unacknowledgedQos1 += read.qos() == 1 ? 1 : 0;
         add(pending);
@@ -157,7 +163,7 @@ final class PublishPipeline {
         try {
             boolean hasStepped = true;
             while (hasStepped) {
-                hasStepped = routeNext() || answerNext();
+                hasStepped = retainNext() || routeNext() || answerNext();
             }
         } finally {
             isAdvancing = false;
@@ -167,9 +173,21 @@ final class PublishPipeline {
         }
     }
 
+    private boolean retainNext() {
+        PendingMessage next = unretained.peek();
+        if (next == null || next.state == State.RECORDING) {
+            return false;
+        }
+        unretained.remove();
+        if (next.state == State.RECORDED) {
+            next.retain();
+        }
+        return true;
+    }
+
     private boolean routeNext() {
         PendingMessage next = unrouted.peek();
-        if (next != null && next.state == State.PREPARED) {
+        if (next != null && next.state == State.RETAINED) {
             next.store();
             return true;
         }
@@ -194,6 +212,10 @@ final class PublishPipeline {
     /** Passes the failure of an operation, or null, to {@code transition}, and takes the steps that this allows. */
     @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection
     private void after(CompletableFuture<?> operation, Consumer<@Nullable Throwable> transition) {
+        if (operation.isDone() && !operation.isCompletedExceptionally()) {
+            transition.accept(null); // most messages are not retained; the caller advances
+            return;
+        }
         operation.whenComplete((result, failure) -> device.protocol().guarded(() -> {
             transition.accept(failure);
             advance();
@@ -255,24 +277,34 @@ final class PublishPipeline {
             this.packetId = packetId;
         }
 
-        void prepare(PublishGuard.Verdict verdict) {
+        void begin(PublishGuard.Verdict verdict) {
             reason = verdict.reason();
             if (verdict.message() == null) {
                 state = State.DONE;
                 return;
             }
             message = Sparkplug.withTimeOfDeath(verdict.message(), device.loop()::nowMillis);
-            CompletableFuture<Void> prepared = device.stores().retained.retain(message);
-            if (qos == 2) {
-                prepared = CompletableFuture.allOf(
-                        prepared, received.begin(packetId).thenAccept(id -> messageId = id));
-            }
-            state = State.PREPARING;
+            unretained.add(this);
             unrouted.add(this);
-            after(prepared, this::prepared);
+            state = qos == 2 ? State.RECORDING : State.RECORDED;
+            if (qos == 2) {
+                after(received.begin(packetId).thenAccept(id -> messageId = id), this::recorded);
+            }
         }
 
-        private void prepared(@Nullable Throwable failure) {
+        private void recorded(@Nullable Throwable failure) {
+            if (failure == null) {
+                state = State.RECORDED;
+            } else {
+                reject(failure);
+            }
+        }
+
+        void retain() {
+            write(State.RETAINING, device.stores().retained::retain, this::retained);
+        }
+
+        private void retained(@Nullable Throwable failure) {
             if (failure != null && qos > 0) {
                 reject(failure);
                 return;
@@ -280,22 +312,30 @@ final class PublishPipeline {
             if (failure != null) {
                 report(failure);
             }
-            state = State.PREPARED;
+            state = State.RETAINED;
         }
 
         void store() {
+            write(State.STORING, this::routeAndStore, this::stored);
+        }
+
+        private CompletableFuture<?> routeAndStore(Publication checked) {
+            return device.stores()
+                    .messages
+                    .publish(checked, messageId, calls.replySubjectFor(checked), device.connection());
+        }
+
+        private void write(
+                State next,
+                Function<Publication, CompletableFuture<?>> operation,
+                Consumer<@Nullable Throwable> transition) {
             if (hasFailed) {
                 state = State.DONE;
                 return;
             }
-            state = State.STORING;
-            Publication prepared = Objects.requireNonNull(message);
+            state = next;
             try {
-                after(
-                        device.stores()
-                                .messages
-                                .publish(prepared, messageId, calls.replySubjectFor(prepared), device.connection()),
-                        this::stored);
+                after(operation.apply(Objects.requireNonNull(message)), transition);
             } catch (RuntimeException e) {
                 reject(e);
             }

@@ -2,8 +2,8 @@ package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
-import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.MqttAssets;
+import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
@@ -90,7 +90,9 @@ final class ConsumerContext {
 
     /** The push consumer of an MQTT shared subscription serves pull requests too, and first: its members pull, except on older servers. */
     boolean servesPullRequests() {
-        return !config.isPush() || (MqttAssets.isQueue(streamName, config) && !config.deliverGroup().isEmpty());
+        return !config.isPush()
+                || (MqttAssets.isQueue(streamName, config)
+                        && !config.deliverGroup().isEmpty());
     }
 
     /** Whether deliveries wait for an acknowledgement. */

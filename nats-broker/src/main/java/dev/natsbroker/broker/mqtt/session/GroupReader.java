@@ -1,12 +1,12 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.mqtt.message.MqttHeaders;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.ConsumedMessage;
 import dev.natsbroker.broker.mqtt.store.MessageSnapshot;
 import dev.natsbroker.broker.mqtt.store.MessageStore;
 import dev.natsbroker.broker.runtime.Timers;
-import dev.natsbroker.broker.message.Subscription;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -104,7 +104,8 @@ final class SessionOutbox {
 
     /** Removes and returns the messages of a shared subscription that were not sent. */
     List<OutboxEntry> withdrawShared(OutboxEntry.EntrySource source) {
-        List<OutboxEntry> unsent = shared.stream().filter(entry -> entry.source == source).toList();
+        List<OutboxEntry> unsent =
+                shared.stream().filter(entry -> entry.source == source).toList();
         shared.removeIf(entry -> entry.source == source);
         unsent.forEach(entry -> hold(-entry.packet().message().memoryBytes()));
         return unsent;

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.mqtt.conformance;
 
-import static dev.natsbroker.broker.mqtt.MqttTestClient.V3;
 import static dev.natsbroker.broker.mqtt.MqttTestClient.V5;
 import static dev.natsbroker.broker.mqtt.TestConnect.clean;
 import static dev.natsbroker.broker.mqtt.TestConnect.kept;
@@ -122,7 +121,9 @@ class SharedWorkersTest extends MqttWire {
         publish(V5, jobs("jobs", 1));
         MqttTestClient worker = connect(V5);
 
-        worker.send(TestPacket.Type.SUBSCRIBE, new TestBytes().u16(1).u8(0).string(JOBS).u8(1));
+        worker.send(
+                TestPacket.Type.SUBSCRIBE,
+                new TestBytes().u16(1).u8(0).string(JOBS).u8(1));
 
         assertThat(worker.next().type()).isEqualTo(TestPacket.Type.SUBACK);
         assertThat(worker.next().text()).isEqualTo("0");
@@ -182,7 +183,9 @@ class SharedWorkersTest extends MqttWire {
     }
 
     private static TestPublish[] jobs(String topic, int count) {
-        return numbers(0, count).stream().map(text -> message(topic, text).qos(1)).toArray(TestPublish[]::new);
+        return numbers(0, count).stream()
+                .map(text -> message(topic, text).qos(1))
+                .toArray(TestPublish[]::new);
     }
 
     private static List<String> numbers(int from, int to) {

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.mqtt.durability;
 
 import static dev.natsbroker.broker.mqtt.MqttTestClient.V3;
 import static dev.natsbroker.broker.mqtt.TestConnect.clean;
+import static dev.natsbroker.broker.mqtt.TestConnect.kept;
 import static dev.natsbroker.broker.mqtt.TestPacket.Type.PUBACK;
 import static dev.natsbroker.broker.mqtt.TestPacket.Type.PUBCOMP;
 import static dev.natsbroker.broker.mqtt.TestPacket.Type.PUBREC;
@@ -11,8 +12,10 @@ import static dev.natsbroker.broker.mqtt.durability.PacketFlows.take;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.connection.MqttCounters;
+import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.TestBytes;
+import dev.natsbroker.broker.mqtt.TestPacket;
 import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
@@ -125,6 +128,18 @@ class LostWritesTest {
         publisher.publish("stored", "end", 2);
 
         assertThat(take(subscriber, 3)).containsExactly("1", "2", "end");
+    }
+
+    @Test
+    void shouldNotRetainAQos2MessageOfASessionThatWasTakenOverUnnoticed() {
+        MqttTestClient former = server.newSession(kept("device"));
+        server.request("$MQTT.sess." + ShortHash.of("device"), "{\"format\":1,\"id\":\"device\"}");
+        server.publish(message("state", "new").qos(2).retain());
+
+        former.send(message("state", "old").qos(2).retain(), 1);
+
+        assertThat(former.awaitClose()).extracting(TestPacket::code).containsExactly(0x8e);
+        assertThat(take(server.subscriber("late", "state", 1), 1)).containsExactly("new");
     }
 
     private void advanceUntilStored(String stream, int copies) {

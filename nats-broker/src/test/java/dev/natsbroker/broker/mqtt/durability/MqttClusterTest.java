@@ -41,10 +41,10 @@ class MqttClusterTest {
     @BeforeEach
     void start(@TempDir Path folder) {
         List.of("S0", "S1", "S2").forEach(name -> servers.add(RestartableServer.inRealTime(name, folder)));
-        startAll();
+        startAll(servers);
     }
 
-    private void startAll() {
+    static void startAll(List<RestartableServer> servers) {
         StringJoiner routes = new StringJoiner(",");
         for (RestartableServer server : servers) {
             server.with("cluster { name: C, listen: '127.0.0.1:-1', pool_size: -1, routes: [" + routes + "] }" + USERS)
@@ -213,7 +213,7 @@ class MqttClusterTest {
             servers.forEach(RestartableServer::closeClients);
             servers.forEach(RestartableServer::resume);
             servers.forEach(server -> server.end(Ending.POWER_CUT));
-            startAll();
+            startAll(servers);
             return "power cut";
         });
     }

@@ -41,6 +41,7 @@ class MqttLeafNodeTest {
 
         assertSessionMovesBetweenLeafNodes(hub.broker().leafNodeUri().getPort());
 
+        assertJobsReachAWorker(servers.element());
         hub.resumeSession("device");
     }
 
@@ -51,6 +52,7 @@ class MqttLeafNodeTest {
         try (ReferenceServer hub =
                 ReferenceServer.start("jetstream { domain: hub, store_dir: '" + folder + "' }\n" + LEAF_PORT)) {
             assertSessionMovesBetweenLeafNodes(hub.leafNodePort());
+            assertJobsReachAWorker(servers.element());
             stop();
         }
     }
@@ -77,6 +79,12 @@ class MqttLeafNodeTest {
             leaf.publish("a", 1, "2");
             assertThat(take(atHub, 2)).containsExactly("1", "2");
         }
+    }
+
+    private static void assertJobsReachAWorker(RestartableServer leaf) {
+        MqttTestClient worker = leaf.subscriber("worker", "$share/g/jobs", 1);
+        leaf.publish("jobs", 1, "1", "2");
+        assertThat(take(worker, 2)).containsExactly("1", "2");
     }
 
     private void assertSessionMovesBetweenLeafNodes(int hubPort) {

@@ -224,6 +224,19 @@ class MqttRestartTest {
     }
 
     @Test
+    void shouldPassOnTheJobOfAWorkerWhoseServerHasFailed() {
+        MqttTestClient lost = server.subscriber("lost", "$share/g/jobs", 1);
+        server.publish("jobs", 1, "1");
+        lost.receive();
+
+        server.restart(Ending.KILL);
+
+        MqttTestClient worker = server.subscriber("worker", "$share/g/jobs", 1);
+        server.advanceUntil("ack_wait", () -> !worker.ping().isEmpty());
+        assertThat(take(worker, 1)).containsExactly("1");
+    }
+
+    @Test
     void shouldReleaseInOrderWhatSharesOneWriteOfTheRecord() {
         MqttTestClient device = server.subscriber("device", "a", 2);
         server.publish("a", 2, "1", "2", "3", "4", "5");
