@@ -30,6 +30,9 @@ final class Delivery {
 
     private static final int SMALL_BYTES = 512;
 
+    /** For the pull requests of an MQTT shared subscription. Its {@code max_ack_pending} is that of one member, who could use it up. */
+    private static final int SHARED_PENDING_MAX = 100_000;
+
     private final ConsumerContext context;
     private final ConsumerExtensions extensions;
     private final ConsumerState state;
@@ -143,8 +146,7 @@ final class Delivery {
         if (requests.isEmpty()) {
             return End.NO_RECEIVER;
         }
-        // The members of an MQTT shared subscription have limits of their own, and one must not use up the group's.
-        End end = peek(context.config().isPush() ? 0 : context.maxAckPending());
+        End end = peek(context.config().isPush() ? SHARED_PENDING_MAX : context.maxAckPending());
         if (end != null) {
             return end;
         }

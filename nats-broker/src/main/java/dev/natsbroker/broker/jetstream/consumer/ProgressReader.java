@@ -61,7 +61,7 @@ record ProgressReader(
                 new SequenceInfo(state.floorConsumer(), state.floorStream(), context.time(state.lastAckNanos())),
                 context.ackPending(),
                 context.config().maxDeliver() == 1 ? 0 : pending.redeliveredCount(),
-                isPush ? 0 : requests.count(),
+                requests.count(),
                 pendingCount.value() + pending.deferredCount(),
                 context.host.cluster(),
                 isPush && push.isOpen(),
