@@ -68,7 +68,9 @@ public final class MessageStore {
                 + (id.isEmpty() ? "" : MqttHeaders.line("Nats-Msg-Id", id));
         String subject = MqttStreams.MESSAGE_PREFIX + message.subject();
         if (id.isEmpty()) {
-            CompletableFuture<?> stored = writer.write(subject, headers, message.payload());
+            CompletableFuture<?> stored = message.qos() == 1
+                    ? writer.write(subject, headers, message.payload())
+                    : storeOnce(subject, headers, message.payload());
             route(message, reply, sender);
             return stored;
         }
@@ -77,6 +79,13 @@ public final class MessageStore {
                 route(message, reply, sender);
             }
         });
+    }
+
+    /** Between servers the write may have to be repeated, which takes an id. */
+    private CompletableFuture<?> storeOnce(String subject, String headers, byte[] payload) {
+        return loop.options().hasOtherServers()
+                ? store.store(subject, headers + MqttHeaders.line("Nats-Msg-Id", loop.uniqueId()), payload, true)
+                : store.store(subject, headers, payload, false);
     }
 
     private void route(Publication message, String reply, @Nullable MessageSender sender) {

@@ -109,6 +109,22 @@ class LostWritesTest {
     }
 
     @Test
+    void shouldNotRepeatAQos2MessageOfACleanSessionThatHasOvertakenALostOne() throws Exception {
+        MqttTestClient subscriber = server.subscriber("subscriber", "+", 2);
+        listenOnlyTo("$MQTT_msgs", "$MQTT.msgs.stored");
+        swallow("$MQTT.msgs.lost");
+
+        publisher.send(message("lost", "1").qos(1), 11);
+        publisher.send(message("stored", "2").qos(2), 12);
+        assertThat(take(subscriber, 1)).containsExactly("2");
+        listenOnlyTo("$MQTT_msgs", "$MQTT.msgs.>");
+        advanceUntilStored("$MQTT_msgs", 2);
+        publisher.publish("stored", "end", 2);
+
+        assertThat(take(subscriber, 2)).containsExactly("1", "end");
+    }
+
+    @Test
     void shouldPassOnAQos2MessageOnceWhoseRepetitionWaitsBeyondItsRelease() throws Exception {
         MqttTestClient subscriber = server.subscriber("subscriber", "+", 2);
         listenOnlyTo("$MQTT_msgs", "$MQTT.msgs.stored");
