@@ -18,23 +18,23 @@ import org.jspecify.annotations.Nullable;
  * The permissions of a device: those of its user, without the topics through which it could reach what they deny. Any thread, except where noted.
  *
  * <p>The APIs of the server, their events and the replies to other clients carry messages of any subject. A user who may not subscribe to everything
- * gets them only by an entry of its allow list that names them: neither a leading wildcard nor a missing list is enough.
+ * gets them only by an entry of its allow list that names them: neither a leading wildcard nor a missing list is enough. A filter
+ * that names one inbox needs no such entry, because that is how a device gets its responses.
  */
 final class DevicePermissions {
 
     private static final String INBOX = "_INBOX";
     private static final List<byte[]> APIS = prefixes("$JS.", "$BROKER.", "$SYS.");
+    private static final byte[] INBOXES = (INBOX + '.').getBytes(UTF_8);
     private static final List<byte[]> REPLIES = prefixes(INBOX + '.', "_R_.", "_GR_.", "$JSC.", "$NRG.");
 
     /** Mosquitto's bridges publish their state there. */
     private static final byte[] BRIDGE_STATES = "$SYS.broker.".getBytes(UTF_8);
 
     private final Login login;
-    private final byte[] ownInbox;
 
-    DevicePermissions(Login login, String clientId) {
+    DevicePermissions(Login login) {
         this.login = login;
-        this.ownInbox = (INBOX + '.' + ShortHash.of(clientId)).getBytes(UTF_8);
     }
 
     /** The topic below which a client can receive responses. */
@@ -64,17 +64,21 @@ final class DevicePermissions {
 
     /** For the subject of a filter, or of a stored message: that may belong to a subscription from before a change of permissions. */
     boolean maySubscribe(byte[] subject, byte @Nullable [] queue) {
-        return login.maySubscribe(subject, queue) && !withholds(subject, 0, subject.length, queue);
+        return login.maySubscribe(subject, queue) && !withholds(subject, 0, subject.length, subject, queue);
     }
 
     /** For a message that matches a granted subscription. */
     boolean mayReceive(Message message, Subscription subscription) {
         return login.mayReceive(message, subscription)
                 && !withholds(
-                        message.shownBuffer(), message.shownOffset(), message.shownLength(), subscription.queue());
+                        message.shownBuffer(),
+                        message.shownOffset(),
+                        message.shownLength(),
+                        subscription.subject(),
+                        subscription.queue());
     }
 
-    private boolean withholds(byte[] subject, int offset, int length, byte @Nullable [] queue) {
+    private boolean withholds(byte[] subject, int offset, int length, byte[] filter, byte @Nullable [] queue) {
         if (subject[offset] != '$' && subject[offset] != '_') {
             return false;
         }
@@ -91,7 +95,8 @@ final class DevicePermissions {
             return Subjects.isLiteral(subject, offset, length)
                     && !granted.maySubscribe(Arrays.copyOfRange(subject, birth, offset + length), queue);
         }
-        return (isApi(subject, offset, length) || isReplyToOthers(subject, offset, length))
+        return (isApi(subject, offset, length)
+                        || (startsWithAny(REPLIES, subject, offset, length) && !namesInbox(filter)))
                 && !granted.namesForSubscribing(subject, offset, length);
     }
 
@@ -100,10 +105,12 @@ final class DevicePermissions {
                 && !Topics.startsWith(BRIDGE_STATES, subject, offset, length);
     }
 
-    private boolean isReplyToOthers(byte[] subject, int offset, int length) {
-        boolean isOwn = Topics.startsWith(ownInbox, subject, offset, length)
-                && (length == ownInbox.length || subject[offset + ownInbox.length] == '.');
-        return !isOwn && startsWithAny(REPLIES, subject, offset, length);
+    /** A level of a topic that begins like a wildcard counts as one. */
+    private static boolean namesInbox(byte[] filter) {
+        return filter.length > INBOXES.length
+                && Topics.startsWith(INBOXES, filter, 0, filter.length)
+                && filter[INBOXES.length] != '*'
+                && filter[INBOXES.length] != '>';
     }
 
     private static boolean startsWithAny(List<byte[]> prefixes, byte[] subject, int offset, int length) {

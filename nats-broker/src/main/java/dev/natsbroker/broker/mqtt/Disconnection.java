@@ -43,4 +43,11 @@ record Disconnection(CloseReason closeReason, ReasonCode code, String problem) {
         return new Disconnection(
                 CloseReason.STORE_FAILURE, ReasonCode.UNSPECIFIED_ERROR, PacketWriter.printable(failure.toString()));
     }
+
+    /** A client that meets a limit or lacks a permission has violated no protocol. */
+    String logText() {
+        boolean isRefusal = closeReason == CloseReason.PROTOCOL_VIOLATION
+                && (code == ReasonCode.NOT_AUTHORIZED || code == ReasonCode.QUOTA_EXCEEDED);
+        return (isRefusal ? "MQTT client refused" : closeReason.text()) + ": " + problem;
+    }
 }

@@ -156,7 +156,7 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
     private void attach(ConnectRequest request) {
         AccountSessions sessions = server.sessionsOf(login.account(), loop);
         AccountStores stores = sessions.storesOn(loop);
-        DevicePermissions permissions = new DevicePermissions(login, request.clientId());
+        DevicePermissions permissions = new DevicePermissions(login);
         Device device = new Device(
                 connection,
                 this,
@@ -229,7 +229,7 @@ final class MqttProtocol implements ClientProtocol, LoginQueue.Applicant {
             if (reason.closeReason() == CloseReason.STORE_FAILURE) {
                 loop.count(MqttCounters.Event.STORE_FAILURE);
             }
-            loop.log().error(connection.label() + reason.closeReason().text() + ": " + reason.problem());
+            loop.log().error(connection.label() + reason.logText());
             close(reason);
         }
     }

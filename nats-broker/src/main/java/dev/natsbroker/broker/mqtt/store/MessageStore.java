@@ -42,6 +42,7 @@ public final class MessageStore {
     private final InternalClient client;
     private final StoreClient store;
     private final OrderedWriter writer;
+    private final SharedQuery<StreamEnd> end = new SharedQuery<>(this::readEnd);
 
     MessageStore(MqttLoop loop, InternalClient client, StoreClient store) {
         this.loop = loop;
@@ -100,6 +101,10 @@ public final class MessageStore {
 
     /** The current end of the stream. */
     public CompletableFuture<StreamEnd> end() {
+        return end.ask();
+    }
+
+    private CompletableFuture<StreamEnd> readEnd() {
         return store.call("STREAM.INFO." + MqttStreams.MESSAGES, null)
                 .thenApply(info -> new StreamEnd(
                         info.path("created").asString(),

@@ -19,6 +19,7 @@ public final class RetainedStore {
     private final MqttLoop loop;
     private final StoreClient store;
     private final OrderedWriter writer;
+    private final SharedQuery<Long> lastSequence = new SharedQuery<>(this::readLastSequence);
 
     RetainedStore(MqttLoop loop, StoreClient store) {
         this.loop = loop;
@@ -45,6 +46,10 @@ public final class RetainedStore {
 
     /** The sequence of the newest retained message; 0 if there is none. */
     public CompletableFuture<Long> lastSequence() {
+        return lastSequence.ask();
+    }
+
+    private CompletableFuture<Long> readLastSequence() {
         return store.call("STREAM.INFO." + MqttStreams.RETAINED, null)
                 .thenApply(info -> info.at("/state/messages").asLong() == 0
                         ? 0

@@ -90,15 +90,16 @@ class ReservedTopicsTest extends MqttWire {
         String inbox = String.valueOf(
                 asking.connect(clean("asking").login("device", "pw").with(REQUEST_RESPONSE_INFORMATION, 1))
                         .property(RESPONSE_INFORMATION));
-        subscribed(asking, inbox + "/#", 0);
+        subscribed(subscribed(asking, inbox + "/#", 0), "_INBOX/chosen/+", 0);
         Connection nats = nats();
 
-        publish(V5, message("_INBOX/other", "stored").qos(1));
         nats.publish("_INBOX.other", bytes("live"));
         nats.publish(inbox.replace('/', '.') + ".1", bytes("own"));
+        nats.publish("_INBOX.chosen.1", bytes("chosen"));
         nats.publish("last", bytes("last"));
 
         assertThat(asking.receive().text()).isEqualTo("own");
+        assertThat(asking.receive().text()).isEqualTo("chosen");
         assertThat(device.receive().text()).isEqualTo("last");
         assertThat(drain(device)).isEmpty();
     }
