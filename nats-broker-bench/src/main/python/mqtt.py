@@ -1,7 +1,7 @@
 """Compares the MQTT port of this server with that of a nats-server, and with Mosquitto.
 
 qos0 and qos1 send 128 bytes from one publisher to one subscriber, which checks each message. They run once unmeasured on each server, then in turn;
-the results are medians. `sessions` connects kept sessions with a QoS 1 subscription each, as many as a server takes in 20 s, and restarts the server.
+the results are medians. `sessions` connects kept sessions with a QoS 1 subscription each, as many as a server takes in 60 s, and restarts the server.
 They are back when each has received a message. `fleet` does that with 100,000, of which 15,000 are connected at a time, to stay within the usual
 limit of open files. In `filters`, one client subscribes to 4,000 retained topics with a packet each. `qos2` counts the bytes that a server writes,
 to files and sockets, for a message to a kept session. Each server syncs as it does by default: Mosquitto writes only when it stops.
@@ -76,10 +76,10 @@ def messages(generator, servers, name, options):
 
 
 def sessions(generator, server, options):
-    made = generator.run([server], f"subscribe --subs {max(2, int(SESSIONS * options.scale))} --idle {options.idle} --seconds 20")
+    made = generator.run([server], f"subscribe --subs {max(2, int(SESSIONS * options.scale))} --idle {options.idle} --seconds 60")
     start = server.restart()
     try:
-        resumed = generator.run([server], f"resume --subs {made['connections']} --msgs {made['sessions']}")
+        resumed = generator.run([server], f"resume --subs {made['connections']} --msgs {made['sessions']} --seconds 120")
     except Failure as failure:  # the figures of the other servers still stand
         print(failure, file=sys.stderr)
         resumed = {"secs": float("nan")}
