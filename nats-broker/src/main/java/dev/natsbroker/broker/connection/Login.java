@@ -8,6 +8,7 @@ import dev.natsbroker.broker.auth.Authentication;
 import dev.natsbroker.broker.auth.ClientDetails;
 import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.auth.Credentials;
+import dev.natsbroker.broker.auth.LoginProof;
 import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.auth.ResponsePermits;
@@ -209,6 +210,13 @@ public final class Login implements Authentication.Peer {
     /** The name that authentication has established; empty if there is none. */
     public String verifiedName() {
         return Objects.requireNonNull(authentication.identity()).verified().name();
+    }
+
+    /** The name in the user's own JWT; empty without one. The users of an auth callout all show the same JWT, which is not theirs. */
+    public String jwtName() {
+        UserIdentity user = Objects.requireNonNull(authentication.identity());
+        SignedUser signed = user.signed();
+        return signed != null && user.proof() instanceof LoginProof.Jwt ? signed.name() : "";
     }
 
     /** The client as a verified sender; created on first use, since few accounts need it. */

@@ -11,10 +11,12 @@ import dev.natsbroker.broker.mqtt.TestPublish;
 import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Base64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Each kind of login at the MQTT port. */
 class MqttLoginTest extends MqttPortFixture {
@@ -148,6 +150,38 @@ class MqttLoginTest extends MqttPortFixture {
         next.subscribe("will", 1);
         next.publish("will", "end", 1);
         assertThat(next.receive().text()).isEqualTo("end");
+    }
+
+    @Test
+    void shouldTellApartTheUsersOfACalloutWhoShowTheSameJwt() {
+        NKey account = Tokens.key(NKey.Type.ACCOUNT);
+        NKey serviceKey = Tokens.key(NKey.Type.USER);
+        start("", operator(account, ",'authorization':{'auth_users':['" + serviceKey.publicKey() + "']}"));
+        JetStreamWire service = keep(new JetStreamWire(
+                server, "\"jwt\":\"" + Tokens.user(account, serviceKey, "", "'bearer_token':true") + "\""));
+        int requests = service.listen("$SYS.REQ.USER.AUTH");
+        byte[] connect = withJwt(account, OperatedServer.USER, "sentinel").toPacket(V5);
+        MqttTestClient alice = open(V5);
+        alice.send(connect);
+        grant(service, service.next(requests), account, "alice");
+        assertThat(alice.next().code()).isZero();
+        alice.disconnect();
+
+        MqttTestClient bob = open(V5);
+        bob.send(connect);
+        grant(service, service.next(requests), account, "bob");
+
+        assertThat(bob.next().code()).isEqualTo(NOT_AUTHORIZED);
+    }
+
+    private static void grant(JetStreamWire service, JetStreamWire.Message request, NKey account, String name) {
+        JsonNode claims = new JsonMapper()
+                .readTree(Base64.getUrlDecoder().decode(request.payload().split("\\.")[1]));
+        String key = claims.at("/nats/user_nkey").stringValue();
+        String user = Tokens.sign(account, key, "user", "'name':'" + name + "'", "'subs':-1,'data':-1,'payload':-1");
+        String audience = "'aud':'" + claims.path("iss").stringValue() + "'";
+        service.post(
+                request.reply(), Tokens.sign(account, key, "authorization_response", audience, "'jwt':'" + user + "'"));
     }
 
     private static TestConnect withJwt(NKey account, NKey user, String name) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.connection.Login;
-import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -24,12 +23,11 @@ public record SessionUser(
 
     /** The user of a client; null if it has none, as on a port without logins. */
     public static @Nullable SessionUser of(Login login, MqttLoop loop) {
-        SignedUser signed = login.signed();
         return login.verifiedName().isEmpty()
                 ? null
                 : new SessionUser(
                         login.verifiedName(),
-                        signed == null || signed.name().isEmpty() ? null : signed.name(),
+                        login.jwtName().isEmpty() ? null : login.jwtName(),
                         clusterOf(loop.options()),
                         TimeUnit.MILLISECONDS.toSeconds(loop.nowMillis()));
     }
