@@ -20,8 +20,9 @@ enum SessionAccess {
         if (owner != null && owner.is(lease.user)) {
             return GRANTED;
         }
-        List<Boolean> permitted = lease.state.subscriptions.values().stream()
-                .map(each -> isPermitted(each.granted().topics(), client))
+        List<Boolean> permitted = lease.state
+                .topicFilters()
+                .map(filter -> isPermitted(filter, client))
                 .toList();
         boolean permitsAll = !permitted.contains(false);
         if (owner == null) { // from a port without logins, from an earlier release, or from nats-server

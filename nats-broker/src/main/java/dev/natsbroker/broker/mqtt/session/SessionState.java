@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonView;
 import dev.natsbroker.broker.config.MqttOptions;
+import dev.natsbroker.broker.mqtt.message.TopicFilter;
 import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,8 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.json.JsonFactory;
@@ -150,6 +153,15 @@ final class SessionState {
             return legacy.subscriptions().size();
         }
         return parts.isEmpty() ? subscriptions.size() : filters;
+    }
+
+    /** The filters of its subscriptions, also of a record of nats-server that is not converted yet. */
+    Stream<TopicFilter> topicFilters() {
+        Stream<String> texts = format == 0 && legacy != null
+                ? legacy.subscriptions().keySet().stream()
+                        .flatMap(subject -> Stream.ofNullable(LegacyRecord.filterOf(subject)))
+                : subscriptions.keySet().stream();
+        return texts.map(text -> Objects.requireNonNull(TopicFilter.parse(text)));
     }
 
     /** The present subscriptions and the ended ones. */

@@ -78,6 +78,21 @@ class MqttStoreTakeoverTest {
     }
 
     @Test
+    void shouldRefuseAUserWhoIsDeniedAllSubscriptionsOfASession() throws IOException {
+        server.with("""
+                no_auth_user: backend
+                authorization { users: [
+                  {user: backend, password: pw}, {user: sensor, password: pw, permissions: {subscribe: "sensors.>"}}] }
+                """);
+        startOn("2.15.1");
+
+        assertThat(server.open(V3).connect(kept("device").login("sensor", "pw")).code())
+                .isEqualTo(5);
+
+        assertDeviceGetsWhatItHasMissed();
+    }
+
+    @Test
     void shouldRemoveSessionsOnACleanStart() throws IOException {
         startOn("2.15.1");
 
