@@ -81,7 +81,7 @@ final class RetainedReplay {
         long after = next == null ? SessionOutbox.NOT_HELD : next.remaining.after;
         if (outbox.heldAfter() != after) {
             outbox.holdAfter(after); // which calls this again
-        } else if (next != null && consumer.hasSent(after) && (!outbox.isFull() || next.source.isSettled())) {
+        } else if (next != null && next.mayRead() && (!outbox.isFull() || next.source.isSettled())) {
             read(outbox.isFull() || !next.isLiteral() ? List.of(next) : nextLiterals(after));
         }
     }
@@ -116,6 +116,7 @@ final class RetainedReplay {
         private long position;
         private boolean isSaved;
         private boolean isRead;
+        private boolean awaitsBacklog;
 
         ReplayCursor(Remaining remaining, boolean isSaved) {
             this.remaining = remaining;
@@ -128,7 +129,16 @@ final class RetainedReplay {
             return Subjects.isLiteral(remaining.subject);
         }
 
+        /** It first looks whether it has messages at all: most filters have none, and then nothing is held back until the backlog is sent. */
+        boolean mayRead() {
+            return !awaitsBacklog || consumer.hasSent(remaining.after);
+        }
+
         CompletableFuture<Void> saveAndSend(StoreClient.StoredPage page) {
+            if (!page.messages().isEmpty() && !consumer.hasSent(remaining.after)) {
+                awaitsBacklog = true;
+                return Stages.done();
+            }
             return saveBefore(page).thenRun(() -> send(page));
         }
 

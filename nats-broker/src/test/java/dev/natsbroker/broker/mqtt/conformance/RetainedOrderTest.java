@@ -62,6 +62,34 @@ class RetainedOrderTest extends MqttWire {
     }
 
     @Test
+    void shouldHoldNothingBackForAFilterWithoutRetainedMessages() {
+        publish(V3, message("unrelated", "x").retain());
+        MqttTestClient worker = subscribed(connect(V5, kept("id").with(TestProperty.RECEIVE_MAXIMUM, 1)), "jobs", 1);
+        publish(
+                V3,
+                message("jobs", "in work").qos(1),
+                message("jobs", "waiting").qos(1));
+        worker.receive();
+
+        subscribed(worker, "responses/#", 0);
+        publish(V3, message("responses/1", "response"));
+
+        assertThat(worker.receive().text()).isEqualTo("response");
+    }
+
+    @Test
+    void shouldPublishNoWillAfterADisconnectThatArrivesWithASubscribe() {
+        MqttTestClient watcher = subscriber(V3, "will", 1);
+        MqttTestClient client = connect(V3, kept("id").will(message("will", "x").qos(1)));
+
+        client.send(new TestBytes().raw(subscribe(1, "a")).raw(hex("e000")).toArray());
+        drop(client);
+
+        connect(V3, kept("id"));
+        assertThat(drain(watcher)).isEmpty();
+    }
+
+    @Test
     void shouldAnswerPacketsThatArriveTogetherInTheirOrder() {
         publish(V3, message("a", "A").retain(), message("b", "B").retain());
         MqttTestClient client = connect(V3, clean("id"));
