@@ -28,6 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
 
 /** Devices on three servers in real time. */
 @Tag("full")
@@ -112,6 +113,11 @@ class MqttClusterTest {
         servers.get(1).publish("a", 2, "1");
         TestPacket unacknowledged = device.receive();
         device.disconnect();
+        String consumer = servers.get(0).consumers("$MQTT_msgs").get(0);
+        Await.until("the leader to notice", () -> {
+            JsonNode info = servers.get(0).api("CONSUMER.INFO.$MQTT_msgs." + consumer, "");
+            return info.has("config") && !info.path("push_bound").asBoolean(false);
+        });
         servers.get(1).publish("a", 1, "2", "3", "4", "5", "6");
         Await.until("the drops", () -> servers.get(0).messages("$MQTT_msgs") == 3);
 

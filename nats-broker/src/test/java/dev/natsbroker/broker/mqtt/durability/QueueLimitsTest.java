@@ -5,6 +5,7 @@ import static dev.natsbroker.broker.mqtt.TestPublish.message;
 import static dev.natsbroker.broker.mqtt.durability.PacketFlows.take;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.conformance.LoopTurns;
 import dev.natsbroker.broker.monitoring.findings.FindingKind;
 import dev.natsbroker.broker.monitoring.findings.Findings;
 import dev.natsbroker.broker.monitoring.meters.BrokerMeters;
@@ -39,7 +40,7 @@ class QueueLimitsTest {
     @ValueSource(strings = {"a", "#", "$share/g/a"})
     void shouldKeepTheNewestMessagesOfAnAbsentDevice(String filter) {
         server.mqtt("max_queued_messages: 3").start();
-        server.subscriber("absent", filter, 1).disconnect();
+        leave(server.subscriber("absent", filter, 1));
 
         server.publish("a", 1, numbers(1, 10));
 
@@ -51,7 +52,7 @@ class QueueLimitsTest {
     @Test
     void shouldTellTheOperatorWhatIsDropped() {
         server.mqtt("max_queued_messages: 3").start();
-        server.subscriber("absent", "a", 1).disconnect();
+        leave(server.subscriber("absent", "a", 1));
 
         server.publish("a", 1, numbers(1, 10));
 
@@ -76,7 +77,7 @@ class QueueLimitsTest {
     @Test
     void shouldLimitTheBytesWithoutCountingExpiredMessages() {
         server.mqtt("max_queued_bytes: 35000").start();
-        server.subscriber("absent", "a", 1).disconnect();
+        leave(server.subscriber("absent", "a", 1));
         String large = "x".repeat(10_000);
         server.publish("a", 1, "1" + large);
         server.publish(message("a", large + large).qos(1).with(TestProperty.MESSAGE_EXPIRY, 2));
@@ -94,7 +95,7 @@ class QueueLimitsTest {
     @Test
     void shouldDropWhatIsTooOld() {
         server.mqtt("max_queued_age: 1h").start();
-        server.subscriber("absent", "a", 1).disconnect();
+        leave(server.subscriber("absent", "a", 1));
         server.publish("a", 1, "old");
         server.advance(Duration.ofMinutes(40));
         server.publish("a", 1, "new");
@@ -114,7 +115,7 @@ class QueueLimitsTest {
                 "{\"stream_name\":\"$MQTT_msgs\",\"config\":{\"durable_name\":\"share_prices\",\"ack_policy\":\"explicit\"}}");
         server.publish("a", 2, "1");
         TestPacket inFlight = device.receive();
-        device.disconnect();
+        leave(device);
 
         server.publish("a", 2, numbers(2, 9));
 
@@ -125,7 +126,7 @@ class QueueLimitsTest {
                     .containsExactly(inFlight.id(), "1");
             assertThat(device.receive().text()).isEqualTo("8");
             assertThat(device.receive().text()).isEqualTo("9");
-            device.disconnect();
+            leave(device);
         }
         assertThat(server.api("CONSUMER.INFO.$MQTT_msgs.share_prices", "")
                         .path("num_pending")
@@ -153,7 +154,7 @@ class QueueLimitsTest {
     @EnumSource(names = {"STOP", "POWER_CUT"})
     void shouldGoOnAfterARestart(Ending ending) {
         server.mqtt("max_queued_messages: 3").start();
-        server.subscriber("absent", "a", 1).disconnect();
+        leave(server.subscriber("absent", "a", 1));
         server.publish("a", 1, numbers(1, 6));
         server.publish("other", 1, "makes the last drop durable");
 
@@ -166,7 +167,7 @@ class QueueLimitsTest {
 
     @Test
     void shouldShrinkALongerQueueOnlyAsMessagesArrive() {
-        server.start().subscriber("absent", "a", 1).disconnect();
+        leave(server.start().subscriber("absent", "a", 1));
         server.publish("a", 1, numbers(1, 40));
 
         server.mqtt("max_queued_messages: 3").restart(Ending.STOP);
@@ -181,7 +182,7 @@ class QueueLimitsTest {
     @Test
     void shouldApplyReloadedLimits() {
         server.mqtt("max_queued_messages: 1").start();
-        server.subscriber("absent", "a", 1).disconnect();
+        leave(server.subscriber("absent", "a", 1));
 
         server.mqtt("max_queued_messages: -1").reload();
         awaitLimit("-1");
@@ -203,6 +204,12 @@ class QueueLimitsTest {
         server.advanceUntil("some sweeps", () -> ++seconds[0] > 15);
 
         assertThat(limit()).isEqualTo("7");
+    }
+
+    /** The session stops reading after its socket has closed, and a message in between would be in flight instead of queued. */
+    private void leave(MqttTestClient device) {
+        device.disconnect();
+        LoopTurns.await(server.broker());
     }
 
     private JsonNode consumer() {
