@@ -115,27 +115,42 @@ final class SubscribeHandler {
                         grants.withRetained.values(),
                         () -> grants.granted.values().forEach(live::put),
                         () -> answers.forEach(this::send))
-                .exceptionallyCompose(failure -> refuse(answers, Stages.cause(failure)))
+                .exceptionallyCompose(failure -> refuse(packets, answers, Stages.cause(failure)))
                 .thenCompose(done -> device.login().permissions() == checked ? Stages.done() : removeDenied());
     }
 
-    /** At a limit, the session has undone all of them. */
-    private CompletableFuture<Void> refuse(List<SubAck> answers, Throwable failure) {
+    /** At a limit, the session has undone all of them. Those that need no consumer get another try. */
+    private CompletableFuture<Void> refuse(
+            List<MqttSubscribeMessage> packets, List<SubAck> answers, Throwable failure) {
         if (!StoreException.is(failure, StoreException.Kind.QUOTA)) {
             return CompletableFuture.failedFuture(failure);
         }
         device.loop()
                 .log()
                 .error(device.connection().label() + "MQTT subscription refused at a limit: " + failure.getMessage());
-        for (SubAck answer : answers) {
-            send(new SubAck(
-                    answer.packetId,
-                    answer.codes.stream()
-                            .map(code ->
-                                    code <= MqttQoS.EXACTLY_ONCE.value() ? codeOf(ReasonCode.QUOTA_EXCEEDED) : code)
-                            .toList()));
+        boolean areMixed = !packets.stream().allMatch(SubscribeHandler::hasOnlyQos0);
+        List<MqttSubscribeMessage> again = new ArrayList<>();
+        for (int i = 0; i < packets.size(); i++) {
+            if (areMixed && hasOnlyQos0(packets.get(i))) {
+                again.add(packets.get(i));
+            } else {
+                send(asRefused(answers.get(i)));
+            }
         }
-        return Stages.done();
+        return again.isEmpty() ? Stages.done() : subscribe(again);
+    }
+
+    private static boolean hasOnlyQos0(MqttSubscribeMessage packet) {
+        return packet.payload().topicSubscriptions().stream()
+                .allMatch(each -> each.qualityOfService() == MqttQoS.AT_MOST_ONCE);
+    }
+
+    private SubAck asRefused(SubAck answer) {
+        return new SubAck(
+                answer.packetId,
+                answer.codes.stream()
+                        .map(code -> code <= MqttQoS.EXACTLY_ONCE.value() ? codeOf(ReasonCode.QUOTA_EXCEEDED) : code)
+                        .toList());
     }
 
     private void send(SubAck answer) {

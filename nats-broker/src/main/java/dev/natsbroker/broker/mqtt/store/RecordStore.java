@@ -62,10 +62,14 @@ public final class RecordStore {
 
     /** Visits the records with a key of one token that were written after {@code revision}, oldest first. */
     public CompletableFuture<Void> scan(long revision, Consumer<Versioned> visitor) {
-        return store.page(MqttStreams.SESSIONS, prefix + '*', revision).thenCompose(page -> {
+        // With a filter, the stream would match all its subjects for each page, to count what is left.
+        return store.page(MqttStreams.SESSIONS, ">", revision).thenCompose(page -> {
             long last = revision;
             for (MessageSnapshot message : page.messages()) {
-                visitor.accept(versionOf(message));
+                String subject = message.storedSubject();
+                if (subject.startsWith(prefix) && subject.indexOf('.', prefix.length()) < 0) {
+                    visitor.accept(versionOf(message));
+                }
                 last = message.storedSequence();
             }
             return page.isLast() ? Stages.done() : scan(last, visitor);

@@ -259,10 +259,17 @@ class MqttRestartTest {
         server.subscriber("first", "a", 1);
         MqttTestClient second = server.subscriber("second", "live", 0);
 
-        second.send(
-                TestPacket.Type.SUBSCRIBE,
-                new TestBytes().u16(9).u8(0).string(filter).u8(1));
+        second.send(new TestBytes()
+                .raw(new TestBytes().u16(9).u8(0).string(filter).u8(1).toPacket(0x82))
+                .raw(new TestBytes()
+                        .u16(10)
+                        .u8(0)
+                        .string("in the same read")
+                        .u8(0)
+                        .toPacket(0x82))
+                .toArray());
         assertThat(second.next().code()).isEqualTo(0x97);
+        assertThat(second.next().code()).isZero();
         server.restart(Ending.KILL);
 
         second = server.resumeSession("second");
