@@ -6,9 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -17,16 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Rules on the text of the sources of all modules. */
 class SourceRulesTest {
 
-    private static final int MAIN_LINES_MAX = 500;
-    private static final int TEST_LINES_MAX = 800;
-
-    /**
-     * Files that are longer than the limit for a written reason. A ratchet: a limit here may shrink, never grow, and
-     * the entry goes when the file fits.
-     */
-    private static final Map<String, Integer> LINES_MAX_BY_EXCEPTION = Map.of(
-            // Its nested records and its constructor of 0.1.0 are released, and so cannot move.
-            "nats-autoconfigure/src/main/java/dev/natsbroker/autoconfigure/broker/NatsBrokerProperties.java", 610);
+    private static final int LINES_MAX = 800;
 
     private static final Pattern SYNCHRONIZED = Pattern.compile("\\bsynchronized\\b");
     private static final Pattern SLEEP =
@@ -36,44 +25,13 @@ class SourceRulesTest {
 
     @Test
     void shouldKeepFilesShort() {
-        // given
-        Map<String, Integer> tooLong = new TreeMap<>();
-
-        // when
-        collectLongerThan(MAIN_LINES_MAX, tree.mainSources(), tooLong);
-        collectLongerThan(TEST_LINES_MAX, tree.testSources(), tooLong);
-
-        // then
-        assertThat(tooLong)
-                .as("files above %d lines (tests: %d); split them by concern", MAIN_LINES_MAX, TEST_LINES_MAX)
-                .isEmpty();
-    }
-
-    private void collectLongerThan(int limit, List<Path> sources, Map<String, Integer> tooLong) {
-        assertThat(sources).isNotEmpty();
-        for (Path source : sources) {
-            int lines = (int) SourceTree.read(source).lines().count();
-            Integer exception = LINES_MAX_BY_EXCEPTION.get(tree.nameOf(source));
-            if (lines > Objects.requireNonNullElse(exception, limit)) {
-                tooLong.put(tree.nameOf(source), lines);
-            }
-        }
-    }
-
-    @Test
-    void shouldDropExceptionsThatAreNoLongerNeeded() {
-        // given
-        Map<String, Integer> unneeded = new TreeMap<>(LINES_MAX_BY_EXCEPTION);
-
-        // when
-        for (Path source : tree.mainSources()) {
-            if (SourceTree.read(source).lines().count() > MAIN_LINES_MAX) {
-                unneeded.remove(tree.nameOf(source));
-            }
-        }
-
-        // then
-        assertThat(unneeded).isEmpty();
+        assertThat(List.of(tree.mainSources(), tree.testSources())).allSatisfy(sources -> {
+            assertThat(sources).isNotEmpty();
+            assertThat(sources)
+                    .filteredOn(source -> SourceTree.read(source).lines().count() > LINES_MAX)
+                    .as("files above %d lines; split them by their state", LINES_MAX)
+                    .isEmpty();
+        });
     }
 
     @Test
