@@ -7,8 +7,6 @@ import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.micrometer.observation.Observation;
 import io.nats.client.Connection;
-import io.nats.client.FetchConsumeOptions;
-import io.nats.client.FetchConsumer;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.Message;
 import io.nats.client.api.PublishAck;
@@ -19,6 +17,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import io.nats.client.PullRequestOptions;
+import io.nats.client.BaseConsumeOptions;
 import org.jspecify.annotations.Nullable;
 
 /** Template that implements {@link JetStreamOperations} on one connection. Thread-safe. */
@@ -87,15 +87,14 @@ public class JetStreamTemplate implements JetStreamOperations {
     }
 
     @Override
-    @SuppressWarnings("try") // closing the consumer may be interrupted, which ends fetching as any interrupt does
     public <T> List<ReceivedMessage<T>> fetch(
             String stream, String consumer, int maxMessages, Duration maxWait, Class<T> type) {
-        FetchConsumeOptions options = fetchOptions(maxMessages, maxWait);
+        PullRequestOptions request = pullRequest(maxMessages, maxWait);
         return execute(connection -> {
+            connection.getConsumerContext(stream, consumer); // names a missing stream or consumer, which a pull request would not
             List<ReceivedMessage<T>> received = new ArrayList<>();
-            try (FetchConsumer fetched =
-                    connection.getConsumerContext(stream, consumer).fetch(options)) {
-                for (Message message = fetched.nextMessage(); message != null; message = fetched.nextMessage()) {
+            try (Fetch fetch = new Fetch(connection, stream, consumer, request)) {
+                for (Message message = fetch.next(); message != null; message = fetch.next()) {
                     received.add(new ReceivedMessage<>(message, converters, type));
                 }
             }
@@ -103,17 +102,16 @@ public class JetStreamTemplate implements JetStreamOperations {
         });
     }
 
-    /** The client library rejects durations of less than a second. */
-    private static FetchConsumeOptions fetchOptions(int maxMessages, Duration maxWait) {
-        FetchConsumeOptions.Builder options = FetchConsumeOptions.builder().maxMessages(maxMessages);
+    private static PullRequestOptions pullRequest(int maxMessages, Duration maxWait) {
+        PullRequestOptions.Builder request = PullRequestOptions.builder(maxMessages < 1 ? BaseConsumeOptions.DEFAULT_MESSAGE_COUNT : maxMessages);
         if (maxWait.isZero()) {
-            return options.noWait().build();
+            return request.noWait().build();
         }
         if (maxWait.toMillis() < 1000) {
             throw new IllegalArgumentException("maxWait is " + maxWait
                     + ", but must be 1 s or more, or 0 for the messages that are there already");
         }
-        return options.expiresIn(maxWait.toMillis()).build();
+        return request.expiresIn(maxWait).build();
     }
 
     @Override

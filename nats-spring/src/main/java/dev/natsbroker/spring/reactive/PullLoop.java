@@ -7,9 +7,6 @@ import dev.natsbroker.spring.core.NatsConnectionException;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.core.NatsTimeoutException;
 import io.nats.client.Connection;
-import io.nats.client.ConsumerContext;
-import io.nats.client.FetchConsumeOptions;
-import io.nats.client.FetchConsumer;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamStatusCheckedException;
 import io.nats.client.Message;
@@ -18,10 +15,11 @@ import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Operators;
 import reactor.core.scheduler.Scheduler;
+import io.nats.client.PullRequestOptions;
+import dev.natsbroker.spring.core.Fetch;
 import reactor.core.scheduler.Schedulers;
 
 /**
@@ -41,7 +39,7 @@ final class PullLoop {
     private final FluxSink<Message> sink;
     private final Scheduler.Worker worker = Schedulers.boundedElastic().createWorker();
     private final AtomicLong demand = new AtomicLong();
-    private @Nullable ConsumerContext context;
+    private boolean isLookedUp;
 
     /** Whether the consumer allows {@link #BYTES_MAX}, and any message fits into it. */
     private boolean limitsBytes;
@@ -126,14 +124,16 @@ final class PullLoop {
         }
     }
 
-    @SuppressWarnings("try") // closing may be interrupted, like every call here
     private int fetch(int count)
             throws IOException, JetStreamApiException, JetStreamStatusCheckedException, InterruptedException {
+        Connection connection = connections.getConnection();
+        if (!isLookedUp) {
+            lookUp(connection);
+        }
         long largest = 1;
         int delivered = 0;
-        try (FetchConsumer fetch = context().fetch(options(count))) {
-            Message message = fetch.nextMessage();
-            while (message != null) {
+        try (Fetch fetch = new Fetch(connection, stream, consumer, pullRequest(count))) {
+            for (Message message = fetch.next(); message != null; message = fetch.next()) {
                 largest = Math.max(largest, message.consumeByteCount());
                 largestBytes = largest;
                 if (sink.isCancelled()) {
@@ -142,40 +142,26 @@ final class PullLoop {
                     sink.next(message);
                     delivered++;
                 }
-                message = fetch.nextMessage();
             }
-        } catch (IOException | JetStreamApiException | JetStreamStatusCheckedException | InterruptedException e) {
-            throw e;
-        } catch (RuntimeException e) {
-            throw e;
-        } catch (Exception e) {
-            throw new IOException(e);
         }
         return delivered;
     }
 
     /**
-     * Bounds a fetch by the expected size of its messages. The limit in bytes is only for a sudden change of size: jnats ends a fetch at the
+     * Bounds a fetch by the expected size of its messages. The limit in bytes is only for a sudden change of size: a fetch ends at the
      * status that reports it, which may overtake messages of a replicated consumer, and those then wait for their redelivery.
      */
-    private FetchConsumeOptions options(int count) {
-        int messages = (int) Math.max(1, Math.min(count, BATCH_BYTES / largestBytes));
-        FetchConsumeOptions.Builder options = FetchConsumeOptions.builder().expiresIn(FETCH_MILLIS);
-        return limitsBytes
-                ? options.max(BYTES_MAX, messages).build()
-                : options.maxMessages(messages).build();
+    private PullRequestOptions pullRequest(int count) {
+        return PullRequestOptions.builder((int) Math.max(1, Math.min(count, BATCH_BYTES / largestBytes)))
+                .maxBytes(limitsBytes ? BYTES_MAX : 0)
+                .expiresIn(FETCH_MILLIS)
+                .build();
     }
 
-    private ConsumerContext context() throws IOException, JetStreamApiException {
-        ConsumerContext known = context;
-        if (known == null) {
-            Connection connection = connections.getConnection();
-            known = connection.getStreamContext(stream).getConsumerContext(consumer);
-            ConsumerInfo info = known.getCachedConsumerInfo();
-            long allowed = info == null ? 0 : info.getConsumerConfiguration().getMaxBytes();
-            limitsBytes = connection.getMaxPayload() <= BYTES_MAX / 2 && (allowed <= 0 || allowed >= BYTES_MAX);
-            context = known;
-        }
-        return known;
+    private void lookUp(Connection connection) throws IOException, JetStreamApiException {
+        ConsumerInfo info = connection.getConsumerContext(stream, consumer).getCachedConsumerInfo();
+        long allowed = info == null ? 0 : info.getConsumerConfiguration().getMaxBytes();
+        limitsBytes = connection.getMaxPayload() <= BYTES_MAX / 2 && (allowed <= 0 || allowed >= BYTES_MAX);
+        isLookedUp = true;
     }
 }

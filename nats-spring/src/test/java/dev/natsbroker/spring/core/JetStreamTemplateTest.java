@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import java.util.stream.IntStream;
 import tools.jackson.databind.json.JsonMapper;
 
 class JetStreamTemplateTest {
@@ -85,6 +86,23 @@ class JetStreamTemplateTest {
         assertThat(fetched.get(0).getSubject()).isEqualTo(stream + ".a");
         assertThat(fetched.get(0).getHeader(NatsHeaders.CONTENT_TYPE)).isEqualTo("application/json");
         assertThat(fetched.get(0).getHeader("Other")).isNull();
+    }
+
+    @Test
+    void shouldReturnTheLastMessageOfEveryFetch() {
+        // given
+        addConsumer("C");
+        IntStream.range(0, 300).forEach(i -> template.publishAsync(stream + ".a", i));
+
+        // when
+        List<Integer> fetched = IntStream.range(0, 100)
+                .mapToObj(i -> template.fetch(stream, "C", 3, LIMIT, Integer.class))
+                .flatMap(List::stream)
+                .map(ReceivedMessage::getPayload)
+                .toList();
+
+        // then
+        assertThat(fetched).isEqualTo(IntStream.range(0, 300).boxed().toList());
     }
 
     @Test
