@@ -67,10 +67,10 @@
     <!-- The release train for this Spring Boot. -->
     <spring-cloud.version>2026.0.0</spring-cloud.version>
     <apiguardian.version>1.1.2</apiguardian.version>
-    <bcrypt.version>0.10.2</bcrypt.version>
+    <!-- The artifact and version that jnats has, so that an application with both gets one copy. -->
+    <bouncycastle.version>2.73.12.1</bouncycastle.version>
     <!-- PrivateMember names members of this version that are not public: read it before you raise this. -->
     <ratis.version>3.3.0</ratis.version>
-    <salty-coffee.version>1.1.1</salty-coffee.version>
     <!-- The version of the Boot BOM; named here because its exclusions are ours. -->
     <reactor-netty.version>1.4.0</reactor-netty.version>
 
@@ -239,14 +239,9 @@
         <version>${apiguardian.version}</version>
       </dependency>
       <dependency>
-        <groupId>at.favre.lib</groupId>
-        <artifactId>bcrypt</artifactId>
-        <version>${bcrypt.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>software.pando.crypto</groupId>
-        <artifactId>salty-coffee</artifactId>
-        <version>${salty-coffee.version}</version>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcprov-lts8on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>

@@ -54,13 +54,10 @@
       <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
+    <!-- NKeys, JWTs, curve keys and bcrypt. It verifies an Ed25519 signature ten times as fast as the JDK. -->
     <dependency>
-      <groupId>at.favre.lib</groupId>
-      <artifactId>bcrypt</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.pando.crypto</groupId>
-      <artifactId>salty-coffee</artifactId>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-lts8on</artifactId>
     </dependency>
     <!-- Only BrokerMeters needs it: whoever has a meter registry has the library, too. -->
     <dependency>

@@ -19,6 +19,11 @@
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
     </dependency>
+    <!-- For the curve keys of auth callouts, which jnats does not have. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-lts8on</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-context</artifactId>

@@ -1,13 +1,19 @@
 package dev.natsbroker.broker.auth;
 
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
-import javax.crypto.KeyAgreement;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.IntBuffer;
+import java.security.MessageDigest;
+import org.bouncycastle.crypto.engines.Salsa20Engine;
+import org.bouncycastle.crypto.engines.XSalsa20Engine;
+import org.bouncycastle.crypto.macs.Poly1305;
+import org.bouncycastle.crypto.params.KeyParameter;
+import org.bouncycastle.crypto.params.ParametersWithIV;
+import org.bouncycastle.math.ec.rfc7748.X25519;
 import org.jspecify.annotations.Nullable;
-import software.pando.crypto.nacl.CryptoBox;
 
 /**
  * A curve key (xkey): two parties who know each other's public key can exchange encrypted and authenticated messages. A sealed message
@@ -25,16 +31,21 @@ public final class CurveKey {
     private static final int KEY_BYTES = 32;
     private static final int NONCE_BYTES = 24;
     private static final int TAG_BYTES = 16;
-    private static final byte[] BASE_POINT = Arrays.copyOf(new byte[] {9}, KEY_BYTES);
+    private static final int TAG_AT = VERSION.length + NONCE_BYTES;
+    private static final int TEXT_AT = TAG_AT + TAG_BYTES;
 
-    private final PrivateKey secret;
+    /** "expand 32-byte k", which Salsa20 mixes with its key. */
+    private static final int[] SIGMA = {0x61707865, 0x3320646e, 0x79622d32, 0x6b206574};
+
+    private final byte[] secret;
     private final String publicKey;
     private final RandomGenerator random;
 
-    private CurveKey(byte[] secretBytes, RandomGenerator random) {
-        this.secret = CryptoBox.privateKey(secretBytes);
-        this.publicKey =
-                NKey.ofPublicBytes(NKey.Type.CURVE, publicBytes(secret)).publicKey();
+    private CurveKey(byte[] secret, RandomGenerator random) {
+        byte[] publicBytes = new byte[KEY_BYTES];
+        X25519.generatePublicKey(secret, 0, publicBytes, 0);
+        this.secret = secret.clone();
+        this.publicKey = NKey.ofPublicBytes(NKey.Type.CURVE, publicBytes).publicKey();
         this.random = random;
     }
 
@@ -47,17 +58,6 @@ public final class CurveKey {
 
     static CurveKey of(byte[] secretBytes, RandomGenerator random) {
         return new CurveKey(secretBytes, random);
-    }
-
-    private static byte[] publicBytes(PrivateKey secret) {
-        try {
-            KeyAgreement agreement = KeyAgreement.getInstance("X25519");
-            agreement.init(secret);
-            agreement.doPhase(CryptoBox.publicKey(BASE_POINT), true);
-            return agreement.generateSecret();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK cannot generate X25519 keys", e);
-        }
     }
 
     /** The encoded public key: {@code X…}. */
@@ -77,30 +77,67 @@ public final class CurveKey {
     }
 
     byte[] seal(byte[] message, String receiver, byte[] nonce) {
-        byte[] key = curve(receiver);
-        try (CryptoBox box = CryptoBox.encrypt(secret, CryptoBox.publicKey(key), nonce, message)) {
-            byte[] sealed = box.getCiphertextWithTag();
-            byte[] whole = Arrays.copyOf(VERSION, VERSION.length + NONCE_BYTES + sealed.length);
-            System.arraycopy(nonce, 0, whole, VERSION.length, NONCE_BYTES);
-            System.arraycopy(sealed, 0, whole, VERSION.length + NONCE_BYTES, sealed.length);
-            return whole;
-        } catch (IllegalStateException e) {
-            throw new InvalidNKeyException("invalid curve key " + receiver);
-        }
+        XSalsa20Engine cipher = cipher(receiver, nonce);
+        byte[] tagKey = next(cipher, new byte[KEY_BYTES]);
+        byte[] text = next(cipher, message);
+        return ByteBuffer.allocate(TEXT_AT + text.length).put(VERSION).put(nonce).put(tag(tagKey, text)).put(text).array();
     }
 
     /** Decrypts a message that {@code sender} sealed for this key; returns null if it is not such a message. */
     public byte @Nullable [] open(byte[] sealed, String sender) {
-        int box = VERSION.length + NONCE_BYTES;
-        if (sealed.length < box + TAG_BYTES || !Arrays.equals(sealed, 0, VERSION.length, VERSION, 0, VERSION.length)) {
+        if (sealed.length < TEXT_AT || !Arrays.equals(sealed, 0, VERSION.length, VERSION, 0, VERSION.length)) {
             return null;
         }
-        try (CryptoBox read = CryptoBox.fromCombined(
-                Arrays.copyOfRange(sealed, VERSION.length, box), Arrays.copyOfRange(sealed, box, sealed.length))) {
-            return read.decrypt(secret, CryptoBox.publicKey(curve(sender)));
-        } catch (IllegalArgumentException | IllegalStateException notFromThere) {
+        try {
+            XSalsa20Engine cipher = cipher(sender, Arrays.copyOfRange(sealed, VERSION.length, TAG_AT));
+            byte[] text = Arrays.copyOfRange(sealed, TEXT_AT, sealed.length);
+            byte[] tag = tag(next(cipher, new byte[KEY_BYTES]), text);
+            return MessageDigest.isEqual(tag, Arrays.copyOfRange(sealed, TAG_AT, TEXT_AT)) ? next(cipher, text) : null;
+        } catch (InvalidNKeyException notFromThere) {
             return null;
         }
+    }
+
+    private XSalsa20Engine cipher(String other, byte[] nonce) {
+        byte[] shared = new byte[KEY_BYTES];
+        if (!X25519.calculateAgreement(secret, 0, curve(other), 0, shared, 0)) {
+            throw new InvalidNKeyException("invalid curve key " + other);
+        }
+        XSalsa20Engine cipher = new XSalsa20Engine();
+        cipher.init(true, new ParametersWithIV(new KeyParameter(hSalsa20(shared)), nonce));
+        return cipher;
+    }
+
+    /** NaCl's key of a box, from the shared secret. The library has only the Salsa20 core, which differs by adding its input to the output. */
+    private static byte[] hSalsa20(byte[] shared) {
+        IntBuffer words = ByteBuffer.wrap(shared).order(ByteOrder.LITTLE_ENDIAN).asIntBuffer();
+        int[] in = new int[16];
+        for (int i = 0; i < SIGMA.length; i++) {
+            in[i * 5] = SIGMA[i];
+        }
+        words.get(in, 1, 4).get(in, 11, 4);
+        int[] out = new int[16];
+        Salsa20Engine.salsaCore(20, in, out);
+        ByteBuffer key = ByteBuffer.allocate(KEY_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        for (int i : new int[] {0, 5, 10, 15, 6, 7, 8, 9}) {
+            key.putInt(out[i] - in[i]);
+        }
+        return key.array();
+    }
+
+    private static byte[] next(XSalsa20Engine cipher, byte[] text) {
+        byte[] result = new byte[text.length];
+        cipher.processBytes(text, 0, text.length, result, 0);
+        return result;
+    }
+
+    private static byte[] tag(byte[] key, byte[] text) {
+        Poly1305 poly = new Poly1305();
+        poly.init(new KeyParameter(key));
+        poly.update(text, 0, text.length);
+        byte[] tag = new byte[TAG_BYTES];
+        poly.doFinal(tag, 0);
+        return tag;
     }
 
     private static byte[] curve(String publicKey) {

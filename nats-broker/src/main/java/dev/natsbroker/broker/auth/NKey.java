@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
+import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -175,19 +176,23 @@ public final class NKey {
      * @throws IllegalStateException when only the public key is known
      */
     public byte[] sign(byte[] data) {
-        return Ed25519.sign(requireSeed(), data);
+        byte[] signature = new byte[Ed25519.SIGNATURE_SIZE];
+        Ed25519.sign(requireSeed(), 0, publicBytes, 0, data, 0, data.length, signature, 0);
+        return signature;
     }
 
     /** Whether the signature of the data was made with this key; false for any malformed signature or key. */
     public boolean verify(byte[] data, byte[] signature) {
-        return Ed25519.verify(publicBytes, data, signature);
+        return signature.length == Ed25519.SIGNATURE_SIZE && Ed25519.verify(signature, 0, publicBytes, 0, data, 0, data.length);
     }
 
     private static NKey ofSeed(Type type, byte[] seed) {
         if (type == Type.CURVE) {
             throw new InvalidNKeyException("a curve key (X) cannot sign; use an Ed25519 key");
         }
-        return new NKey(type, Ed25519.publicKey(seed), seed);
+        byte[] publicBytes = new byte[KEY_BYTES];
+        Ed25519.generatePublicKey(seed, 0, publicBytes, 0);
+        return new NKey(type, publicBytes, seed);
     }
 
     private byte[] requireSeed() {

@@ -1,18 +1,15 @@
 package dev.natsbroker.broker.auth;
 
-import at.favre.lib.crypto.bcrypt.BCrypt;
-import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.regex.Pattern;
+import org.bouncycastle.crypto.DataLengthException;
+import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.jspecify.annotations.Nullable;
 
 /** A configured password or token: plain text, or a bcrypt hash ({@code $2a$}, {@code $2b$}, {@code $2x$}, {@code $2y$}). */
 public final class Password {
     private static final Pattern BCRYPT = Pattern.compile("\\$2[abxy]\\$\\d{2}\\$.*", Pattern.DOTALL);
-    private static final int HASH_LENGTH = 60;
-    /** The four versions do not differ in how a password is hashed, so all are verified as {@code $2a$}. */
-    private static final BCrypt.Version VERSION = BCrypt.Version.VERSION_2A;
 
     private final byte[] stored;
     private final boolean hashed;
@@ -49,14 +46,10 @@ public final class Password {
     }
 
     private boolean matchesHash(byte[] password) {
-        int cost = (stored[4] - '0') * 10 + stored[5] - '0';
-        if (stored.length != HASH_LENGTH || cost < BCrypt.MIN_COST || cost > BCrypt.MAX_COST) {
+        try {
+            return OpenBSDBCrypt.checkPassword(configured(), password);
+        } catch (IllegalArgumentException | DataLengthException damagedHash) {
             return false;
         }
-        byte[] hash = stored.clone();
-        System.arraycopy(VERSION.versionIdentifier, 0, hash, 1, VERSION.versionIdentifier.length);
-        return BCrypt.verifyer(VERSION, LongPasswordStrategies.truncate(VERSION))
-                .verify(password, hash)
-                .verified;
     }
 }

@@ -6,18 +6,23 @@ import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.Signature;
+import java.security.spec.EdECPrivateKeySpec;
+import java.security.spec.NamedParameterSpec;
 import org.junit.jupiter.api.Test;
 
-/** The JDK signs and a library verifies, so each is the other's check. */
+/** The signatures of NKeys. A library makes and verifies them, and the JDK is its check. */
 class Ed25519Test {
     private static final BigInteger GROUP_ORDER =
             BigInteger.ONE.shiftLeft(252).add(new BigInteger("27742317777372353535851937790883648493"));
 
     private final Random random = new Random(11);
-    private final byte[] seed = bytes(32);
-    private final byte[] key = Ed25519.publicKey(seed);
+    private final NKey pair = NKey.generate(NKey.Type.USER, random);
+    private final byte[] key = pair.publicBytes();
     private final byte[] data = bytes(8);
-    private final byte[] signature = Ed25519.sign(seed, data);
+    private final byte[] signature = pair.sign(data);
 
     private byte[] bytes(int length) {
         byte[] bytes = new byte[length];
@@ -25,14 +30,24 @@ class Ed25519Test {
         return bytes;
     }
 
-    @Test
-    void shouldAcceptWhatTheJdkSigns() {
-        for (int i = 0; i < 30; i++) {
-            byte[] secret = bytes(32);
-            byte[] text = bytes(i * 17);
+    private static boolean verify(byte[] key, byte[] data, byte[] signature) {
+        return NKey.ofPublicBytes(NKey.Type.USER, key).verify(data, signature);
+    }
 
-            assertThat(Ed25519.verify(Ed25519.publicKey(secret), text, Ed25519.sign(secret, text)))
-                    .isTrue();
+    @Test
+    void shouldSignAsTheJdkDoesAndAcceptThat() throws GeneralSecurityException {
+        for (int i = 0; i < 30; i++) {
+            byte[] seed = new byte[32];
+            new Random(i).nextBytes(seed);
+            NKey own = NKey.generate(NKey.Type.USER, new Random(i));
+            byte[] text = bytes(i * 17);
+            Signature jdk = Signature.getInstance("Ed25519");
+            jdk.initSign(KeyFactory.getInstance("Ed25519").generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, seed)));
+            jdk.update(text);
+            byte[] signed = jdk.sign();
+
+            assertThat(own.sign(text)).isEqualTo(signed);
+            assertThat(verify(own.publicBytes(), text, signed)).isTrue();
         }
     }
 
@@ -41,17 +56,17 @@ class Ed25519Test {
         for (byte[] part : List.of(key, data, signature)) {
             for (int bit = 0; bit < part.length * 8; bit++) {
                 part[bit / 8] ^= (byte) (1 << (bit % 8));
-                assertThat(Ed25519.verify(key, data, signature)).isFalse();
+                assertThat(verify(key, data, signature)).isFalse();
                 part[bit / 8] ^= (byte) (1 << (bit % 8));
             }
         }
-        assertThat(Ed25519.verify(key, data, signature)).isTrue();
+        assertThat(verify(key, data, signature)).isTrue();
     }
 
     @Test
     void shouldRejectSignaturesOfAnotherLengthOrOfZeros() {
         assertThat(List.of(new byte[0], new byte[64], Arrays.copyOf(signature, 63), Arrays.copyOf(signature, 65)))
-                .noneMatch(wrong -> Ed25519.verify(key, data, wrong));
+                .noneMatch(wrong -> verify(key, data, wrong));
     }
 
     @Test
@@ -63,7 +78,7 @@ class Ed25519Test {
             rest = rest.shiftRight(8);
         }
 
-        assertThat(Ed25519.verify(key, data, signature)).isFalse();
+        assertThat(verify(key, data, signature)).isFalse();
     }
 
     @Test
@@ -74,6 +89,6 @@ class Ed25519Test {
         primePlusOne[31] = 0x7f;
         byte[] ofNeutralPoint = Arrays.copyOf(new byte[] {1}, 64);
 
-        assertThat(Ed25519.verify(primePlusOne, data, ofNeutralPoint)).isFalse();
+        assertThat(verify(primePlusOne, data, ofNeutralPoint)).isFalse();
     }
 }

@@ -2,7 +2,6 @@ package dev.natsbroker.broker.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import at.favre.lib.crypto.bcrypt.BCrypt;
 import dev.natsbroker.broker.auth.NKey;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import tools.jackson.databind.JsonNode;
 
 /** Who gets in, and the errors that others get. */
@@ -19,7 +19,7 @@ class LoginTest {
     private static final String USER = "authorization { user: joe, password: secret }";
     private static final String TOKEN = "authorization { token: s3cr3t }";
     private static final int FEW_ROUNDS = 4;
-    private static final String BCRYPT = BCrypt.withDefaults().hashToString(FEW_ROUNDS, "secret".toCharArray());
+    private static final String BCRYPT = OpenBSDBCrypt.generate("2a", "secret".toCharArray(), new byte[16], FEW_ROUNDS);
 
     @ParameterizedTest
     @CsvSource({

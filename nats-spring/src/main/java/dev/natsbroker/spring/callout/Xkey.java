@@ -17,7 +17,7 @@ import org.bouncycastle.math.ec.rfc7748.X25519;
 
 /**
  * A curve key (xkey), which encrypts messages for the holder of another curve key. Immutable. The client library does not support
- * such keys, but includes the cryptographic primitives.
+ * such keys.
  *
  * <pre>
  * "xkv1" | nonce (24) | Poly1305 of the rest (16) | text, XSalsa20
