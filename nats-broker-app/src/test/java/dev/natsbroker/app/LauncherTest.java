@@ -95,7 +95,7 @@ class LauncherTest {
         Files.writeString(root.resolve("refused"), "--sun-misc-unsafe-memory-access=allow");
         alreadyBuilt();
 
-        assertThat(launch().output()).contains("started", TRIM).doesNotContain("unsafe-memory-access");
+        assertThat(launch().output()).contains("started", TRIM, "-XX:G1ExpandByPercentOfAvailable=0").doesNotContain("unsafe-memory-access");
     }
 
     @Test
@@ -248,6 +248,26 @@ class LauncherTest {
         alreadyBuilt();
 
         assertThat(launch().output()).startsWith("started").contains(expected).containsOnlyOnce("GC ");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "64, '', +",
+        "128, '', -",
+        "128, -Xmx8g, +",
+        "128, -Xmx8g -Xmx40000m, -",
+        "128, -XX:MaxRAMPercentage=12.5, +",
+        "64, -XX:MaxRAMPercentage=75, -",
+        "64, -XX:MaxHeapSize=51539607552, -",
+        "128, -Xmxlots, +"
+    })
+    void shouldCompressPointersOnlyIfThatDoesNotLimitTheHeap(int gibibytes, String options, String sign)
+            throws Exception {
+        machineHas(gibibytes * 1024, 2);
+        operatorOptions = options;
+        alreadyBuilt();
+
+        assertThat(launch().output()).startsWith("started").contains("-XX:" + sign + "UseCompressedOops");
     }
 
     @Test
