@@ -11,7 +11,16 @@ public final class NatsServerApplication {
 
     /** Runs a server, or the command that the flags select, and exits with the same status as nats-server. */
     public static void main(String[] args) throws InterruptedException {
+        setUpLibraries();
         System.exit(run(Console.ofThisProcess(), args));
+    }
+
+    /** Settings of the whole JVM, which an embedded broker leaves to its application. The operator's own values stay. */
+    private static void setUpLibraries() {
+        // The JDK would let a handshake wait 5 s for an OCSP responder, longer than clients wait.
+        System.getProperties().putIfAbsent("jdk.tls.stapling.responseTimeout", "1000");
+        // Bouncy Castle would unpack native libraries into the temporary directory, which Ed25519 and bcrypt do not use.
+        System.getProperties().putIfAbsent("org.bouncycastle.native.cpu_variant", "java");
     }
 
     private static int run(Console console, String[] args) throws InterruptedException {

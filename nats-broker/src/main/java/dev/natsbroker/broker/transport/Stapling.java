@@ -3,7 +3,6 @@ package dev.natsbroker.broker.transport;
 import dev.natsbroker.broker.config.StaplingMode;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.ImmediateExecutor;
 import java.net.URI;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -15,20 +14,25 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * OCSP stapling of the server's certificate. The JDK implements it, for all servers in a JVM or for none. It queries the responder during a
- * handshake and blocks, so this must not happen on an event loop.
+ * OCSP stapling of the server's certificate. The JDK implements it. It queries the responder during a handshake and blocks, so this must not
+ * happen on an event loop.
  */
 final class Stapling {
-    /** The system property that enables stapling; the JDK reads it whenever a TLS context is created. */
+    /** The system property that enables stapling. A TLS context keeps the value that it was created with. */
     static final String SWITCH = "jdk.tls.server.enableStatusRequestExtension";
 
-    /** The system property for the JDK's responder timeout in milliseconds, whose default exceeds the handshake timeout. */
+    /** Guards the switch among the brokers of a JVM. */
+    private static final ReentrantLock SWITCH_LOCK = new ReentrantLock();
+
+    /** The system property for how many milliseconds a handshake waits for the responder. */
     private static final String TIMEOUT = "jdk.tls.stapling.responseTimeout";
 
-    private static final String TIMEOUT_MILLIS = "1000";
+    private static final long TIMEOUT_DEFAULT_MILLIS = 5000;
     private static final Duration TIMEOUT_AT_START = Duration.ofSeconds(5);
 
     /** The extension by which a certificate requires stapling (RFC 7633); it lists TLS extensions, of which stapling is number 5. */
@@ -40,7 +44,7 @@ final class Stapling {
     private Stapling() {}
 
     /**
-     * Enables stapling from now on if one of the server's certificates needs it.
+     * Checks the status of the certificates that are stapled.
      *
      * @return the certificates, where each stapled one includes its issuer, which the JDK needs for the OCSP request
      * @throws TlsSetupException if the responder cannot be queried, or a certificate is revoked
@@ -49,12 +53,6 @@ final class Stapling {
         List<TlsKeyPair> pairs = credentials.pairs().stream()
                 .map(pair -> isStapled(pair.chain().get(0), mode) ? checked(pair, credentials, mode, clock) : pair)
                 .toList();
-        if (pairs.stream().anyMatch(pair -> isStapled(pair.chain().get(0), mode))) {
-            System.setProperty(SWITCH, "true");
-            if (System.getProperty(TIMEOUT) == null) {
-                System.setProperty(TIMEOUT, TIMEOUT_MILLIS);
-            }
-        }
         return new TlsCredentials(pairs, credentials.authorities());
     }
 
@@ -99,16 +97,36 @@ final class Stapling {
                 cause);
     }
 
-    /** Whether the next context of the JDK staples. */
-    static boolean isEnabled() {
-        return Boolean.getBoolean(SWITCH);
+    /** Whether a listener with these certificates staples, by its options or because the application has enabled it for the JVM. */
+    static boolean isUsed(TlsCredentials credentials, StaplingMode mode) {
+        return credentials.pairs().stream().anyMatch(pair -> isStapled(pair.chain().get(0), mode))
+                || withSwitch(false, () -> Boolean.getBoolean(SWITCH));
     }
 
-    /** The executor for the handshakes of the next context: threads that may block, or without stapling the event loop itself. */
-    static Executor handshakes() {
-        if (!isEnabled()) {
-            return ImmediateExecutor.INSTANCE;
+    /** Creates a TLS context. The switch is on only meanwhile, so that the other TLS servers of the JVM stay as they are. */
+    static <T> T withSwitch(boolean on, Supplier<T> creation) {
+        SWITCH_LOCK.lock();
+        String before = on ? System.setProperty(SWITCH, "true") : null;
+        try {
+            return creation.get();
+        } finally {
+            if (before != null) {
+                System.setProperty(SWITCH, before);
+            } else if (on) {
+                System.clearProperty(SWITCH);
+            }
+            SWITCH_LOCK.unlock();
         }
+    }
+
+    /** A handshake timeout that outlasts a silent responder, after which the handshake continues without a status. */
+    static Duration handshakeTimeout(Duration configured) {
+        Duration needed = Duration.ofMillis(Long.getLong(TIMEOUT, TIMEOUT_DEFAULT_MILLIS)).plusSeconds(1);
+        return configured.compareTo(needed) < 0 ? needed : configured;
+    }
+
+    /** Threads for handshakes, which may block. */
+    static Executor handshakes() {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 THREADS_MAX,
                 THREADS_MAX,

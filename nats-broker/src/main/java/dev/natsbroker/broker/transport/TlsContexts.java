@@ -63,7 +63,8 @@ final class TlsContexts {
         } else {
             builder.trustManager(noAuthorities());
         }
-        return build(builder.sslProvider(SslProvider.JDK), options);
+        builder.sslProvider(SslProvider.JDK);
+        return Stapling.withSwitch(Stapling.isUsed(credentials, options.stapling()), () -> build(builder, options));
     }
 
     /** A client context, which presents a certificate if there is one. */

@@ -39,7 +39,7 @@ record TlsProvider(@Nullable String obstacle) {
         if (options.keyMaterial() != null) {
             return "the application supplies the keys"; // they may change at any time, or not be exportable
         }
-        if (Stapling.isEnabled()) {
+        if (Stapling.isUsed(credentials, options.stapling())) {
             return "OCSP stapling is enabled";
         }
         Set<String> keyTypes = credentials.pairs().stream()

@@ -22,6 +22,8 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
+import java.time.Duration;
+import io.netty.util.concurrent.ImmediateExecutor;
 import reactor.netty.ChannelPipelineConfigurer;
 
 /**
@@ -42,6 +44,7 @@ public final class TlsSetup {
     private final @Nullable PeerChains chains;
     private final @Nullable RevocationCheck revocation;
     private final Executor handshakes;
+    private final Duration timeout;
     private final Map<EventExecutor, HandshakeQueue> queues = new ConcurrentHashMap<>();
 
     /**
@@ -56,7 +59,9 @@ public final class TlsSetup {
         this.check = new PeerCheck(options, clock);
         this.limiter = new HandshakeLimiter(options.connectionRateLimit(), clock, log);
         TlsCredentials credentials = Stapling.prepare(TlsCredentials.load(options), options.stapling(), clock);
-        this.handshakes = Stapling.handshakes();
+        boolean staples = Stapling.isUsed(credentials, options.stapling());
+        this.handshakes = staples ? Stapling.handshakes() : ImmediateExecutor.INSTANCE;
+        this.timeout = staples ? Stapling.handshakeTimeout(options.timeout()) : options.timeout();
         this.groups = KeyExchangeGroups.of(options.curvePreferences(), credentials.certificates());
         boolean verifies = options.verify() || options.verifyAndMap();
         this.provider = TlsProvider.of(options, credentials);
@@ -174,7 +179,7 @@ public final class TlsSetup {
 
     /** The handshake timeout, in nanoseconds. */
     long timeoutNanos() {
-        return options.timeout().toNanos();
+        return timeout.toNanos();
     }
 
     /** Whether INFO is held back for a client that begins with the handshake. */

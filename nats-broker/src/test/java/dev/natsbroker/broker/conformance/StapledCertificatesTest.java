@@ -17,6 +17,10 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import java.util.List;
+import java.security.Provider;
+import java.security.Security;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whether a server shows that its certificate was not revoked (OCSP stapling), as nats-server 2.15.1 does. */
@@ -29,8 +33,6 @@ class StapledCertificatesTest {
 
     @AfterEach
     void stop() {
-        System.clearProperty("jdk.tls.server.enableStatusRequestExtension"); // a broker has turned it on for this JVM
-        System.clearProperty("jdk.tls.stapling.responseTimeout");
         authority.close();
     }
 
@@ -59,6 +61,21 @@ class StapledCertificatesTest {
                 return !((ExtendedSSLSession) tls.getSession())
                         .getStatusResponses()
                         .isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void shouldLeaveTheTlsOfItsJvmAsItIs() throws IOException {
+        List<Provider> providers = List.of(Security.getProviders());
+
+        try (TestServer server = start("{ mode: always }", false)) {
+            assertThat(isStapled(server)).isTrue();
+
+            assertThat(System.getProperties().stringPropertyNames()).noneMatch(name -> name.startsWith("jdk.tls."));
+            assertThat(Security.getProviders()).containsExactlyElementsOf(providers);
+            try (TestServer later = start("false", false)) {
+                assertThat(isStapled(later)).isFalse();
             }
         }
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The JDK's own stapling, which has to be turned on for the whole JVM. */
+/** The JDK's own stapling, in an application that has turned it on for the whole JVM. */
 class StaplingTest {
     private final TestAuthority authority = new TestAuthority();
 
