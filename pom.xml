@@ -156,6 +156,20 @@
       </dependency>
       <dependency>
         <groupId>dev.natsbroker</groupId>
+        <artifactId>nats-broker-spi</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.natsbroker</groupId>
+        <artifactId>nats-broker-raft</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.natsbroker</groupId>
         <artifactId>nats-console</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -22,7 +22,7 @@ build=(mvn -q -B -ntp -am -DskipTests -Dmaven.javadoc.skip)
 classpath=(dependency:build-classpath -Dmdep.outputFile=target/classpath -DincludeScope=runtime)
 if [[ ${1:-} == --no-build ]]; then
   shift
-  [[ -f nats-broker-bench/target/classpath ]] || "${build[@]}" -pl nats-broker-bench compile "${classpath[@]}" >&2
+  [[ -f nats-broker-bench/target/classpath ]] || "${build[@]}" -pl nats-broker-bench test-compile "${classpath[@]}" >&2
 else
   "${build[@]}" -pl nats-broker-bench,nats-broker-app package "${classpath[@]}" >&2
   ./nats-server --make-cache

@@ -14,7 +14,6 @@
     <module.name>dev.natsbroker.broker.raft</module.name>
   </properties>
 
-  <!-- The tests lie in nats-broker, which has the simulated disk and the simulation of a cluster. -->
   <dependencies>
     <dependency>
       <groupId>dev.natsbroker</groupId>
@@ -36,5 +35,42 @@
       <groupId>org.apiguardian</groupId>
       <artifactId>apiguardian-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.natsbroker</groupId>
+      <artifactId>nats-broker-spi</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The engine runs a test of the log on its encrypting disk. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Maven resolves the dependencies of tests even if it skips them. -->
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

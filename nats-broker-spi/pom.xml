@@ -14,7 +14,6 @@
     <module.name>dev.natsbroker.broker.spi</module.name>
   </properties>
 
-  <!-- The tests lie in nats-broker, which has the simulated disk and the simulation of a cluster. -->
   <dependencies>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -23,6 +22,16 @@
     <dependency>
       <groupId>org.apiguardian</groupId>
       <artifactId>apiguardian-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -40,5 +49,23 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <!-- The simulated disk and the contract of a replicated log serve the tests of the modules above. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Maven resolves the dependencies of tests even if it skips them. -->
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

@@ -79,6 +79,18 @@
       <artifactId>apiguardian-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.natsbroker</groupId>
+      <artifactId>nats-broker-spi</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.natsbroker</groupId>
+      <artifactId>nats-broker-raft</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

@@ -19,7 +19,8 @@ public final class NatsServerApplication {
     private static void setUpLibraries() {
         // The JDK would let a handshake wait 5 s for an OCSP responder, longer than clients wait.
         System.getProperties().putIfAbsent("jdk.tls.stapling.responseTimeout", "1000");
-        // Bouncy Castle would unpack native libraries into the temporary directory, which Ed25519 and bcrypt do not use.
+        // Bouncy Castle would unpack native libraries into the temporary directory, which Ed25519 and bcrypt do not
+        // use.
         System.getProperties().putIfAbsent("org.bouncycastle.native.cpu_variant", "java");
     }
 

@@ -95,7 +95,9 @@ class LauncherTest {
         Files.writeString(root.resolve("refused"), "--sun-misc-unsafe-memory-access=allow");
         alreadyBuilt();
 
-        assertThat(launch().output()).contains("started", TRIM, "-XX:G1ExpandByPercentOfAvailable=0").doesNotContain("unsafe-memory-access");
+        assertThat(launch().output())
+                .contains("started", TRIM, "-XX:G1ExpandByPercentOfAvailable=0")
+                .doesNotContain("unsafe-memory-access");
     }
 
     @Test

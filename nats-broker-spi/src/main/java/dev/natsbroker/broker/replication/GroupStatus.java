@@ -24,6 +24,9 @@ public record GroupStatus(
         @Nullable String problem,
         Stored stored) {
 
+    /** How many entries a replica may lack and still be current: under load, it is always a few behind. */
+    public static final int CURRENT_LAG_MAX = 64;
+
     /** The status of a replica whose log is not open. */
     public static final GroupStatus UNKNOWN = new GroupStatus(0, null, -1, Set.of(), List.of(), null, Stored.NOTHING);
 

@@ -1,12 +1,12 @@
 package dev.natsbroker.broker.auth;
 
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.random.RandomGenerator;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.IntBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.random.RandomGenerator;
 import org.bouncycastle.crypto.engines.Salsa20Engine;
 import org.bouncycastle.crypto.engines.XSalsa20Engine;
 import org.bouncycastle.crypto.macs.Poly1305;
@@ -80,7 +80,12 @@ public final class CurveKey {
         XSalsa20Engine cipher = cipher(receiver, nonce);
         byte[] tagKey = next(cipher, new byte[KEY_BYTES]);
         byte[] text = next(cipher, message);
-        return ByteBuffer.allocate(TEXT_AT + text.length).put(VERSION).put(nonce).put(tag(tagKey, text)).put(text).array();
+        return ByteBuffer.allocate(TEXT_AT + text.length)
+                .put(VERSION)
+                .put(nonce)
+                .put(tag(tagKey, text))
+                .put(text)
+                .array();
     }
 
     /** Decrypts a message that {@code sender} sealed for this key; returns null if it is not such a message. */

@@ -183,7 +183,8 @@ public final class NKey {
 
     /** Whether the signature of the data was made with this key; false for any malformed signature or key. */
     public boolean verify(byte[] data, byte[] signature) {
-        return signature.length == Ed25519.SIGNATURE_SIZE && Ed25519.verify(signature, 0, publicBytes, 0, data, 0, data.length);
+        return signature.length == Ed25519.SIGNATURE_SIZE
+                && Ed25519.verify(signature, 0, publicBytes, 0, data, 0, data.length);
     }
 
     private static NKey ofSeed(Type type, byte[] seed) {

@@ -99,7 +99,8 @@ final class Stapling {
 
     /** Whether a listener with these certificates staples, by its options or because the application has enabled it for the JVM. */
     static boolean isUsed(TlsCredentials credentials, StaplingMode mode) {
-        return credentials.pairs().stream().anyMatch(pair -> isStapled(pair.chain().get(0), mode))
+        return credentials.pairs().stream()
+                        .anyMatch(pair -> isStapled(pair.chain().get(0), mode))
                 || withSwitch(false, () -> Boolean.getBoolean(SWITCH));
     }
 
@@ -121,7 +122,8 @@ final class Stapling {
 
     /** A handshake timeout that outlasts a silent responder, after which the handshake continues without a status. */
     static Duration handshakeTimeout(Duration configured) {
-        Duration needed = Duration.ofMillis(Long.getLong(TIMEOUT, TIMEOUT_DEFAULT_MILLIS)).plusSeconds(1);
+        Duration needed =
+                Duration.ofMillis(Long.getLong(TIMEOUT, TIMEOUT_DEFAULT_MILLIS)).plusSeconds(1);
         return configured.compareTo(needed) < 0 ? needed : configured;
     }
 

@@ -9,8 +9,6 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.reader.OptionsReader;
 import java.util.Set;
@@ -30,10 +28,7 @@ class PackageDependenciesTest {
                             .filter(outer -> outer.isAnnotatedWith(Deprecated.class))
                             .isPresent());
 
-    static final JavaClasses ENGINE = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages(PackageTable.BASE)
-            .that(BRIDGE.negate());
+    static final JavaClasses ENGINE = EngineClasses.ALL.that(BRIDGE.negate());
 
     @Test
     void shouldFindEveryPackageInTheTable() {

@@ -6,8 +6,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -21,9 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Every public type is either API, which japicmp guards and Javadoc describes, or marked as internal. */
 class PublicApiTest {
 
-    private static final JavaClasses ENGINE = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages(PackageTable.BASE);
+    private static final JavaClasses ENGINE = EngineClasses.ALL;
 
     private static final Set<String> ENGINE_MODULES = Set.of("nats-broker", "nats-broker-spi", "nats-broker-raft");
 

@@ -3,14 +3,14 @@ package dev.natsbroker.broker.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigInteger;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Random;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.Signature;
 import java.security.spec.EdECPrivateKeySpec;
 import java.security.spec.NamedParameterSpec;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** The signatures of NKeys. A library makes and verifies them, and the JDK is its check. */
@@ -42,7 +42,8 @@ class Ed25519Test {
             NKey own = NKey.generate(NKey.Type.USER, new Random(i));
             byte[] text = bytes(i * 17);
             Signature jdk = Signature.getInstance("Ed25519");
-            jdk.initSign(KeyFactory.getInstance("Ed25519").generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, seed)));
+            jdk.initSign(KeyFactory.getInstance("Ed25519")
+                    .generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, seed)));
             jdk.update(text);
             byte[] signed = jdk.sign();
 

@@ -2,10 +2,10 @@ package dev.natsbroker.broker.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PasswordTest {
@@ -58,7 +58,12 @@ class PasswordTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"$2a$04$", "$2a$04$tooShort", "$2a$04$1yA6WgXEP2ujGy7vKP4iG\u00e9yqweZHrKz9EMTepqI5pYaY3F1XeQe8m", "$2a$99$1yA6WgXEP2ujGy7vKP4iGuyqweZHrKz9EMTepqI5pYaY3F1XeQe8m"})
+            strings = {
+                "$2a$04$",
+                "$2a$04$tooShort",
+                "$2a$04$1yA6WgXEP2ujGy7vKP4iG\u00e9yqweZHrKz9EMTepqI5pYaY3F1XeQe8m",
+                "$2a$99$1yA6WgXEP2ujGy7vKP4iGuyqweZHrKz9EMTepqI5pYaY3F1XeQe8m"
+            })
     void shouldMatchNothingWithDamagedHash(String stored) {
         assertThat(new Password(stored).isExpensive()).isTrue();
         assertThat(new Password(stored).matches("secret")).isFalse();

@@ -74,7 +74,8 @@ public final class Fetch implements AutoCloseable {
         }
         boolean isRegular = switch (status.getCode()) {
             case 404, 408, 423, 503 -> true;
-            case 409 -> text.startsWith("Batch Completed") || text.startsWith("Message Size") || text.startsWith("Leadership");
+            case 409 ->
+                text.startsWith("Batch Completed") || text.startsWith("Message Size") || text.startsWith("Leadership");
             default -> false;
         };
         if (!isRegular) {

@@ -6,9 +6,11 @@ import dev.natsbroker.spring.observation.SendObservations;
 import dev.natsbroker.spring.support.OutboundMessage;
 import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.micrometer.observation.Observation;
+import io.nats.client.BaseConsumeOptions;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.Message;
+import io.nats.client.PullRequestOptions;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;
 import java.time.Duration;
@@ -17,8 +19,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import io.nats.client.PullRequestOptions;
-import io.nats.client.BaseConsumeOptions;
 import org.jspecify.annotations.Nullable;
 
 /** Template that implements {@link JetStreamOperations} on one connection. Thread-safe. */
@@ -91,7 +91,8 @@ public class JetStreamTemplate implements JetStreamOperations {
             String stream, String consumer, int maxMessages, Duration maxWait, Class<T> type) {
         PullRequestOptions request = pullRequest(maxMessages, maxWait);
         return execute(connection -> {
-            connection.getConsumerContext(stream, consumer); // names a missing stream or consumer, which a pull request would not
+            connection.getConsumerContext(
+                    stream, consumer); // names a missing stream or consumer, which a pull request would not
             List<ReceivedMessage<T>> received = new ArrayList<>();
             try (Fetch fetch = new Fetch(connection, stream, consumer, request)) {
                 for (Message message = fetch.next(); message != null; message = fetch.next()) {
@@ -103,7 +104,8 @@ public class JetStreamTemplate implements JetStreamOperations {
     }
 
     private static PullRequestOptions pullRequest(int maxMessages, Duration maxWait) {
-        PullRequestOptions.Builder request = PullRequestOptions.builder(maxMessages < 1 ? BaseConsumeOptions.DEFAULT_MESSAGE_COUNT : maxMessages);
+        PullRequestOptions.Builder request =
+                PullRequestOptions.builder(maxMessages < 1 ? BaseConsumeOptions.DEFAULT_MESSAGE_COUNT : maxMessages);
         if (maxWait.isZero()) {
             return request.noWait().build();
         }

@@ -1,6 +1,7 @@
 package dev.natsbroker.spring.reactive;
 
 import dev.natsbroker.spring.NatsException;
+import dev.natsbroker.spring.core.Fetch;
 import dev.natsbroker.spring.core.JetStreamException;
 import dev.natsbroker.spring.core.JetStreamFailures;
 import dev.natsbroker.spring.core.NatsConnectionException;
@@ -10,6 +11,7 @@ import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamStatusCheckedException;
 import io.nats.client.Message;
+import io.nats.client.PullRequestOptions;
 import io.nats.client.api.ConsumerInfo;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
@@ -18,8 +20,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Operators;
 import reactor.core.scheduler.Scheduler;
-import io.nats.client.PullRequestOptions;
-import dev.natsbroker.spring.core.Fetch;
 import reactor.core.scheduler.Schedulers;
 
 /**

@@ -3,8 +3,8 @@ package dev.natsbroker.broker.replication.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.SimulatedDisk;
-import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedDisks;
 import dev.natsbroker.broker.replication.CompactedException;
 import dev.natsbroker.broker.replication.LogPosition;
 import dev.natsbroker.broker.runtime.Sweep;
@@ -18,10 +18,14 @@ class LogStoreTest {
     private static final Path PATH = Path.of("/store/group");
 
     private SimulatedDisk disk = new SimulatedDisk(1);
-    private boolean isEncrypted;
+
+    /** The disk that the log is given. */
+    Disk over(SimulatedDisk simulated) {
+        return simulated;
+    }
 
     private LogDirectory directory() {
-        return new LogDirectory(isEncrypted ? EncryptedDisks.over(disk) : disk, PATH, "owner", 4000);
+        return new LogDirectory(over(disk), PATH, "owner", 4000);
     }
 
     private LogStore create() throws IOException {
@@ -57,12 +61,6 @@ class LogStoreTest {
         for (int life = 0; life < 4; life++) {
             store = liveUntilCrash(store, random);
         }
-    }
-
-    @Sweep(20)
-    void shouldKeepWhatWasSyncedWhenEncrypted(long seed) throws IOException {
-        isEncrypted = true;
-        shouldKeepWhatWasSyncedWheneverThePowerIsCut(seed);
     }
 
     @Test

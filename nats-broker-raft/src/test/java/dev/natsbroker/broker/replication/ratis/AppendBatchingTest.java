@@ -2,7 +2,7 @@ package dev.natsbroker.broker.replication.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
+import dev.natsbroker.broker.replication.GroupStatus;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -36,7 +36,7 @@ class AppendBatchingTest {
     @Test
     void shouldGatherSoFewBlocksThatTheFollowerStaysCurrent() {
         batching.sent(0);
-        IntStream.range(0, ReplicaStatus.CURRENT_LAG_MAX / 2).forEach(block -> batching.gather(1));
+        IntStream.range(0, GroupStatus.CURRENT_LAG_MAX / 2).forEach(block -> batching.gather(1));
 
         assertThat(batching.isGathering(0)).isFalse();
     }

@@ -10,7 +10,6 @@ import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
-import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
 import dev.natsbroker.broker.replication.GroupStatus;
 import java.time.Instant;
 import java.util.Collection;
@@ -25,7 +24,7 @@ record ClusterInfos(ClusterContext cluster) {
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     static boolean isCurrent(GroupStatus.Follower follower) {
-        return follower.lag() <= ReplicaStatus.CURRENT_LAG_MAX && follower.silentNanos() < SILENCE_NANOS_MAX;
+        return follower.lag() <= GroupStatus.CURRENT_LAG_MAX && follower.silentNanos() < SILENCE_NANOS_MAX;
     }
 
     /** The name that clients see: in the form of nats-server's, and the same for all streams of the group. */

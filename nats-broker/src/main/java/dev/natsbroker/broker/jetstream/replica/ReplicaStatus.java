@@ -21,16 +21,13 @@ public record ReplicaStatus(
         @Nullable String problem,
         CheckpointStatus checkpoint) {
 
-    /** A replica under load is always a few entries behind. */
-    public static final int CURRENT_LAG_MAX = 64;
-
     /** Whether the replica of server {@code self} votes, knows its leader, and has nearly all that is committed. */
     public boolean isCurrent(String self) {
         return isLoaded
                 && problem == null
                 && log.leader() != null
                 && log.voters().contains(self)
-                && lag() <= CURRENT_LAG_MAX;
+                && lag() <= GroupStatus.CURRENT_LAG_MAX;
     }
 
     /** How many committed entries the state lacks. */
