@@ -105,7 +105,11 @@ final class PackageTable {
         fileStoreRow("jetstream.store.file.subjects", "jetstream.store.file.state", "jetstream.store.file.lsm");
         fileStoreRow("jetstream.store.file.ids", "jetstream.store.file.state", "jetstream.store.file.lsm");
         fileStoreRow("jetstream.store.file.metadata", "jetstream.store.file.state", "jetstream.store.file.ids");
-        fileStoreRow("jetstream.store.file.segment", "jetstream.store.file.state", "jetstream.store.file.subjects");
+        fileStoreRow(
+                "jetstream.store.file.segment",
+                "jetstream.store.file.state",
+                "jetstream.store.file.subjects",
+                "jetstream.store.file.lsm");
         fileStoreRow(
                 "jetstream.store.file",
                 "jetstream.store.file.segment",
@@ -136,7 +140,11 @@ final class PackageTable {
                 "jetstream.stream.core",
                 "jetstream.peer");
         streamRow("jetstream.engine.limits", "jetstream.stream.core");
-        streamRow("jetstream.engine.disk", "jetstream.store.file", "jetstream.store.file.format");
+        streamRow(
+                "jetstream.engine.disk",
+                "jetstream.store.file",
+                "jetstream.store.file.format",
+                "jetstream.store.file.segment");
         streamRow(
                 "jetstream.engine.log",
                 "jetstream.stream.core",

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
-import dev.natsbroker.broker.jetstream.store.file.FileStoreOptions;
+import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
 import dev.natsbroker.broker.jetstream.store.file.lsm.IndexMemory;
+import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

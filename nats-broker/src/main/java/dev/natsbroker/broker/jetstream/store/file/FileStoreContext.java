@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.store.file;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import dev.natsbroker.broker.jetstream.store.file.lsm.IndexMemory;
+import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
 import java.util.concurrent.Executor;
 
 /**

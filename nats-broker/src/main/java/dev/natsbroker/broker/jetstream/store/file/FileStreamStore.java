@@ -19,20 +19,28 @@ import dev.natsbroker.broker.jetstream.store.file.format.StoreNames;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFile;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
 import dev.natsbroker.broker.jetstream.store.file.format.UnreadableStoreException;
+import dev.natsbroker.broker.jetstream.store.file.ids.StoredIds;
+import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexes;
 import dev.natsbroker.broker.jetstream.store.file.metadata.ConsumerStates;
+import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
+import dev.natsbroker.broker.jetstream.store.file.metadata.FileMetadata;
 import dev.natsbroker.broker.jetstream.store.file.metadata.RecoveredConsumer;
 import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
+import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
+import dev.natsbroker.broker.jetstream.store.file.segment.FileMessages;
 import dev.natsbroker.broker.jetstream.store.file.segment.ReadCache;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreFailedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file-based stream store: segments of records, an index that is loaded by segment, and the consumers' snapshots. Delegates to the parts
- * that {@link StoreParts} wires. Owned by the stream's lane.
+ * A file-based stream store: segments of records, an index that is loaded by segment, and the consumers' snapshots. Delegates to its
+ * parts. Owned by the stream's lane.
  *
  * <p>Each change is appended to the journal first and is durable when the journal is; the files are written without a sync, and synced by the
  * journal's checkpoints. After a crash the store opens at its last checkpoint and gets the rest from {@link StoreAsset#replay}.
@@ -42,11 +50,46 @@ import org.jspecify.annotations.Nullable;
  * reported by {@link #damage}. The format is in docs/store-format.md.
  */
 public final class FileStreamStore implements StreamStore {
-    private final StoreParts parts;
+    /** Completes when an index of the store moves to disk. */
+    private final CompletableFuture<Void> large = new CompletableFuture<>();
+
+    private final StoreContext context;
+    private final FileMessages messages;
+    private final FileMetadata metadata;
+    private final HeldEntries held;
+    private final StreamReplay replay;
+    private final StoreAsset asset;
     private boolean used;
 
-    private FileStreamStore(StoreParts parts) {
-        this.parts = parts;
+    private FileStreamStore(
+            FileStoreContext shared,
+            StreamFiles files,
+            StreamDescription description,
+            ConsumerStates states,
+            boolean journalIsWhole) {
+        DiskIndexes indexes =
+                new DiskIndexes(shared.disk(), shared.memory(), shared.background(), () -> large.complete(null));
+        context = StoreContext.of(shared.disk(), shared.log(), shared.background(), files, description.get());
+        messages = FileMessages.of(context, shared.options(), indexes, journalIsWhole);
+        metadata = new FileMetadata(
+                description,
+                new Consumers(context, states),
+                new StreamExtras(context, new StoredIds(context, indexes)));
+        held = new HeldEntries(context);
+        replay = new StreamReplay(context, messages, metadata, held);
+        asset = new StoreAsset(context, messages, metadata, replay);
+        large.thenRun(messages.segments()::markLarge);
+    }
+
+    /** The store in an existing directory, of which only the description is read. */
+    private static FileStreamStore describedIn(
+            FileStoreContext shared, Path directory, ConsumerStates states, boolean journalIsWhole) throws IOException {
+        StreamFiles files = new StreamFiles(directory);
+        return new FileStreamStore(shared, files, StreamDescription.read(shared.disk(), files), states, journalIsWhole);
+    }
+
+    private StoreLoading loading() {
+        return new StoreLoading(context, messages, metadata, replay, inventoryCheck());
     }
 
     /**
@@ -65,9 +108,9 @@ public final class FileStreamStore implements StreamStore {
         StreamFiles files = new StreamFiles(directory);
         StreamDescription description = new StreamDescription(files, file, null, false);
         description.copy(context.disk());
-        StoreParts parts = new StoreParts(context, files, description, ConsumerStates.USUAL, true);
-        parts.replay.startAt(file.position());
-        return new FileStreamStore(parts);
+        FileStreamStore store = new FileStreamStore(context, files, description, ConsumerStates.USUAL, true);
+        store.replay.startAt(file.position());
+        return store;
     }
 
     /**
@@ -82,58 +125,58 @@ public final class FileStreamStore implements StreamStore {
     public static FileStreamStore open(
             FileStoreContext context, Path directory, ConsumerStates states, boolean journalIsWhole)
             throws IOException {
-        StoreParts parts = StoreParts.describedIn(context, directory, states, journalIsWhole);
-        parts.loading().loadAlone();
-        if (!parts.missing.isEmpty()) {
-            parts.repair().giveUp();
+        FileStreamStore store = describedIn(context, directory, states, journalIsWhole);
+        store.loading().loadAlone();
+        if (!store.isComplete()) {
+            store.repair().giveUp();
         }
-        return new FileStreamStore(parts);
+        return store;
     }
 
     /** Opens the replica of a stream, whose log is complete; see {@link StoreLoading#loadReplica}. */
     public static FileStreamStore openReplica(
             FileStoreContext context, Path directory, @Nullable Inventory expected, @Nullable Inventory target)
             throws IOException {
-        StoreParts parts = StoreParts.describedIn(context, directory, ConsumerStates.USUAL, true);
-        parts.loading().loadReplica(expected, target);
-        return new FileStreamStore(parts);
+        FileStreamStore store = describedIn(context, directory, ConsumerStates.USUAL, true);
+        store.loading().loadReplica(expected, target);
+        return store;
     }
 
     // --- state and messages
 
     @Override
     public long messages() {
-        return parts.totals.messages();
+        return messages.totals().messages();
     }
 
     @Override
     public long bytes() {
-        return parts.totals.bytes();
+        return messages.totals().bytes();
     }
 
     @Override
     public long firstSequence() {
-        return parts.totals.first();
+        return messages.totals().first();
     }
 
     @Override
     public long lastSequence() {
-        return parts.totals.last();
+        return messages.totals().last();
     }
 
     @Override
     public long firstTimeNanos() {
-        return parts.reading.firstTimeNanos();
+        return messages.reading().firstTimeNanos();
     }
 
     @Override
     public long lastTimeNanos() {
-        return parts.totals.lastTime();
+        return messages.totals().lastTime();
     }
 
     @Override
     public long subjectCount() {
-        return parts.subjects.size();
+        return messages.subjects().size();
     }
 
     @Override
@@ -145,280 +188,301 @@ public final class FileStreamStore implements StreamStore {
 
     @Override
     public void beginGroup() {
-        parts.logged.beginGroup();
+        messages.logged().beginGroup();
     }
 
     @Override
     public void endGroup() {
-        parts.logged.endGroup();
+        messages.logged().endGroup();
     }
 
     @Override
     public void append(NewMessage message) {
         used = true;
-        parts.logged.append(message);
+        messages.logged().append(message);
     }
 
     @Override
     public void skipTo(long sequence, long timeNanos) {
-        parts.logged.skipTo(sequence, timeNanos);
+        messages.logged().skipTo(sequence, timeNanos);
     }
 
     @Override
     public boolean remove(long sequence, boolean erase) {
-        return parts.logged.remove(sequence, erase);
+        return messages.logged().remove(sequence, erase);
     }
 
     @Override
     public Purge beginPurge(byte[] filter, long belowSequence, long keep) {
-        return parts.purges.begin(filter, belowSequence, keep);
+        return messages.purges().begin(filter, belowSequence, keep);
     }
 
     // --- reading
 
     @Override
     public boolean has(long sequence) {
-        return parts.segments.has(sequence);
+        return messages.segments().has(sequence);
     }
 
     @Override
     public boolean read(long sequence, StoredMessage into) {
         used = true;
-        return parts.reading.read(sequence, into);
+        return messages.reading().read(sequence, into);
     }
 
     @Override
     public boolean readSubject(long sequence, StoredMessage into) {
         used = true;
-        return parts.reading.readSubject(sequence, into);
+        return messages.reading().readSubject(sequence, into);
     }
 
     @Override
     public long nextMatching(SubjectFilter filter, long fromSequence) {
         used = true;
-        return parts.search.next(filter, fromSequence);
+        return messages.search().next(filter, fromSequence);
     }
 
     @Override
     public long lastMatching(SubjectFilter filter, long upToSequence) {
-        return parts.search.previous(filter, upToSequence);
+        return messages.search().previous(filter, upToSequence);
     }
 
     @Override
     public long countMatching(SubjectFilter filter, long fromSequence) {
-        return parts.search.count(filter, fromSequence);
+        return messages.search().count(filter, fromSequence);
     }
 
     @Override
     public long firstOf(byte[] subject, int offset, int length) {
-        return parts.search.firstOf(subject, offset, length);
+        return messages.search().firstOf(subject, offset, length);
     }
 
     @Override
     public long lastOf(byte[] subject, int offset, int length) {
-        return parts.subjects.find(subject, offset, length).last();
+        return messages.subjects().find(subject, offset, length).last();
     }
 
     @Override
     public long countOf(byte[] subject, int offset, int length) {
-        return parts.subjects.find(subject, offset, length).count();
+        return messages.subjects().find(subject, offset, length).count();
     }
 
     @Override
     public void subjects(SubjectFilter filter, SubjectTotals totals) {
-        parts.search.subjects(filter, totals);
+        messages.search().subjects(filter, totals);
     }
 
     @Override
     public SubjectListing listSubjects(SubjectFilter filter) {
-        return parts.subjects.list(filter);
+        return messages.subjects().list(filter);
     }
 
     @Override
-    public boolean maySubjectExceed(long messages) {
-        return parts.subjects.mayExceed(messages);
+    public boolean maySubjectExceed(long limit) {
+        return messages.subjects().mayExceed(limit);
     }
 
     @Override
     public int prepare(SubjectFilter filter, int work) {
-        return parts.subjects.prepare(filter, work);
+        return messages.subjects().prepare(filter, work);
     }
 
     @Override
     public long firstAtOrAfter(long timeNanos) {
-        return parts.reading.firstAtOrAfter(timeNanos);
+        return messages.reading().firstAtOrAfter(timeNanos);
     }
 
     @Override
     public long deleted(long from, int work, RangeVisitor visitor) {
-        return parts.totals.deleted(from, work, visitor);
+        return messages.totals().deleted(from, work, visitor);
     }
 
     /** The log's view of the store. */
     public StoreAsset asset() {
-        return parts.asset;
+        return asset;
     }
 
     /** The stream's id in the log. */
     public long assetId() {
-        return parts.context.asset();
+        return context.asset();
     }
 
     // --- the stream's description and its consumers
 
     /** The stream's name. */
     public String name() {
-        return parts.description.get().name();
+        return metadata.description().get().name();
     }
 
     /** The configuration, as it was given. */
     public byte[] meta() {
-        return parts.description.get().meta().clone();
+        return metadata.description().get().meta().clone();
     }
 
     /** Replaces the configuration. */
     public void updateMeta(byte[] meta) {
-        parts.health.ensureAlive();
-        parts.entries.streamUpdate(meta);
-        if (parts.description.update(meta.clone(), parts.progress.position())) {
-            parts.progress.markDirty();
+        context.health().ensureAlive();
+        context.entries().streamUpdate(meta);
+        if (metadata.description().update(meta.clone(), context.progress().position())) {
+            context.progress().markDirty();
         }
     }
 
     /** Adds a consumer whose persistent state is provided by {@code state}. */
     public ConsumerStore createConsumer(String name, byte[] meta, DurableState state) {
-        return parts.consumers.create(name, meta, state);
+        return metadata.consumers().create(name, meta, state);
     }
 
     /** The consumers that were found when the stream was opened and replayed. */
     public List<RecoveredConsumer> recoveredConsumers() {
-        return parts.consumers.recovered();
+        return metadata.consumers().recovered();
     }
 
     /** Detects missing files. */
     public InventoryCheck inventoryCheck() {
-        return parts.inventoryCheck();
+        return new InventoryCheck(context, messages, metadata);
     }
 
     /** Copies the store for another log. */
     public StoreExport export() {
-        return parts.export();
+        return new StoreExport(context, messages, metadata, inventoryCheck());
     }
 
     /** Repairs this replica from others, and serves their requests. */
     public StoreRepair repair() {
-        return parts.repair();
+        return new StoreRepair(context, messages, metadata, held);
     }
 
     @Override
     public boolean isComplete() {
-        return parts.missing.isEmpty();
+        return context.missing().isEmpty();
     }
 
     /** Shares {@code cache} with the other streams of the lane, on which this is called. */
     public void cache(ReadCache cache) {
-        parts.reader.cache(cache);
+        messages.reader().cache(cache);
     }
 
     /** Counts the unwritten bytes toward the limit of the lane, on which this is called. */
     public void share(UnwrittenTails tails) {
-        parts.writer.share(tails);
+        messages.writer().share(tails);
     }
 
     /** Runs {@code action} once the store keeps an index on disk, or is about to: its queries may then block on disk I/O. */
     public void whenLarge(Runnable action) {
-        parts.large.thenRun(action);
+        large.thenRun(action);
     }
 
     /** Whether new payloads are compressed; stored ones stay as they are. */
     public void compress(boolean enabled) {
-        parts.compression.enabled(enabled);
+        messages.compression().enabled(enabled);
     }
 
     /** Flushes and releases memory if the store was not used since the last call. To be called every few seconds. */
     public void tick() {
         boolean isIdle = !used;
         used = false;
-        parts.lifecycle.tick(isIdle);
+        if (isIdle) {
+            messages.release();
+        }
+        if (!context.health().hasFailed()) {
+            messages.subjects().maintain(isIdle);
+            metadata.extras().ids().maintain(isIdle);
+        }
     }
 
     @Override
     public MessageIdTable ids() {
-        return parts.extras.ids();
+        return metadata.extras().ids();
     }
 
     @Override
     public void markAllIdsRead() {
-        parts.extras.ids().markComplete();
+        metadata.extras().ids().markComplete();
     }
 
     @Override
     public boolean hasAllIds() {
-        return parts.extras.ids().isComplete();
+        return metadata.extras().ids().isComplete();
     }
 
     @Override
     public void logId(byte[] id, int offset, int length, long sequence, long dateNanos) {
-        parts.extras.logId(id, offset, length, sequence, dateNanos);
+        metadata.extras().logId(id, offset, length, sequence, dateNanos);
     }
 
     @Override
     public void note(byte[] bytes) {
-        parts.extras.note(bytes);
+        metadata.extras().note(bytes);
     }
 
     @Override
     public byte[] note() {
-        return parts.extras.note();
+        return metadata.extras().note();
     }
 
     @Override
     public void onRemoval(RemovalListener listener) {
-        parts.removal.listener(listener);
+        messages.removal().listener(listener);
     }
 
     @Override
     public long position() {
-        return parts.progress.position();
+        return context.progress().position();
     }
 
     @Override
     public @Nullable StoreDamage damage() {
-        return parts.damage.get();
+        return context.damage().get();
     }
 
     /** The damage found since the last call, for the log. */
     public List<String> newDamage() {
-        return parts.damage.news();
+        return context.damage().news();
     }
 
     /** The damage found since the last call that could be recovered from elsewhere. */
     public List<String> newlyMended() {
-        return parts.damage.newlyMended();
+        return context.damage().newlyMended();
     }
 
     @Override
     public boolean isFull() {
-        return parts.writer.isFull() || parts.context.log().isFull();
+        return messages.writer().isFull() || context.log().isFull();
     }
 
     @Override
     public boolean hasFailed() {
-        return parts.health.rejectsChanges();
+        return context.health().rejectsChanges();
     }
 
     @Override
     public void beginDelete() {
-        parts.entries.silence();
+        context.entries().silence();
     }
 
     @Override
     public void delete() {
-        parts.lifecycle.delete();
+        if (context.health().isDeleted()) {
+            return;
+        }
+        context.health().markDeleted();
+        closeIndexes();
+        messages.reader().release();
+        messages.segments().forgetAll();
+        messages.writer().writeShared();
+        StreamDirectories.trash(context);
     }
 
     @Override
     public void close() {
-        parts.lifecycle.close();
+        messages.release();
+        closeIndexes();
+        messages.segments().close();
+    }
+
+    private void closeIndexes() {
+        messages.subjects().close();
+        metadata.extras().ids().close();
     }
 }

@@ -2,11 +2,10 @@ package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
-import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
 import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,14 +20,12 @@ final class HeldEntries {
 
     private static final int PURGE_FILTER_AT = 16;
 
-    private final StoreProgress progress;
-    private final MissingData missing;
+    private final StoreContext context;
     private final List<Entry> held = new ArrayList<>();
     private @Nullable RepairPart awaited;
 
-    HeldEntries(StoreProgress progress, MissingData missing) {
-        this.progress = progress;
-        this.missing = missing;
+    HeldEntries(StoreContext context) {
+        this.context = context;
     }
 
     /** Starts holding the entries that concern a part; null for none. */
@@ -39,22 +36,22 @@ final class HeldEntries {
 
     /** Observes an entry before it is applied. */
     void observe(byte type, byte[] bytes, int offset, int length, long position) {
-        if (!missing.isEmpty()) {
+        if (!context.missing().isEmpty()) {
             observeIncomplete(type, bytes, offset, length, position);
         }
     }
 
     private void observeIncomplete(byte type, byte[] bytes, int offset, int length, long position) {
-        progress.markDirty();
+        context.progress().markDirty();
         if (type == JournalEntries.REMOVE) {
             if (bytes[offset + Long.BYTES] != 0) {
-                missing.markErases();
+                context.missing().markErases();
             }
-            missing.remove(RepairPart.MESSAGES, Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
+            context.missing().remove(RepairPart.MESSAGES, Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
         } else if (type == JournalEntries.CONSUMER_DELETE) {
-            missing.remove(RepairPart.CONSUMERS, Bytes.getInt(bytes, offset), Bytes.getInt(bytes, offset));
+            context.missing().remove(RepairPart.CONSUMERS, Bytes.getInt(bytes, offset), Bytes.getInt(bytes, offset));
         } else if (type == JournalEntries.PURGE && purgesAll(bytes, offset, length)) {
-            missing.remove(RepairPart.MESSAGES, 1, Bytes.getLong(bytes, offset) - 1);
+            context.missing().remove(RepairPart.MESSAGES, 1, Bytes.getLong(bytes, offset) - 1);
         } else if (awaited != null && awaited == partOf(type)) {
             int end = type == JournalEntries.APPEND ? RecordCodec.payloadAt(bytes, offset) : offset + length;
             held.add(new Entry(type, Arrays.copyOfRange(bytes, offset, end), position));

@@ -3,31 +3,19 @@ package dev.natsbroker.broker.jetstream.store.file;
 import dev.natsbroker.broker.jetstream.store.MessageIdTable;
 import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
 import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
-import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceSet;
 import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
-import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
-import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
-import dev.natsbroker.broker.jetstream.store.file.segment.MessageReading;
-import dev.natsbroker.broker.jetstream.store.file.segment.MessageTotals;
-import dev.natsbroker.broker.jetstream.store.file.segment.Segments;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.metadata.FileMetadata;
+import dev.natsbroker.broker.jetstream.store.file.segment.FileMessages;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Serves another replica's {@link RepairRequest} with the data of this replica, and lists what is missing here too. Owned by the stream's lane. */
-record RepairSource(
-        Segments segments,
-        MessageTotals totals,
-        DamageLog damage,
-        MissingData missing,
-        MessageReading reading,
-        StreamDescription description,
-        Consumers consumers,
-        StreamExtras extras) {
+record RepairSource(StoreContext context, FileMessages messages, FileMetadata metadata) {
     /** Limited so that the deletions of one page block neither lane. */
     private static final int GAPS_MAX = 8 << 10;
 
@@ -39,9 +27,11 @@ record RepairSource(
     RepairPage answer(RepairRequest request, long position) {
         Answer answer = new Answer(request);
         long end = switch (request.part()) {
-            case DESCRIPTION -> answer.addDescription(description.get().meta(), extras.note());
+            case DESCRIPTION ->
+                answer.addDescription(
+                        metadata.description().get().meta(), metadata.extras().note());
             case CONSUMERS -> answer.addConsumers();
-            case IDS -> answer.addIds(extras.ids());
+            case IDS -> answer.addIds(metadata.extras().ids());
             case DELETIONS, MESSAGES -> answer.addMessages();
         };
         return answer.page(position, end);
@@ -49,8 +39,10 @@ record RepairSource(
 
     /** Reads all messages, so that any damage is found. Blocks on disk I/O. */
     void scrub() {
-        for (long next = segments.nextLive(1); next != 0; next = segments.nextLive(next + 1)) {
-            reading.copyOfRecord(next);
+        for (long next = messages.segments().nextLive(1);
+                next != 0;
+                next = messages.segments().nextLive(next + 1)) {
+            messages.reading().copyOfRecord(next);
         }
     }
 
@@ -70,7 +62,7 @@ record RepairSource(
 
         /** @param end the result of one of the other methods */
         RepairPage page(long position, long end) {
-            missing.of(request.part()).forEach(request.from(), end, unknown::add);
+            context.missing().of(request.part()).forEach(request.from(), end, unknown::add);
             deleted.forEach(unknown::remove);
             return new RepairPage(position, end, deleted, unknown, lost, items);
         }
@@ -91,9 +83,9 @@ record RepairSource(
         }
 
         long addConsumers() {
-            consumers.logAll();
-            for (Consumers.Entry entry : consumers.between(request.from(), request.to())) {
-                if (!missing.lacks(RepairPart.CONSUMERS, entry.id())) {
+            metadata.consumers().logAll();
+            for (Consumers.Entry entry : metadata.consumers().between(request.from(), request.to())) {
+                if (!context.missing().lacks(RepairPart.CONSUMERS, entry.id())) {
                     ConsumerFile file = entry.transfer();
                     add(Bytes.wrap(new byte[Integer.BYTES]).putInt(file.id()).array());
                     add(file.name().getBytes(StandardCharsets.UTF_8));
@@ -126,16 +118,16 @@ record RepairSource(
         long addMessages() {
             long next = request.from();
             while (next <= request.to() && hasSpace()) {
-                long live = segments.nextLive(next);
+                long live = messages.segments().nextLive(next);
                 if (live != next) {
                     long end = live == 0 ? request.to() : Math.min(live - 1, request.to());
                     deleted.add(next, end);
                     gaps++;
                     next = end + 1;
                 } else if (request.part() == RepairPart.MESSAGES) {
-                    Optional.ofNullable(reading.copyOfRecord(next++)).ifPresent(this::add);
+                    Optional.ofNullable(messages.reading().copyOfRecord(next++)).ifPresent(this::add);
                 } else {
-                    next = segments.nextGap(live);
+                    next = messages.segments().nextGap(live);
                 }
             }
             long end = Math.min(next - 1, request.to());
@@ -145,12 +137,12 @@ record RepairSource(
 
         /** Classifies the gaps: a gap is a deletion only if this replica has seen the deletion. */
         private void sortOut(long end) {
-            missing.of(RepairPart.MESSAGES).forEach(request.from(), end, unknown::add);
-            unknown.add(Math.max(request.from(), totals.last() + 1), end);
-            damage.sequences().forEach(request.from(), end, lost::add);
+            context.missing().of(RepairPart.MESSAGES).forEach(request.from(), end, unknown::add);
+            unknown.add(Math.max(request.from(), messages.totals().last() + 1), end);
+            context.damage().sequences().forEach(request.from(), end, lost::add);
             unknown.forEach(deleted::remove);
             lost.forEach(deleted::remove);
-            missing.of(RepairPart.DELETIONS).forEach(request.from(), end, unknown::add);
+            context.missing().of(RepairPart.DELETIONS).forEach(request.from(), end, unknown::add);
         }
     }
 }

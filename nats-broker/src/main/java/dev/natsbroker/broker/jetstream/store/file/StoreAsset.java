@@ -2,37 +2,22 @@ package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
-import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
-import dev.natsbroker.broker.jetstream.store.file.segment.SegmentCapture;
+import dev.natsbroker.broker.jetstream.store.file.metadata.FileMetadata;
+import dev.natsbroker.broker.jetstream.store.file.segment.FileMessages;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 
 /** The log's view of a {@link FileStreamStore}: its replay, and its part of each checkpoint. Owned by the stream's lane. */
 public final class StoreAsset implements JournaledAsset {
     private final StoreContext context;
-    private final StoreHealth health;
-    private final StoreProgress progress;
-    private final Consumers consumers;
-    private final SegmentCapture segmentCapture;
-    private final CheckpointCapture checkpoints;
+    private final FileMessages messages;
+    private final FileMetadata metadata;
     private final StreamReplay replay;
 
-    StoreAsset(
-            StoreContext context,
-            StoreHealth health,
-            StoreProgress progress,
-            Consumers consumers,
-            SegmentCapture segmentCapture,
-            CheckpointCapture checkpoints,
-            StreamReplay replay) {
+    StoreAsset(StoreContext context, FileMessages messages, FileMetadata metadata, StreamReplay replay) {
         this.context = context;
-        this.health = health;
-        this.progress = progress;
-        this.consumers = consumers;
-        this.segmentCapture = segmentCapture;
-        this.checkpoints = checkpoints;
+        this.messages = messages;
+        this.metadata = metadata;
         this.replay = replay;
     }
 
@@ -48,24 +33,24 @@ public final class StoreAsset implements JournaledAsset {
 
     @Override
     public void logAll() {
-        if (!health.isDeleted() && !health.hasFailed()) {
-            consumers.logAll();
+        if (!context.health().isDeleted() && !context.health().hasFailed()) {
+            metadata.consumers().logAll();
         }
     }
 
     @Override
     public boolean isDirty() {
-        return progress.isDirty() && !health.isDeleted();
+        return context.progress().isDirty() && !context.health().isDeleted();
     }
 
     @Override
     public boolean freesSpace() {
-        return segmentCapture.wouldFreeSpace();
+        return messages.capture().wouldFreeSpace();
     }
 
     @Override
     public CheckpointWork checkpoint(long journalPosition) {
-        return checkpoints.begin(journalPosition);
+        return new StoreCheckpoint(context, messages, metadata).capture(journalPosition);
     }
 
     @Override
@@ -91,7 +76,7 @@ public final class StoreAsset implements JournaledAsset {
      * @param isMirror whether the sequences are those of another stream
      */
     public void endReplay(boolean lacksItsEnd, long unknownBytes, boolean isMirror) {
-        segmentCapture.forget(replay.end(lacksItsEnd, unknownBytes, isMirror));
+        messages.capture().forget(replay.end(lacksItsEnd, unknownBytes, isMirror));
     }
 
     /** The highest position recorded in the files, including those of consumers. */

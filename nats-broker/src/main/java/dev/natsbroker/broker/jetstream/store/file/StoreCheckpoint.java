@@ -3,11 +3,15 @@ package dev.natsbroker.broker.jetstream.store.file;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.disk.SideBySide;
+import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.NewFile;
 import dev.natsbroker.broker.jetstream.store.file.ids.IdCheckpoint;
+import dev.natsbroker.broker.jetstream.store.file.lsm.MapSnapshot;
 import dev.natsbroker.broker.jetstream.store.file.metadata.ConsumerCheckpoint;
+import dev.natsbroker.broker.jetstream.store.file.metadata.FileMetadata;
+import dev.natsbroker.broker.jetstream.store.file.segment.FileMessages;
 import dev.natsbroker.broker.jetstream.store.file.segment.SegmentCheckpoint;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreFailedException;
@@ -16,6 +20,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,45 +36,89 @@ import org.jspecify.annotations.Nullable;
  *       into new files that the next checkpoint will reference.
  * </ol>
  */
-final class StoreCheckpoint {
-
+final class StoreCheckpoint implements CheckpointWork {
     private final StoreContext context;
-    private final StoreHealth health;
+    private final FileMessages messages;
+    private final FileMetadata metadata;
 
-    final SegmentCheckpoint segments = new SegmentCheckpoint();
-    ConsumerCheckpoint consumers = new ConsumerCheckpoint();
-
-    IdCheckpoint ids = new IdCheckpoint();
-
+    private final SegmentCheckpoint segments = new SegmentCheckpoint();
     /** Write the manifests of the indexes on disk. */
-    final List<SideBySide.Work> indexes = new ArrayList<>();
+    private final List<SideBySide.Work> indexes = new ArrayList<>();
 
-    @Nullable
-    NewFile noteFile;
+    private final List<Path> obsolete = new ArrayList<>();
+    private ConsumerCheckpoint consumers = new ConsumerCheckpoint();
+    private IdCheckpoint ids = new IdCheckpoint();
+    private List<NewFile> streamFiles = List.of();
+    private @Nullable NewFile noteFile;
+    private @Nullable NewFile lostFile;
+    private @Nullable NewFile checkpointFile;
+    private @Nullable DiskFullException full;
+    private @Nullable StoreFailedException failed;
 
-    @Nullable
-    NewFile lostFile;
-
-    List<NewFile> streamFiles = List.of();
-
-    @Nullable
-    NewFile checkpointFile;
-
-    final List<Path> obsolete = new ArrayList<>();
-
-    @Nullable
-    DiskFullException full;
-
-    /** The failure that prevents further writes, or null. */
-    @Nullable
-    StoreFailedException failed;
-
-    StoreCheckpoint(StoreContext context, StoreHealth health) {
+    StoreCheckpoint(StoreContext context, FileMessages messages, FileMetadata metadata) {
         this.context = context;
-        this.health = health;
+        this.messages = messages;
+        this.metadata = metadata;
     }
 
-    void write() throws IOException {
+    /** Captures what has to be written. If the store has failed, writing it fails, and so does the journal, which must keep the entries. */
+    StoreCheckpoint capture(long position) {
+        if (!context.health().isDeleted()) {
+            try {
+                context.health().ensureAlive();
+                streamFiles = metadata.description().capture();
+                captureParts(position);
+                context.progress().markClean();
+            } catch (StoreFailedException e) {
+                failed = e;
+            }
+        }
+        return this;
+    }
+
+    private void captureParts(long position) {
+        try {
+            messages.capture().begin(segments, position);
+        } catch (DiskFullException e) {
+            full = e;
+            return;
+        } catch (IOException e) {
+            throw context.health().failWith(e);
+        }
+        messages.capture().capture(segments);
+        consumers = metadata.consumers().capture(position);
+        captureIndexes(position);
+        noteFile = metadata.extras().captureNote();
+        if (context.damage().isDirty()) {
+            lostFile = new NewFile(context.files().lost(), context.damage().capture(context.asset()));
+        }
+        obsolete.addAll(messages.capture().takeObsolete());
+        CheckpointFile manifest = new CheckpointFile(
+                context.progress().checkpointNumber(),
+                position,
+                messages.totals().last(),
+                messages.totals().lastTime(),
+                metadata.consumers().nextId(),
+                messages.capture().entries(segments),
+                context.missing().encode());
+        checkpointFile =
+                new NewFile(context.files().checkpoint(), manifest.encode(context.asset(), consumers.hasPacks()));
+    }
+
+    private void captureIndexes(long position) {
+        long number = context.progress().checkpointNumber();
+        ids = metadata.extras().ids().capture(number, messages.totals().messages(), obsolete);
+        for (MapSnapshot index : Stream.of(messages.subjects().snapshot(messages.capture()::summaries), ids.index())
+                .filter(Objects::nonNull)
+                .toList()) {
+            indexes.add(() -> index.write(context.asset(), number, position));
+        }
+        messages.subjects().supersede(number, obsolete);
+    }
+
+    @Override
+    public void write() throws IOException {
+        StoreHealth health = context.health();
         if (health.isDeleted()) {
             return;
         }
@@ -123,5 +173,29 @@ final class StoreCheckpoint {
         }
         consumers.deleteObsolete(disk, context.files());
         segments.rewrite(disk, context.files());
+    }
+
+    @Override
+    public void done() {
+        if (!context.health().isDeleted()) {
+            messages.capture().done(segments);
+        }
+    }
+
+    /** The checkpoint was not written: the next one has to capture the same changes. */
+    @Override
+    public void abandoned() {
+        messages.capture().abandoned(segments);
+        messages.capture().forget(obsolete);
+        metadata.extras().ids().giveBack(ids);
+        if (noteFile != null) {
+            metadata.extras().giveBackNote();
+        }
+        if (lostFile != null) {
+            context.damage().giveBack();
+        }
+        metadata.description().giveBack(streamFiles);
+        metadata.consumers().giveBack(consumers);
+        context.progress().markDirty();
     }
 }

@@ -14,23 +14,16 @@ import dev.natsbroker.broker.jetstream.store.file.format.StreamFile;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
 import dev.natsbroker.broker.jetstream.store.file.ids.IdPart;
 import dev.natsbroker.broker.jetstream.store.file.lsm.MapSnapshot;
-import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
-import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
-import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
-import dev.natsbroker.broker.jetstream.store.file.segment.MessageTotals;
-import dev.natsbroker.broker.jetstream.store.file.segment.SegmentWriter;
-import dev.natsbroker.broker.jetstream.store.file.segment.Segments;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.metadata.FileMetadata;
+import dev.natsbroker.broker.jetstream.store.file.segment.FileMessages;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
-import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -44,52 +37,24 @@ public final class StoreExport {
     private record SmallFile(Function<StreamFiles, Path> path, IdPart.Source bytes) {}
 
     private final StoreContext context;
-    private final Executor background;
-    private final Segments segments;
-    private final SubjectCatalog subjects;
-    private final SegmentWriter writer;
-    private final MessageTotals totals;
-    private final StoreProgress progress;
-    private final DamageLog damage;
+    private final FileMessages messages;
+    private final FileMetadata metadata;
     private final InventoryCheck inventoryCheck;
-    private final StreamDescription description;
-    private final Consumers consumers;
-    private final StreamExtras extras;
 
     private final List<SegmentEntry> entries = new ArrayList<>();
     private final List<SmallFile> smallFiles = new ArrayList<>();
     private final List<Function<Path, SideBySide.Work>> indexes = new ArrayList<>();
 
-    StoreExport(
-            StoreContext context,
-            Executor background,
-            Segments segments,
-            SubjectCatalog subjects,
-            SegmentWriter writer,
-            MessageTotals totals,
-            StoreProgress progress,
-            DamageLog damage,
-            InventoryCheck inventoryCheck,
-            StreamDescription description,
-            Consumers consumers,
-            StreamExtras extras) {
+    StoreExport(StoreContext context, FileMessages messages, FileMetadata metadata, InventoryCheck inventoryCheck) {
         this.context = context;
-        this.background = background;
-        this.segments = segments;
-        this.subjects = subjects;
-        this.writer = writer;
-        this.totals = totals;
-        this.progress = progress;
-        this.damage = damage;
+        this.messages = messages;
+        this.metadata = metadata;
         this.inventoryCheck = inventoryCheck;
-        this.description = description;
-        this.consumers = consumers;
-        this.extras = extras;
     }
 
     /** Whether erased messages are still in the files. Only a checkpoint of this store overwrites them. */
     public boolean awaitsErasure(boolean isCheckpointing) {
-        return progress.awaitsErasure(isCheckpointing);
+        return context.progress().awaitsErasure(isCheckpointing);
     }
 
     /**
@@ -99,28 +64,36 @@ public final class StoreExport {
      * @param meta its configuration
      */
     public Inventory capture(long asset, byte[] meta) throws DiskFullException {
-        writer.flush();
-        long number = progress.checkpointNumber() + 1;
-        entries.addAll(segments.exportEntries());
-        StreamFile streamFile = new StreamFile(asset, 0, description.get().name(), meta);
+        messages.writer().flush();
+        long number = context.progress().checkpointNumber() + 1;
+        entries.addAll(messages.segments().exportEntries());
+        StreamFile streamFile =
+                new StreamFile(asset, 0, metadata.description().get().name(), meta);
         CheckpointFile checkpoint = new CheckpointFile(
-                number, 0, totals.last(), totals.lastTime(), consumers.nextId(), entries, new byte[0]);
-        List<StateFile> consumerFiles = consumers.export();
+                number,
+                0,
+                messages.totals().last(),
+                messages.totals().lastTime(),
+                metadata.consumers().nextId(),
+                entries,
+                new byte[0]);
+        List<StateFile> consumerFiles = metadata.consumers().export();
         boolean hasPacks = consumerFiles.stream().anyMatch(ConsumerPack.class::isInstance);
         smallFiles.add(new SmallFile(StreamFiles::meta, streamFile::encode));
         smallFiles.add(new SmallFile(StreamFiles::metaCopy, streamFile::encode));
         smallFiles.add(new SmallFile(StreamFiles::checkpoint, () -> checkpoint.encode(asset, hasPacks)));
         captureLost(asset);
-        captureIndex(subjects.snapshot(segments::summaries), asset, number);
-        captureIndex(extras.ids().exportIndex(), asset, number);
+        captureIndex(messages.subjects().snapshot(messages.segments()::summaries), asset, number);
+        captureIndex(metadata.extras().ids().exportIndex(), asset, number);
         consumerFiles.forEach(file -> captureConsumers(file, asset));
-        return new Inventory(number, consumers.ids(), captureIds(asset, number), captureNote(asset), extent());
+        return new Inventory(
+                number, metadata.consumers().ids(), captureIds(asset, number), captureNote(asset), extent());
     }
 
     private void captureLost(long asset) {
-        if (damage.sequences().count() > 0) {
-            byte[] lost = damage.capture(asset);
-            damage.giveBack();
+        if (context.damage().sequences().count() > 0) {
+            byte[] lost = context.damage().capture(asset);
+            context.damage().giveBack();
             smallFiles.add(new SmallFile(StreamFiles::lost, () -> lost));
         }
     }
@@ -138,7 +111,7 @@ public final class StoreExport {
 
     private List<String> captureIds(long asset, long number) {
         List<String> names = new ArrayList<>();
-        extras.ids().export(asset, totals.messages()).forEach((part, content) -> {
+        metadata.extras().ids().export(asset, messages.totals().messages()).forEach((part, content) -> {
             smallFiles.add(new SmallFile(files -> files.ids(part, number), content));
             names.add(String.valueOf(context.files().ids(part, number).getFileName()));
         });
@@ -146,7 +119,7 @@ public final class StoreExport {
     }
 
     private boolean captureNote(long asset) {
-        byte[] note = extras.note();
+        byte[] note = metadata.extras().note();
         if (note.length > 0) {
             smallFiles.add(new SmallFile(StreamFiles::note, () -> FileFrame.of(FileFrame.NOTE, asset, note)));
         }
@@ -184,7 +157,7 @@ public final class StoreExport {
             }
         }));
         indexes.forEach(index -> works.add(index.apply(directory)));
-        SideBySide.run(background, works);
+        SideBySide.run(context.background(), works);
         files.sync(disk);
     }
 }

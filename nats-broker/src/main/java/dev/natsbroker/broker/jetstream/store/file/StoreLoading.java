@@ -6,30 +6,20 @@ import dev.natsbroker.broker.jetstream.store.file.format.FoundFiles;
 import dev.natsbroker.broker.jetstream.store.file.format.Inventory;
 import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
-import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
-import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
-import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
-import dev.natsbroker.broker.jetstream.store.file.segment.MessageTotals;
+import dev.natsbroker.broker.jetstream.store.file.metadata.FileMetadata;
+import dev.natsbroker.broker.jetstream.store.file.segment.FileMessages;
 import dev.natsbroker.broker.jetstream.store.file.segment.StoreRecovery;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Fills the parts of a store from its files when it is opened. Used by one thread, once. */
 record StoreLoading(
         StoreContext context,
-        MessageTotals totals,
-        StoreProgress progress,
-        DamageLog damage,
-        MissingData missing,
-        StoreRecovery recovery,
+        FileMessages messages,
+        FileMetadata metadata,
         StreamReplay replay,
-        InventoryCheck inventoryCheck,
-        StreamDescription description,
-        Consumers consumers,
-        StreamExtras extras) {
+        InventoryCheck inventoryCheck) {
 
     /** Loads a store without replicas. If it used to have some, the caller marks what is missing as lost. */
     void loadAlone() throws IOException {
@@ -44,6 +34,7 @@ record StoreLoading(
      */
     private boolean load(@Nullable Inventory expected) throws IOException {
         Disk disk = context.disk();
+        StoreRecovery recovery = new StoreRecovery(context, messages);
         FoundFiles found = FoundFiles.list(disk, context.files());
         loadDamage(found);
 
@@ -54,20 +45,22 @@ record StoreLoading(
             disk.syncDirectory(context.files().directory());
         }
         if (checkpoint != null) {
-            missing.load(checkpoint.missing());
+            context.missing().load(checkpoint.missing());
         } else if (context.hasReplicas()) {
             recovery.cutAfter(found, expected == null ? null : expected.extent());
         }
         recovery.load(checkpoint, found);
 
-        extras.load(found, checkpoint, totals.last());
+        metadata.extras().load(found, checkpoint, messages.totals().last());
         if (checkpoint != null) {
             replay.startAt(checkpoint.position());
-            consumers.nextId(checkpoint.nextConsumer());
+            metadata.consumers().nextId(checkpoint.nextConsumer());
         }
-        consumers.load(found);
-        if (checkpoint == null || description.isDirty() || !damage.isEmpty()) {
-            progress.markDirty();
+        metadata.consumers().load(found);
+        if (checkpoint == null
+                || metadata.description().isDirty()
+                || !context.damage().isEmpty()) {
+            context.progress().markDirty();
         }
         return checkpoint != null;
     }
@@ -80,20 +73,20 @@ record StoreLoading(
      */
     void loadReplica(@Nullable Inventory expected, @Nullable Inventory target) throws IOException {
         boolean hasCheckpoint = load(expected);
-        boolean isCutShort = expected == null || progress.checkpointNumber() > expected.checkpoint();
+        boolean isCutShort = expected == null || context.progress().checkpointNumber() > expected.checkpoint();
 
         if (expected != null) {
             inventoryCheck.begin(expected, hasCheckpoint);
         }
-        if (missing.lacks(RepairPart.IDS, 1) || expected == null) {
-            extras.ids().forgetAll();
-            missing.add(RepairPart.IDS, 1, MissingData.ALL);
+        if (context.missing().lacks(RepairPart.IDS, 1) || expected == null) {
+            metadata.extras().ids().forgetAll();
+            context.missing().add(RepairPart.IDS, 1, MissingData.ALL);
         }
         if (target != null) {
             inventoryCheck.skipTo(target);
         }
-        if (!missing.isEmpty()) {
-            progress.markDirty();
+        if (!context.missing().isEmpty()) {
+            context.progress().markDirty();
         }
         if (isCutShort) {
             context.files().sync(context.disk());
@@ -101,12 +94,12 @@ record StoreLoading(
     }
 
     private void loadDamage(FoundFiles found) throws IOException {
-        String problem = description.problem();
+        String problem = metadata.description().problem();
         if (problem != null) {
-            damage.mended(problem);
+            context.damage().mended(problem);
         }
         if (found.own().contains(context.files().lost())) {
-            damage.load(context.disk(), context.files().lost());
+            context.damage().load(context.disk(), context.files().lost());
         }
     }
 
@@ -115,6 +108,6 @@ record StoreLoading(
         return checkpoint != null
                 && expected != null
                 && checkpoint.number() == expected.checkpoint()
-                && description.get().position() <= checkpoint.position();
+                && metadata.description().get().position() <= checkpoint.position();
     }
 }

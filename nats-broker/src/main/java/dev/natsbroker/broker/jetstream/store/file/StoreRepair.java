@@ -5,13 +5,10 @@ import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
 import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceSet;
-import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
-import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
-import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
-import dev.natsbroker.broker.jetstream.store.file.segment.MessageChanges;
-import dev.natsbroker.broker.jetstream.store.file.segment.SegmentCapture;
+import dev.natsbroker.broker.jetstream.store.file.metadata.FileMetadata;
+import dev.natsbroker.broker.jetstream.store.file.segment.FileMessages;
 import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -35,53 +32,35 @@ public final class StoreRepair {
 
     private static final int CONSUMER_ITEMS = 4;
 
-    private final StoreProgress progress;
-    private final MissingData missing;
+    private final StoreContext context;
+    private final FileMessages messages;
+    private final FileMetadata metadata;
     private final RepairSource source;
     private final MessageRepair messageRepair;
     private final HeldEntries held;
-    private final MessageChanges changes;
-    private final SegmentCapture segmentCapture;
-    private final StreamDescription description;
-    private final Consumers consumers;
-    private final StreamExtras extras;
 
-    StoreRepair(
-            StoreProgress progress,
-            MissingData missing,
-            RepairSource source,
-            MessageRepair messageRepair,
-            HeldEntries held,
-            MessageChanges changes,
-            SegmentCapture segmentCapture,
-            StreamDescription description,
-            Consumers consumers,
-            StreamExtras extras) {
-        this.progress = progress;
-        this.missing = missing;
-        this.source = source;
-        this.messageRepair = messageRepair;
+    StoreRepair(StoreContext context, FileMessages messages, FileMetadata metadata, HeldEntries held) {
+        this.context = context;
+        this.messages = messages;
+        this.metadata = metadata;
+        this.source = new RepairSource(context, messages, metadata);
+        this.messageRepair = new MessageRepair(context, messages);
         this.held = held;
-        this.changes = changes;
-        this.segmentCapture = segmentCapture;
-        this.description = description;
-        this.consumers = consumers;
-        this.extras = extras;
     }
 
     /** An upper bound of the number of missing messages; callable from any thread. */
     public long missingMessages() {
-        return missing.messages();
+        return context.missing().messages();
     }
 
     /** What is missing, for the operator. */
     public String describe() {
-        return missing.toString();
+        return context.missing().toString();
     }
 
     /** A counter that changes whenever the set of missing data does. */
     public long revision() {
-        return missing.revision();
+        return context.missing().revision();
     }
 
     /** Reads all messages to detect damage. Blocks on disk I/O. */
@@ -100,7 +79,7 @@ public final class StoreRepair {
      */
     public @Nullable RepairRequest request(RepairPart first, long from, int bytesMax) {
         for (RepairPart part : EnumSet.range(first, RepairPart.MESSAGES)) {
-            SequenceSet numbers = missing.of(part);
+            SequenceSet numbers = context.missing().of(part);
             long next = numbers.next(part == first ? from : 1);
             // Ids are stored in sequence order, so none can be skipped.
             if (next != 0 && (part != RepairPart.IDS || next == numbers.next(1))) {
@@ -118,7 +97,7 @@ public final class StoreRepair {
 
     /** Starts applying consecutive pages from the beginning of a request, once the store has applied the log up to their position. */
     public Work begin(RepairRequest request, List<RepairPage> pages) {
-        progress.markDirty();
+        context.progress().markDirty();
         if (request.part().compareTo(RepairPart.DELETIONS) < 0) {
             return () -> take(request, pages);
         }
@@ -131,10 +110,11 @@ public final class StoreRepair {
 
             @Override
             public void done() {
-                segmentCapture.forget(messageRepair.install(batch, request.from(), pages));
+                messages.capture().forget(messageRepair.install(batch, request.from(), pages));
                 held.release(
                         0,
-                        (type, bytes, offset, length, position) -> changes.replay(type, bytes, offset, length, false));
+                        (type, bytes, offset, length, position) ->
+                                messages.changes().replay(type, bytes, offset, length, false));
             }
         };
     }
@@ -155,51 +135,53 @@ public final class StoreRepair {
     /** Reapplies an entry; each part skips what it already has, or still lacks. */
     private void applyAgain(byte type, byte[] bytes, int offset, int length, long position) {
         switch (type) {
-            case JournalEntries.STREAM_UPDATE -> description.update(bytes, position);
+            case JournalEntries.STREAM_UPDATE -> metadata.description().update(bytes, position);
             case JournalEntries.CONSUMER_UPDATE, JournalEntries.CONSUMER_EFFECT ->
-                consumers.replay(type, bytes, offset, length, position);
-            default -> extras.replay(type, bytes, offset, length);
+                metadata.consumers().replay(type, bytes, offset, length, position);
+            default -> metadata.extras().replay(type, bytes, offset, length);
         }
     }
 
     private void takeDescription(RepairPage page) {
         if (page.unknown.count() == 0) {
-            description.replace(page.items.get(0), page.position());
-            extras.take(page.items.get(1));
-            missing.remove(RepairPart.DESCRIPTION, 1, 1);
+            metadata.description().replace(page.items.get(0), page.position());
+            metadata.extras().take(page.items.get(1));
+            context.missing().remove(RepairPart.DESCRIPTION, 1, 1);
         }
     }
 
     private void takeConsumers(long from, RepairPage page) {
         SequenceSet known = new SequenceSet();
-        missing.of(RepairPart.CONSUMERS).forEach(from, page.end(), known::add);
+        context.missing().of(RepairPart.CONSUMERS).forEach(from, page.end(), known::add);
         page.unknown.forEach(known::remove);
-        consumers.dropIf(known::contains);
+        metadata.consumers().dropIf(known::contains);
         for (int i = 0; i < page.items.size(); i += CONSUMER_ITEMS) {
             int id = Bytes.getInt(page.items.get(i), 0);
             if (known.contains(id)) {
                 String name = new String(page.items.get(i + 1), StandardCharsets.UTF_8);
-                consumers.restore(
-                        new ConsumerFile(id, page.position(), name, page.items.get(i + 2), page.items.get(i + 3)));
+                metadata.consumers()
+                        .restore(new ConsumerFile(
+                                id, page.position(), name, page.items.get(i + 2), page.items.get(i + 3)));
             }
         }
-        known.forEach((first, last) -> missing.remove(RepairPart.CONSUMERS, first, last));
+        known.forEach((first, last) -> context.missing().remove(RepairPart.CONSUMERS, first, last));
     }
 
     private void takeIds(long from, RepairPage page) {
-        if (page.unknown.count() == 0 && missing.of(RepairPart.IDS).next(1) == from) {
+        if (page.unknown.count() == 0 && context.missing().of(RepairPart.IDS).next(1) == from) {
             forgetIdsIfAllAreMissing();
             int at = 2 * Long.BYTES;
-            page.items.forEach(item -> extras.ids()
+            page.items.forEach(item -> metadata.extras()
+                    .ids()
                     .replay(item, at, item.length - at, Bytes.getLong(item, 0), Bytes.getLong(item, Long.BYTES)));
-            missing.remove(RepairPart.IDS, from, page.end());
+            context.missing().remove(RepairPart.IDS, from, page.end());
         }
     }
 
     /** A store that finds a damaged file of ids while it is open keeps the others until now. */
     private void forgetIdsIfAllAreMissing() {
-        if (missing.lacks(RepairPart.IDS, 1)) {
-            extras.ids().forgetAll();
+        if (context.missing().lacks(RepairPart.IDS, 1)) {
+            metadata.extras().ids().forgetAll();
         }
     }
 
@@ -209,16 +191,17 @@ public final class StoreRepair {
      */
     public boolean giveUp() {
         boolean isLoss = Arrays.stream(RepairPart.values())
-                .anyMatch(part -> part != RepairPart.DELETIONS && missing.lacks(part));
+                .anyMatch(part ->
+                        part != RepairPart.DELETIONS && context.missing().lacks(part));
         messageRepair.giveUp(1, MissingData.ALL);
-        if (missing.lacks(RepairPart.IDS)) {
+        if (context.missing().lacks(RepairPart.IDS)) {
             forgetIdsIfAllAreMissing();
-            extras.ids().readAgain();
+            metadata.extras().ids().readAgain();
         }
         for (RepairPart part : RepairPart.values()) {
-            missing.remove(part, 1, MissingData.ALL);
+            context.missing().remove(part, 1, MissingData.ALL);
         }
-        progress.markDirty();
+        context.progress().markDirty();
         return isLoss;
     }
 }

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Executor;
 
 /** The directories of an account's streams. */
 public final class StreamDirectories {
@@ -142,7 +141,7 @@ public final class StreamDirectories {
     }
 
     /** Marks a stream as deleted, immediately and durably, and removes its files later. */
-    static void trash(StoreContext context, Executor background) {
+    static void trash(StoreContext context) {
         Disk disk = context.disk();
         StreamFiles files = context.files();
         Path trash = files.trash(context.asset());
@@ -155,7 +154,7 @@ public final class StreamDirectories {
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot delete the stream in " + files.directory(), e);
         }
-        background.execute(() -> {
+        context.background().execute(() -> {
             try {
                 remove(disk, trash);
             } catch (IOException e) {

@@ -5,15 +5,10 @@ import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
-import dev.natsbroker.broker.jetstream.store.file.metadata.Consumers;
-import dev.natsbroker.broker.jetstream.store.file.metadata.StreamDescription;
-import dev.natsbroker.broker.jetstream.store.file.metadata.StreamExtras;
-import dev.natsbroker.broker.jetstream.store.file.segment.MessageChanges;
-import dev.natsbroker.broker.jetstream.store.file.segment.MessageTotals;
-import dev.natsbroker.broker.jetstream.store.file.segment.SegmentSuffix;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.metadata.FileMetadata;
+import dev.natsbroker.broker.jetstream.store.file.segment.FileMessages;
 import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -29,15 +24,10 @@ final class StreamReplay {
     /** More messages than fit into a journal file. */
     private static final int MISSING_MAX = 1 << 21;
 
-    private final MessageTotals totals;
-    private final StoreProgress progress;
-    private final DamageLog damage;
-    private final MessageChanges changes;
-    private final StreamDescription description;
-    private final Consumers consumers;
-    private final StreamExtras extras;
+    private final StoreContext context;
+    private final FileMessages messages;
+    private final FileMetadata metadata;
     private final HeldEntries held;
-    private final SegmentSuffix rest;
     private final RecordCodec codec = new RecordCodec();
     private final GroupReplay groups = new GroupReplay(this::apply);
     private final UnframedEntries loose = new UnframedEntries(groups);
@@ -52,38 +42,26 @@ final class StreamReplay {
     /** The checkpoint covers the journal up to this position; consumers have their own positions. */
     private long checkpointPosition;
 
-    StreamReplay(
-            MessageTotals totals,
-            StoreProgress progress,
-            DamageLog damage,
-            MessageChanges changes,
-            StreamDescription description,
-            Consumers consumers,
-            StreamExtras extras,
-            HeldEntries held,
-            SegmentSuffix rest) {
-        this.totals = totals;
-        this.progress = progress;
-        this.damage = damage;
-        this.changes = changes;
-        this.description = description;
-        this.consumers = consumers;
-        this.extras = extras;
+    StreamReplay(StoreContext context, FileMessages messages, FileMetadata metadata, HeldEntries held) {
+        this.context = context;
+        this.messages = messages;
+        this.metadata = metadata;
         this.held = held;
-        this.rest = rest;
     }
 
     /** Starts after the checkpoint that was just loaded or created. */
     void startAt(long position) {
         checkpointPosition = position;
-        progress.startAt(position);
+        context.progress().startAt(position);
     }
 
     /** The highest position recorded in the files, including those of consumers. */
     long highestPosition() {
         return Math.max(
-                Math.max(progress.position(), checkpointPosition),
-                Math.max(description.get().position(), consumers.highestPosition()));
+                Math.max(context.progress().position(), checkpointPosition),
+                Math.max(
+                        metadata.description().get().position(),
+                        metadata.consumers().highestPosition()));
     }
 
     /** Replays an intact entry. */
@@ -99,18 +77,18 @@ final class StreamReplay {
             missingAtEnd = 0;
             hasAppended = true;
         }
-        if (isNew && extras.replay(type, bytes, offset, length)) {
-            progress.advanceTo(position);
+        if (isNew && metadata.extras().replay(type, bytes, offset, length)) {
+            context.progress().advanceTo(position);
         } else if (type == JournalEntries.MESSAGE_ID || type == JournalEntries.NOTE) {
             return; // covered by the checkpoint
         } else if (type >= JournalEntries.CONSUMER_CREATE) {
-            consumers.replay(type, bytes, offset, length, position);
+            metadata.consumers().replay(type, bytes, offset, length, position);
         } else if (type == JournalEntries.STREAM_UPDATE) {
-            if (description.update(Arrays.copyOfRange(bytes, offset, offset + length), position)) {
-                progress.markDirty();
+            if (metadata.description().update(Arrays.copyOfRange(bytes, offset, offset + length), position)) {
+                context.progress().markDirty();
             }
-        } else if (changes.replay(type, bytes, offset, length, !isNew)) {
-            progress.advanceTo(position);
+        } else if (messages.changes().replay(type, bytes, offset, length, !isNew)) {
+            context.progress().advanceTo(position);
         }
     }
 
@@ -131,13 +109,13 @@ final class StreamReplay {
         boolean isRecord = isRecord(type, bytes, offset, length);
         if (isRecord && codec.isIntact(bytes, offset, offset + length)) {
             // Otherwise it is from an earlier use of the file.
-            if (RecordCodec.sequence(bytes, offset) > totals.last()) {
+            if (RecordCodec.sequence(bytes, offset) > messages.totals().last()) {
                 apply(type, bytes, offset, length, place);
             }
             return true;
         }
         long sequence = isRecord ? RecordCodec.sequence(bytes, offset) : 0;
-        if (sequence > totals.last() && sequence - totals.last() <= SegmentHeader.SPAN_MAX) {
+        if (sequence > messages.totals().last() && sequence - messages.totals().last() <= SegmentHeader.SPAN_MAX) {
             fill(sequence, place);
         } else if (type != JournalEntries.APPEND && position > checkpointPosition) {
             doubtful++;
@@ -157,7 +135,7 @@ final class StreamReplay {
         if (JournalRecovery.isOfEarlierStart(position, checkpointPosition)) {
             return isIntact; // an interrupted recovery has skipped an incomplete group, which would now appear complete
         }
-        if (isIntact && RecordCodec.sequence(bytes, offset) > totals.last()) {
+        if (isIntact && RecordCodec.sequence(bytes, offset) > messages.totals().last()) {
             loose.takeMessage(bytes, offset, length, place);
         } else {
             loose.takeOther(type, bytes, offset, length, place);
@@ -169,8 +147,10 @@ final class StreamReplay {
     void endSalvage(long lost, long unknown) {
         loose.end();
         if (lost > 0 && doubtful > 0) {
-            damage.report("Up to " + doubtful + " changes are lost in a damaged range of the journal: deleted messages"
-                    + " may reappear, and consumers may redeliver acknowledged messages");
+            context.damage()
+                    .report("Up to " + doubtful
+                            + " changes are lost in a damaged range of the journal: deleted messages"
+                            + " may reappear, and consumers may redeliver acknowledged messages");
         }
         doubtful = 0;
         missingAtEnd = Math.max(missingAtEnd, unknown / RecordCodec.HEADER);
@@ -178,26 +158,26 @@ final class StreamReplay {
 
     /** Advances the stream to {@code sequence} across a gap in the journal; the missing messages had consecutive sequences. */
     private void fill(long sequence, long position) {
-        if (sequence <= totals.last()) {
+        if (sequence <= messages.totals().last()) {
             return;
         }
         forEachOfRest(new Filling(sequence, position));
-        if (sequence > totals.last()) {
+        if (sequence > messages.totals().last()) {
             lose(sequence);
         }
     }
 
     private void lose(long upTo) {
-        long from = totals.last() + 1;
-        if (damage.lost(from, upTo) > 0) {
-            damage.report("Messages " + from + " to " + upTo + " are lost in a damaged range of the journal");
+        long from = messages.totals().last() + 1;
+        if (context.damage().lost(from, upTo) > 0) {
+            context.damage().report("Messages " + from + " to " + upTo + " are lost in a damaged range of the journal");
         }
-        changes.skip(upTo, 0);
+        messages.changes().skip(upTo, 0);
     }
 
     private void forEachOfRest(SegmentScan.Visitor visitor) {
         try {
-            rest.forEach(visitor);
+            messages.suffix().forEach(visitor);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -213,25 +193,27 @@ final class StreamReplay {
      * @return the files that are needed only until the next checkpoint
      */
     List<Path> end(boolean lacksItsEnd, long unknownBytes, boolean isMirror) {
-        forEachOfRest(new Filling(Long.MAX_VALUE, progress.position()));
+        forEachOfRest(new Filling(Long.MAX_VALUE, context.progress().position()));
         forEachOfRest(new Removing());
         long skipped = lacksItsEnd ? MISSING_MAX : missingAtEnd;
         if (skipped > 0) {
-            damage.report("The journal is damaged: everything after message " + totals.last()
-                    + " may be lost, and changes since the last checkpoint: deleted messages may reappear, and consumers may"
-                    + " redeliver acknowledged messages");
+            context.damage()
+                    .report("The journal is damaged: everything after message "
+                            + messages.totals().last()
+                            + " may be lost, and changes since the last checkpoint: deleted messages may reappear, and consumers may"
+                            + " redeliver acknowledged messages");
         } else if (!hasAppended) {
             skipped = unknownBytes / RecordCodec.HEADER; // the journal's own report covers this
         }
         if (skipped > 0 && !isMirror) {
-            changes.skip(totals.last() + skipped, 0);
+            messages.changes().skip(messages.totals().last() + skipped, 0);
         }
         return restFiles();
     }
 
     private List<Path> restFiles() {
         try {
-            return rest.files();
+            return messages.suffix().files();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -250,13 +232,13 @@ final class StreamReplay {
         @Override
         public void message(byte[] bytes, int at, int offset) {
             long sequence = RecordCodec.sequence(bytes, at);
-            if (sequence > totals.last() && sequence <= upTo) {
-                if (sequence > totals.last() + 1) {
+            if (sequence > messages.totals().last() && sequence <= upTo) {
+                if (sequence > messages.totals().last() + 1) {
                     lose(sequence - 1);
                 }
-                extras.replay(JournalEntries.APPEND, bytes, at, RecordCodec.length(bytes, at));
-                changes.replay(JournalEntries.APPEND, bytes, at, RecordCodec.length(bytes, at), false);
-                progress.advanceTo(position);
+                metadata.extras().replay(JournalEntries.APPEND, bytes, at, RecordCodec.length(bytes, at));
+                messages.changes().replay(JournalEntries.APPEND, bytes, at, RecordCodec.length(bytes, at), false);
+                context.progress().advanceTo(position);
             }
         }
 
@@ -265,8 +247,8 @@ final class StreamReplay {
 
         @Override
         public void skip(long sequence, long time) {
-            if (sequence > totals.last() && sequence <= upTo) {
-                changes.skip(sequence, time);
+            if (sequence > messages.totals().last() && sequence <= upTo) {
+                messages.changes().skip(sequence, time);
             }
         }
 
@@ -281,7 +263,7 @@ final class StreamReplay {
 
         @Override
         public void deletes(SequenceRanges ranges, long number) {
-            ranges.forEach((from, to) -> changes.removeAll(from, to, false));
+            ranges.forEach((from, to) -> messages.changes().removeAll(from, to, false));
         }
 
         @Override

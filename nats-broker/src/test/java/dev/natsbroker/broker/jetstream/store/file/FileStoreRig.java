@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.journal.JournaledAsset.CheckpointWork;
 import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
 import dev.natsbroker.broker.jetstream.store.file.lsm.IndexMemory;
+import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
 import dev.natsbroker.broker.jetstream.store.file.segment.ReadCache;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -11,6 +11,7 @@ import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.SubjectListing;
 import dev.natsbroker.broker.jetstream.store.SubjectTotals;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
+import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;
+import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

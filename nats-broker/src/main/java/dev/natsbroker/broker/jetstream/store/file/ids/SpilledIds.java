@@ -9,10 +9,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskMap;
 import dev.natsbroker.broker.jetstream.store.file.lsm.MapSnapshot;
 import dev.natsbroker.broker.jetstream.store.file.lsm.MapValue;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -36,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 final class SpilledIds {
 
     private final StoreContext context;
-    private final StoreHealth health;
-    private final StoreProgress progress;
-    private final DamageLog damage;
     private final IdFiles files;
     private final DiskMap map;
     private final int idsPerPart;
@@ -58,18 +52,8 @@ final class SpilledIds {
     /** Set by the thread of an export that could not read a part. */
     private volatile boolean isSuspect;
 
-    SpilledIds(
-            StoreContext context,
-            StoreHealth health,
-            StoreProgress progress,
-            DamageLog damage,
-            IdFiles files,
-            DiskMap map,
-            int idsPerPart) {
+    SpilledIds(StoreContext context, IdFiles files, DiskMap map, int idsPerPart) {
         this.context = context;
-        this.health = health;
-        this.progress = progress;
-        this.damage = damage;
         this.files = files;
         this.map = map;
         this.idsPerPart = idsPerPart;
@@ -132,7 +116,7 @@ final class SpilledIds {
         if (isEmpty()) {
             clear();
         }
-        progress.markDirty(); // the next checkpoint deletes the file
+        context.progress().markDirty(); // the next checkpoint deletes the file
     }
 
     void clear() {
@@ -153,10 +137,10 @@ final class SpilledIds {
 
     /** A replica fetches all its ids from the others then. */
     private void reportLoss(IOException cause) {
-        damage.report(RepairPart.IDS, "Up to " + idsPerPart + " message ids are lost: " + cause.getMessage());
-        progress.markDirty();
+        context.damage().report(RepairPart.IDS, "Up to " + idsPerPart + " message ids are lost: " + cause.getMessage());
+        context.progress().markDirty();
         if (context.hasReplicas()) {
-            context.log().assetDamaged(context.asset(), progress.isInGroup());
+            context.log().assetDamaged(context.asset(), context.progress().isInGroup());
         }
     }
 
@@ -208,14 +192,14 @@ final class SpilledIds {
         try {
             return map.get(id, offset, length, value) ? value.get(0) : 0;
         } catch (IOException e) {
-            throw health.failWith(e);
+            throw context.health().failWith(e);
         }
     }
 
     private void rebuild(IOException cause) {
-        health.ensureAlive();
-        damage.mended("The index of message ids is rebuilt: " + cause.getMessage());
-        progress.markDirty();
+        context.health().ensureAlive();
+        context.damage().mended("The index of message ids is rebuilt: " + cause.getMessage());
+        context.progress().markDirty();
         map.clear();
         map.expireBelow(floor);
         failOn(() -> forEach(
@@ -226,7 +210,7 @@ final class SpilledIds {
         try {
             work.run();
         } catch (UncheckedIOException e) {
-            throw health.failWith(Objects.requireNonNull(e.getCause()));
+            throw context.health().failWith(Objects.requireNonNull(e.getCause()));
         }
     }
 

@@ -11,10 +11,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexes;
 import dev.natsbroker.broker.jetstream.store.file.lsm.MapSnapshot;
 import dev.natsbroker.broker.jetstream.store.file.lsm.SpillTrigger;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import dev.natsbroker.broker.message.HeaderLines;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -44,9 +41,7 @@ public final class StoredIds implements MessageIdTable {
     /** A stream with this many messages and no ids keeps an empty file, so that its start need not search the messages for ids. */
     private static final int MARKED_MESSAGES = 1 << 16;
 
-    private final StoreHealth health;
-    private final StoreProgress progress;
-    private final DamageLog damage;
+    private final StoreContext context;
     private final int idsPerPart;
     private final SpillTrigger trigger;
     private final IdFiles files;
@@ -64,24 +59,15 @@ public final class StoredIds implements MessageIdTable {
     /** The number at which the empty file was written, or -1. */
     private long markedAt = -1;
 
-    public StoredIds(
-            StoreContext context, StoreHealth health, StoreProgress progress, DamageLog damage, DiskIndexes indexes) {
+    public StoredIds(StoreContext context, DiskIndexes indexes) {
 
-        this.health = health;
-        this.progress = progress;
-        this.damage = damage;
+        this.context = context;
         this.idsPerPart = indexes.options().idsPerPart();
         this.trigger = indexes.newTrigger();
         this.files = new IdFiles(context);
         this.recent = new DedupeTable(indexes.options().seed());
-        this.spilled = new SpilledIds(
-                context,
-                health,
-                progress,
-                damage,
-                files,
-                indexes.newMap(context.files().idRuns()),
-                idsPerPart);
+        this.spilled =
+                new SpilledIds(context, files, indexes.newMap(context.files().idRuns()), idsPerPart);
     }
 
     @Override
@@ -134,12 +120,12 @@ public final class StoredIds implements MessageIdTable {
         DedupeTable.Entries entries = recent.entries(0, end);
         try {
             if (end > loaded) {
-                files.writeAhead(part, progress.checkpointNumber() + 1, entries);
+                files.writeAhead(part, context.progress().checkpointNumber() + 1, entries);
             }
         } catch (DiskFullException e) {
             return; // the next part tries again
         } catch (IOException e) {
-            throw health.failWith(e);
+            throw context.health().failWith(e);
         }
         trigger.spilled();
         spilled.add(entries);
@@ -149,7 +135,7 @@ public final class StoredIds implements MessageIdTable {
         coverage = coverage == Coverage.UNKNOWN
                 ? Coverage.COMPLETE
                 : coverage; // as the next start would conclude from the files
-        progress.markDirty();
+        context.progress().markDirty();
     }
 
     @Override
@@ -201,7 +187,7 @@ public final class StoredIds implements MessageIdTable {
     public void load(FoundFiles found, @Nullable CheckpointFile checkpoint, long lastSequence) throws IOException {
         long highest = files.find(found.messages(), checkpoint == null ? Long.MAX_VALUE : checkpoint.number());
         if (checkpoint == null) {
-            progress.continueAfter(highest); // the next checkpoint needs a higher number
+            context.progress().continueAfter(highest); // the next checkpoint needs a higher number
             coverage = Coverage.DAMAGED;
         } else if (checkpoint.number() == 0 || !files.pathsFrom(0).isEmpty()) {
             coverage = Coverage.COMPLETE;
@@ -223,9 +209,10 @@ public final class StoredIds implements MessageIdTable {
             part = files.read(path);
         } catch (DamagedFileException | NoSuchFileException e) {
             readAgain();
-            damage.report(
-                    RepairPart.IDS,
-                    "Message ids are lost (" + e.getMessage() + "): those of stored messages are read again");
+            context.damage()
+                    .report(
+                            RepairPart.IDS,
+                            "Message ids are lost (" + e.getMessage() + "): those of stored messages are read again");
             return;
         }
         if (recent.size() == 0 && spilled.isEmpty()) {

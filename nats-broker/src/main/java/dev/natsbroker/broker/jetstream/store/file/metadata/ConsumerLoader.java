@@ -7,7 +7,6 @@ import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.FoundFiles;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
 import dev.natsbroker.broker.jetstream.store.file.format.UnreadableStoreException;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,7 +15,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the consumers' files when a stream is opened, falling back to the backup if a file is missing or damaged. Used by one thread, once. */
-record ConsumerLoader(StoreContext context, DamageLog damage, Receiver receiver) {
+record ConsumerLoader(StoreContext context, Receiver receiver) {
     /** Receives the consumers that were read. */
     interface Receiver {
         /** @throws IllegalArgumentException if the snapshot is invalid */
@@ -49,10 +48,11 @@ record ConsumerLoader(StoreContext context, DamageLog damage, Receiver receiver)
         boolean wasThere = disk.exists(original);
         FileFrame.putAside(disk, original);
         if (disk.exists(copy) && load(copy, isPack, true) == null) {
-            damage.mended(what + " is read from " + copy + ": " + problem);
+            context.damage().mended(what + " is read from " + copy + ": " + problem);
         } else if (wasThere) {
-            damage.report(
-                    what + " is lost, its file is kept with the suffix .damaged: " + problem + " (" + original + ")");
+            context.damage()
+                    .report(what + " is lost, its file is kept with the suffix .damaged: " + problem + " (" + original
+                            + ")");
         } else {
             disk.delete(copy); // the power failed before the first checkpoint of the file was complete
         }

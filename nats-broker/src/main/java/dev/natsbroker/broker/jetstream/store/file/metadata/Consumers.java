@@ -5,14 +5,10 @@ import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
 import dev.natsbroker.broker.jetstream.store.file.format.ConsumerFile;
 import dev.natsbroker.broker.jetstream.store.file.format.FoundFiles;
-import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
 import dev.natsbroker.broker.jetstream.store.file.format.StateFile;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -51,13 +47,13 @@ public final class Consumers {
         @Override
         public void log(byte[] effect, int offset, int length) {
             ensureChangeable();
-            changed(this, entries.consumerEffect(id, effect, offset, length));
+            changed(this, context.entries().consumerEffect(id, effect, offset, length));
         }
 
         @Override
         public void update(byte[] newMeta) {
             ensureChangeable();
-            changed(this, entries.consumerUpdate(id, newMeta));
+            changed(this, context.entries().consumerUpdate(id, newMeta));
             meta = newMeta.clone();
         }
 
@@ -70,14 +66,14 @@ public final class Consumers {
         public void delete() {
             if (!deleted) {
                 ensureChangeable();
-                changed(this, entries.consumerDelete(id));
+                changed(this, context.entries().consumerDelete(id));
                 remove(this);
             }
         }
 
         @Override
         public boolean hasFailed() {
-            return health.rejectsChanges();
+            return context.health().rejectsChanges();
         }
 
         @Override
@@ -108,7 +104,7 @@ public final class Consumers {
         }
 
         private void ensureChangeable() {
-            health.ensureAlive();
+            context.health().ensureAlive();
             if (deleted) {
                 throw new IllegalStateException("Consumer " + name + " was deleted");
             }
@@ -116,11 +112,6 @@ public final class Consumers {
     }
 
     private final StoreContext context;
-    private final StoreHealth health;
-    private final JournalEntries entries;
-    private final StoreProgress progress;
-    private final DamageLog damage;
-    private final MissingData missing;
     private final ConsumerStates states;
     private final NavigableMap<Integer, Entry> byId = new TreeMap<>();
     private final Map<String, Entry> byName = new HashMap<>();
@@ -128,31 +119,19 @@ public final class Consumers {
     private final ConsumerLayout layout;
     private int nextId = 1;
 
-    public Consumers(
-            StoreContext context,
-            StoreHealth health,
-            JournalEntries entries,
-            StoreProgress progress,
-            DamageLog damage,
-            MissingData missing,
-            ConsumerStates states) {
+    public Consumers(StoreContext context, ConsumerStates states) {
         this.context = context;
-        this.health = health;
-        this.entries = entries;
-        this.progress = progress;
-        this.damage = damage;
-        this.missing = missing;
         this.states = states;
         this.layout = new ConsumerLayout(context.log(), byId.navigableKeySet());
     }
 
     public ConsumerStore create(String name, byte[] meta, DurableState state) {
-        health.ensureAlive();
+        context.health().ensureAlive();
         if (find(name) != null) {
             throw new IllegalArgumentException("There is a consumer " + name + " already");
         }
         Entry entry = new Entry(nextId, name, meta.clone(), state);
-        long position = entries.consumerCreate(entry.id, name, meta, state.snapshot());
+        long position = context.entries().consumerCreate(entry.id, name, meta, state.snapshot());
         add(entry);
         changed(entry, position);
         entry.markUnlogged();
@@ -173,7 +152,7 @@ public final class Consumers {
     private void changed(Entry entry, long position) {
         entry.position = position;
         markDirty(entry);
-        progress.markDirty();
+        context.progress().markDirty();
     }
 
     private void markDirty(Entry entry) {
@@ -208,7 +187,7 @@ public final class Consumers {
         for (Integer id : ids) {
             Entry entry = byId.get(id);
             if (entry == null || entry.dirty) {
-                missing.add(RepairPart.CONSUMERS, id, id);
+                context.missing().add(RepairPart.CONSUMERS, id, id);
             }
         }
     }
@@ -285,7 +264,7 @@ public final class Consumers {
 
     /** Reads the consumers' files when the stream is opened. */
     public void load(FoundFiles found) throws IOException {
-        new ConsumerLoader(context, damage, this::loaded).load(found);
+        new ConsumerLoader(context, this::loaded).load(found);
     }
 
     private void loaded(ConsumerFile file, boolean isPacked, boolean isCopy) {
@@ -312,7 +291,7 @@ public final class Consumers {
             found.deleted = true;
             layout.removed(found.id, found.name);
         }
-        progress.markDirty();
+        context.progress().markDirty();
     }
 
     /** Replays a journal entry, unless the consumer's state already contains it. */
@@ -322,18 +301,21 @@ public final class Consumers {
         if (type == JournalEntries.CONSUMER_CREATE) {
             nextId(id + 1);
             if (entry == null) {
-                missing.remove(RepairPart.CONSUMERS, id, id);
+                context.missing().remove(RepairPart.CONSUMERS, id, id);
                 replayCreate(id, bytes, offset, length, position);
             }
-        } else if (entry != null && position > entry.position && !missing.lacks(RepairPart.CONSUMERS, id)) {
+        } else if (entry != null
+                && position > entry.position
+                && !context.missing().lacks(RepairPart.CONSUMERS, id)) {
             changed(entry, position);
             try {
                 replayChange(entry, type, bytes, offset + 4, length - 4);
             } catch (IllegalArgumentException e) {
-                damage.report(
-                        "Consumer " + entry.name + " cannot replay its journal at " + position + ": " + e.getMessage());
+                context.damage()
+                        .report("Consumer " + entry.name + " cannot replay its journal at " + position + ": "
+                                + e.getMessage());
                 if (context.hasReplicas()) {
-                    missing.add(RepairPart.CONSUMERS, id, id);
+                    context.missing().add(RepairPart.CONSUMERS, id, id);
                     context.log().assetDamaged(context.asset(), false);
                 }
             }

@@ -6,15 +6,11 @@ import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile;
 import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.FoundFiles;
-import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.NewFile;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
 import dev.natsbroker.broker.jetstream.store.file.ids.StoredIds;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -25,28 +21,11 @@ import org.jspecify.annotations.Nullable;
 public final class StreamExtras {
     private final StoredIds ids;
     private final StoreContext context;
-    private final StoreHealth health;
-    private final JournalEntries entries;
-    private final StoreProgress progress;
-    private final DamageLog damage;
-    private final MissingData missing;
     private byte[] note = {};
     private boolean noteDirty;
 
-    public StreamExtras(
-            StoreContext context,
-            StoreHealth health,
-            JournalEntries entries,
-            StoreProgress progress,
-            DamageLog damage,
-            MissingData missing,
-            StoredIds ids) {
+    public StreamExtras(StoreContext context, StoredIds ids) {
         this.context = context;
-        this.health = health;
-        this.entries = entries;
-        this.progress = progress;
-        this.damage = damage;
-        this.missing = missing;
         this.ids = ids;
     }
 
@@ -61,16 +40,17 @@ public final class StreamExtras {
                 note = Arrays.copyOfRange(frame.bytes(), FileFrame.BODY, frame.end());
             } catch (DamagedFileException | NoSuchFileException e) {
                 FileFrame.putAside(disk, path);
-                damage.report(
-                        RepairPart.DESCRIPTION,
-                        "Ages of messages may be wrong if the clock was set: " + e.getMessage());
+                context.damage()
+                        .report(
+                                RepairPart.DESCRIPTION,
+                                "Ages of messages may be wrong if the clock was set: " + e.getMessage());
             }
         }
     }
 
     /** Replays the ids and notes in a journal entry; returns whether the entry contains nothing else. */
     public boolean replay(byte type, byte[] bytes, int offset, int length) {
-        boolean takesIds = !missing.lacks(RepairPart.IDS); // otherwise older ids have to be repaired first
+        boolean takesIds = !context.missing().lacks(RepairPart.IDS); // otherwise older ids have to be repaired first
         if (type == JournalEntries.APPEND && takesIds) {
             ids.replay(bytes, offset);
         } else if (type == JournalEntries.MESSAGE_ID && takesIds) {
@@ -83,14 +63,14 @@ public final class StreamExtras {
     }
 
     public void logId(byte[] id, int offset, int length, long sequence, long date) {
-        health.ensureAlive();
-        entries.messageId(id, offset, length, sequence, date);
-        progress.markDirty();
+        context.health().ensureAlive();
+        context.entries().messageId(id, offset, length, sequence, date);
+        context.progress().markDirty();
     }
 
     public void note(byte[] bytes) {
-        health.ensureAlive();
-        entries.note(bytes);
+        context.health().ensureAlive();
+        context.entries().note(bytes);
         take(bytes.clone());
     }
 
@@ -98,7 +78,7 @@ public final class StreamExtras {
     public void take(byte[] bytes) {
         note = bytes;
         noteDirty = true;
-        progress.markDirty();
+        context.progress().markDirty();
     }
 
     public byte[] note() {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Searches a range of sequences for the messages of a few subjects. It is given their entries: the listed messages need no further work, and for the
  * unlisted ones it follows the subjects' chains in the segments. Reused; owned by the stream's lane.
  */
-public final class ChainSearch implements SubjectEntry.Visitor {
+final class ChainSearch implements SubjectEntry.Visitor {
 
     /** With more chains than this, it is faster to scan the segments. */
     private static final int CHAINS_MAX = 256;
@@ -36,7 +36,7 @@ public final class ChainSearch implements SubjectEntry.Visitor {
     private long highestListed;
     private long listed;
 
-    public ChainSearch(Segments segments) {
+    ChainSearch(Segments segments) {
         this.segments = segments;
     }
 

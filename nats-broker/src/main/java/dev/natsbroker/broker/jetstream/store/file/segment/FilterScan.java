@@ -22,7 +22,7 @@ public final class FilterScan {
     private SubjectNames names = new SubjectNames();
     private SubjectFilter filter = SubjectFilter.ALL;
 
-    public FilterScan(Segments segments) {
+    FilterScan(Segments segments) {
         this.segments = segments;
     }
 

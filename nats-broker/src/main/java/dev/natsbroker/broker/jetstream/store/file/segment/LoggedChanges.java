@@ -4,10 +4,7 @@ import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.store.file.format.PayloadCompression;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
-import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 
 /**
  * Changes a stream's messages: each change is prepared, then logged, then applied. A change that is logged but cannot be applied (for lack of
@@ -15,52 +12,43 @@ import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
  */
 public final class LoggedChanges {
     private final StoreContext context;
-    private final StoreHealth health;
-    private final JournalEntries entries;
     private final Segments segments;
     private final SegmentWriter writer;
     private final PayloadCompression compression;
     private final MessageTotals totals;
-    private final StoreProgress progress;
     private final MessageChanges changes;
     private final MessageRemoval removal;
 
     private final RecordCodec codec = new RecordCodec();
 
-    public LoggedChanges(
+    LoggedChanges(
             StoreContext context,
-            StoreHealth health,
-            JournalEntries entries,
             Segments segments,
             SegmentWriter writer,
             PayloadCompression compression,
             MessageTotals totals,
-            StoreProgress progress,
             MessageChanges changes,
             MessageRemoval removal) {
         this.context = context;
-        this.health = health;
-        this.entries = entries;
         this.segments = segments;
         this.writer = writer;
         this.compression = compression;
         this.totals = totals;
-        this.progress = progress;
         this.changes = changes;
         this.removal = removal;
     }
 
     public void beginGroup() {
-        health.ensureAlive();
-        entries.groupBegin();
-        progress.beginGroup();
+        context.health().ensureAlive();
+        context.entries().groupBegin();
+        context.progress().beginGroup();
     }
 
     /** A failed store does not end its group, so that the next start discards all of it. */
     public void endGroup() {
-        progress.endGroup();
-        if (!health.hasFailed()) {
-            entries.groupEnd();
+        context.progress().endGroup();
+        if (!context.health().hasFailed()) {
+            context.entries().groupEnd();
         }
     }
 
@@ -74,14 +62,14 @@ public final class LoggedChanges {
         byte[] buffer = writer.buffer();
         int length = codec.encode(buffer, at, message, compression);
         boolean written = writer.writeAhead(length);
-        entries.append(buffer, at, length);
+        context.entries().append(buffer, at, length);
         try {
             changes.append(buffer, at, length, at);
             if (written) {
                 writer.wroteAhead();
             }
         } catch (RuntimeException | Error e) {
-            health.fail(e);
+            context.health().fail(e);
             throw e;
         }
     }
@@ -92,11 +80,11 @@ public final class LoggedChanges {
         }
         requireSpaceInLog();
         writer.ensureCapacity(totals.last() + 1);
-        entries.skip(sequence, timeNanos);
+        context.entries().skip(sequence, timeNanos);
         try {
             changes.skip(sequence, timeNanos);
         } catch (RuntimeException | Error e) {
-            health.fail(e);
+            context.health().fail(e);
             throw e;
         }
     }
@@ -113,14 +101,14 @@ public final class LoggedChanges {
         if (segment == null) {
             return false;
         }
-        health.ensureAlive();
+        context.health().ensureAlive();
         removal.prepare(segment, sequence);
-        entries.remove(sequence, erase);
-        progress.markDirty();
+        context.entries().remove(sequence, erase);
+        context.progress().markDirty();
         try {
             removal.remove(segment, sequence, erase);
         } catch (RuntimeException | Error e) {
-            health.fail(e);
+            context.health().fail(e);
             throw e;
         }
         return true;

@@ -2,9 +2,7 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.jetstream.store.Purge;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import org.jspecify.annotations.Nullable;
 
@@ -16,20 +14,18 @@ import org.jspecify.annotations.Nullable;
  * two steps covers the entry but only a part of the purge, so the next step logs it again.
  */
 public record LoggedPurges(
-        StoreHealth health,
-        JournalEntries entries,
+        StoreContext context,
         SubjectCatalog subjects,
         Segments segments,
         SegmentWriter writer,
         MessageTotals totals,
-        StoreProgress progress,
         SubjectSearch search,
         MessageChanges changes) {
     /** Up to this many messages to keep are found one by one; more are counted by segment. */
     private static final int FEW_KEPT = 64;
 
     public Purge begin(byte[] filter, long belowSequence, long keep) {
-        health.ensureAlive();
+        context.health().ensureAlive();
         return new Steps(filter, belowSequence, keep);
     }
 
@@ -61,7 +57,7 @@ public record LoggedPurges(
 
         @Override
         public int step(int work) {
-            health.ensureAlive();
+            context.health().ensureAlive();
             MessagePurge purge = applied;
             int left = work;
             if (purge == null) {
@@ -133,16 +129,16 @@ public record LoggedPurges(
             if (begun == null && jump > totals.last()) {
                 writer.ensureCapacity(totals.last() + 1);
             }
-            if (begun == null || loggedFor != progress.checkpointNumber()) {
-                loggedFor = progress.checkpointNumber();
-                entries.purge(below, jump, filterBytes);
+            if (begun == null || loggedFor != context.progress().checkpointNumber()) {
+                loggedFor = context.progress().checkpointNumber();
+                context.entries().purge(below, jump, filterBytes);
             }
-            progress.markDirty();
+            context.progress().markDirty();
             try {
                 MessagePurge purge = begun == null ? begin() : begun;
                 return purge.step(work);
             } catch (RuntimeException | Error e) {
-                health.fail(e);
+                context.health().fail(e);
                 throw e;
             }
         }

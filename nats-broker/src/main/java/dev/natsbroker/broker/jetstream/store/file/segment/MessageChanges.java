@@ -5,9 +5,8 @@ import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.JournalEntries;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import java.util.Arrays;
 import java.util.Objects;
@@ -17,12 +16,11 @@ import java.util.Objects;
  * by the stream's lane.
  */
 public record MessageChanges(
+        StoreContext context,
         SubjectCatalog subjects,
         Segments segments,
         SegmentWriter writer,
         MessageTotals totals,
-        StoreProgress progress,
-        DamageLog damage,
         SubjectSearch search,
         MessageRemoval removal) {
 
@@ -45,7 +43,7 @@ public record MessageChanges(
         segment.lastTime = RecordCodec.time(record, at);
         writer.appended(length);
         totals.appended(sequence, segment.lastTime, size);
-        progress.markDirty();
+        context.progress().markDirty();
         subjects.append(record, at + RecordCodec.HEADER, RecordCodec.subjectLength(record, at), sequence);
     }
 
@@ -76,16 +74,16 @@ public record MessageChanges(
             segment.lastTime = totals.lastTime();
         }
 
-        progress.markDirty();
+        context.progress().markDirty();
     }
 
     /** Starts removing the matching messages below a sequence. */
     public MessagePurge purge(SubjectFilter filter, byte[] filterBytes, long below) {
-        return new MessagePurge(segments, totals, damage, search, removal, filter, filterBytes, below);
+        return new MessagePurge(context, segments, totals, search, removal, filter, filterBytes, below);
     }
 
     private void replayPurge(byte[] filter, long below, long jump) {
-        progress.markDirty();
+        context.progress().markDirty();
         IncrementalTask.finish(purge(SubjectFilter.of(filter), filter, below));
         if (jump > totals.last()) {
             skip(jump, 0);
@@ -119,11 +117,11 @@ public record MessageChanges(
                 Segment segment = segments.live(Bytes.getLong(bytes, offset));
                 if (segment != null) {
                     removal.remove(segment, Bytes.getLong(bytes, offset), bytes[offset + 8] != 0);
-                    progress.markDirty();
+                    context.progress().markDirty();
                 } else {
-                    damage.notLost(Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
+                    context.damage().notLost(Bytes.getLong(bytes, offset), Bytes.getLong(bytes, offset));
                     if (bytes[offset + 8] != 0) {
-                        progress.markErased();
+                        context.progress().markErased();
                     }
                 }
             }
@@ -142,7 +140,7 @@ public record MessageChanges(
                 sequence != 0 && sequence <= to;
                 sequence = segments.nextLive(sequence + 1)) {
             removal.remove(Objects.requireNonNull(segments.live(sequence)), sequence, erase);
-            progress.markDirty();
+            context.progress().markDirty();
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.Map;
  * used: random access to a large stream reads just the offset from the index file, and the rest from the record, whose checksum proves both right.
  * Owned by the stream's lane.
  */
-public final class MessageLocator {
+final class MessageLocator {
 
     static final int NONE = -1;
 
@@ -47,7 +47,7 @@ public final class MessageLocator {
     int subjectOffset;
     int subjectLength;
 
-    public MessageLocator(StoreContext context, Segments segments) {
+    MessageLocator(StoreContext context, Segments segments) {
         this.context = context;
         this.segments = segments;
     }

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.jetstream.store.IncrementalTask;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 
 /**
  * Removes all messages that match a filter and are below a sequence, oldest first. It may run in steps with other changes in between, which
@@ -14,7 +14,7 @@ final class MessagePurge implements IncrementalTask {
 
     private final Segments segments;
     private final MessageTotals totals;
-    private final DamageLog damage;
+    private final StoreContext context;
     private final SubjectSearch search;
     private final MessageRemoval removal;
     private final SubjectFilter filter;
@@ -27,9 +27,9 @@ final class MessagePurge implements IncrementalTask {
     private long removed;
 
     MessagePurge(
+            StoreContext context,
             Segments segments,
             MessageTotals totals,
-            DamageLog damage,
             SubjectSearch search,
             MessageRemoval removal,
             SubjectFilter filter,
@@ -37,7 +37,7 @@ final class MessagePurge implements IncrementalTask {
             long below) {
         this.segments = segments;
         this.totals = totals;
-        this.damage = damage;
+        this.context = context;
         this.search = search;
         this.removal = removal;
         this.filter = filter;
@@ -89,7 +89,7 @@ final class MessagePurge implements IncrementalTask {
         if (next != 0 && next < below) {
             return 0;
         }
-        damage.notLost(0, below - 1);
+        context.damage().notLost(0, below - 1);
         return Math.max(1, left);
     }
 

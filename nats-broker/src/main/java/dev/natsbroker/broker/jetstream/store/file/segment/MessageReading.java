@@ -2,10 +2,10 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.jetstream.store.MissingMessageException;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
-import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.PayloadCompression;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -18,26 +18,26 @@ public final class MessageReading {
     private final SegmentReader reader;
     private final PayloadCompression compression;
     private final MessageTotals totals;
-    private final MissingData missing;
+    private final StoreContext context;
     private final MessageRemoval removal;
     private final StoredMessage probe = new StoredMessage();
     private long firstTimeOf = -1;
     private long firstTime;
 
-    public MessageReading(
+    MessageReading(
+            StoreContext context,
             MessageLocator locator,
             Segments segments,
             SegmentReader reader,
             PayloadCompression compression,
             MessageTotals totals,
-            MissingData missing,
             MessageRemoval removal) {
         this.locator = locator;
         this.segments = segments;
         this.reader = reader;
         this.compression = compression;
         this.totals = totals;
-        this.missing = missing;
+        this.context = context;
         this.removal = removal;
     }
 
@@ -64,7 +64,7 @@ public final class MessageReading {
         if (tryRead(sequence, into)) {
             return true;
         }
-        if (missing.lacks(RepairPart.MESSAGES, sequence)) {
+        if (context.missing().lacks(RepairPart.MESSAGES, sequence)) {
             throw new MissingMessageException();
         }
         return false;

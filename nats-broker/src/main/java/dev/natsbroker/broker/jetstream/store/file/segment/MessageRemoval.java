@@ -4,9 +4,7 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.RemovalListener;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,29 +28,23 @@ public final class MessageRemoval {
     private final Segments segments;
     private final SegmentWriter writer;
     private final MessageTotals totals;
-    private final StoreProgress progress;
-    private final DamageLog damage;
     private final MessageLocator locator;
     private List<Erasure> erasures = new ArrayList<>();
     private @Nullable RemovalListener listener;
     private byte[] subject = new byte[64];
 
-    public MessageRemoval(
+    MessageRemoval(
             StoreContext context,
             SubjectCatalog subjects,
             Segments segments,
             SegmentWriter writer,
             MessageTotals totals,
-            StoreProgress progress,
-            DamageLog damage,
             MessageLocator locator) {
         this.context = context;
         this.subjects = subjects;
         this.segments = segments;
         this.writer = writer;
         this.totals = totals;
-        this.progress = progress;
-        this.damage = damage;
         this.locator = locator;
     }
 
@@ -78,12 +70,12 @@ public final class MessageRemoval {
     /** Handles a message that turned out to be unreadable: it is dropped without persisting a deletion. A replica keeps its entry, for the repair. */
     void lose(Segment segment, long sequence, String reason) {
         segment.damaged = true;
-        progress.markDirty();
-        damage.lost(sequence, sequence);
-        damage.bytes(segments.indexForChange(segment).sizes[(int) (sequence - segment.first)]);
-        damage.report(reason);
+        context.progress().markDirty();
+        context.damage().lost(sequence, sequence);
+        context.damage().bytes(segments.indexForChange(segment).sizes[(int) (sequence - segment.first)]);
+        context.damage().report(reason);
         if (context.hasReplicas()) {
-            context.log().assetDamaged(context.asset(), progress.isInGroup());
+            context.log().assetDamaged(context.asset(), context.progress().isInGroup());
         } else {
             forget(segment, sequence);
         }
@@ -125,7 +117,7 @@ public final class MessageRemoval {
     }
 
     private void erase(Segment segment, long sequence, int offset) {
-        progress.markErased();
+        context.progress().markErased();
         if (segment == segments.newest() && offset >= segment.written) {
             writer.erase(offset);
         } else {
@@ -135,12 +127,12 @@ public final class MessageRemoval {
 
     /** Repeats the erasure of a message deleted before the store's checkpoint, since it is unknown whether it was overwritten afterwards. */
     void eraseAgain(long sequence) {
-        progress.markErased();
+        context.progress().markErased();
         int number = segments.numberOf(sequence);
         Segment segment = number == segments.size() ? null : segments.get(number);
         if (segment != null && sequence >= segment.first && !segment.isLive(sequence)) {
             erasures.add(new Erasure(segment, sequence));
-            progress.markDirty();
+            context.progress().markDirty();
         }
     }
 

@@ -14,7 +14,7 @@ public final class MessageTotals {
     private long last;
     private long lastTime;
 
-    public MessageTotals(Segments segments) {
+    MessageTotals(Segments segments) {
         this.segments = segments;
     }
 

@@ -9,7 +9,6 @@ import dev.natsbroker.broker.jetstream.store.file.format.FoundFiles;
 import dev.natsbroker.broker.jetstream.store.file.format.Inventory;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,14 +20,12 @@ import org.jspecify.annotations.Nullable;
 /** Removes a stream's obsolete files when it is opened. Used by one thread, once. */
 final class OrphanFiles {
     private final StoreContext context;
-    private final DamageLog damage;
     private final SegmentSuffix rest;
     private final FoundFiles found;
     private final Disk disk;
 
-    OrphanFiles(StoreContext context, DamageLog damage, SegmentSuffix rest, FoundFiles found) {
+    OrphanFiles(StoreContext context, SegmentSuffix rest, FoundFiles found) {
         this.context = context;
-        this.damage = damage;
         this.rest = rest;
         this.found = found;
         this.disk = context.disk();
@@ -105,13 +102,13 @@ final class OrphanFiles {
             isBlank = header == null && SegmentHeader.isBlank(file);
         }
         if (header != null && !context.owns(header.asset())) {
-            damage.report(path + " belongs to stream number " + header.asset() + ": left as it is");
+            context.damage().report(path + " belongs to stream number " + header.asset() + ": left as it is");
         } else if (!rest.keep(path)) {
             if (header != null || isBlank) {
                 disk.delete(path);
             } else {
                 FileFrame.putAside(disk, path);
-                damage.mended(path + " is damaged and not needed: kept with the suffix .damaged");
+                context.damage().mended(path + " is damaged and not needed: kept with the suffix .damaged");
             }
         }
     }

@@ -5,9 +5,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.Bytes;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
 import dev.natsbroker.broker.jetstream.store.file.format.FileFrame;
 import dev.natsbroker.broker.jetstream.store.file.format.NewFile;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,8 +27,6 @@ public final class SegmentCapture {
     private final SegmentReader reader;
     private final SegmentWriter writer;
     private final MessageTotals totals;
-    private final StoreProgress progress;
-    private final DamageLog damage;
     private final MessageRemoval removal;
 
     /** Files that the next checkpoint no longer references. */
@@ -39,15 +35,13 @@ public final class SegmentCapture {
     /** The checksum of the copy of deletions that was written last. */
     private int copied;
 
-    public SegmentCapture(
+    SegmentCapture(
             StoreContext context,
             int compactionsMax,
             Segments segments,
             SegmentReader reader,
             SegmentWriter writer,
             MessageTotals totals,
-            StoreProgress progress,
-            DamageLog damage,
             MessageRemoval removal) {
         this.context = context;
         this.compactionsMax = compactionsMax;
@@ -55,8 +49,6 @@ public final class SegmentCapture {
         this.reader = reader;
         this.writer = writer;
         this.totals = totals;
-        this.progress = progress;
-        this.damage = damage;
         this.removal = removal;
     }
 
@@ -64,7 +56,7 @@ public final class SegmentCapture {
     public void begin(SegmentCheckpoint work, long position) throws IOException {
         startFreshIfMostlyDead();
         writer.flush();
-        progress.beginCheckpoint(position);
+        context.progress().beginCheckpoint(position);
         dropDead();
         captureForces(work);
     }
@@ -157,7 +149,7 @@ public final class SegmentCapture {
     public void forget(List<Path> needless) {
         obsolete.addAll(needless);
         if (!needless.isEmpty()) {
-            progress.markDirty();
+            context.progress().markDirty();
         }
     }
 
@@ -211,10 +203,10 @@ public final class SegmentCapture {
                     && segment != segments.newest()
                     && !work.erasures.containsKey(segment)
                     && work.compactions.size() < compactionsMax) {
-                segment.triedAt = progress.checkpointNumber();
+                segment.triedAt = context.progress().checkpointNumber();
                 segment.pinned = true;
                 work.compactions.add(
-                        new Compaction(context, segment, progress.checkpointNumber(), new TreeMap<>(older)));
+                        new Compaction(context, segment, context.progress().checkpointNumber(), new TreeMap<>(older)));
             }
             older.put(segment.first, segment.compactedAt);
             latest = Math.max(latest, segment.compactedAt);
@@ -235,7 +227,7 @@ public final class SegmentCapture {
     public void done(SegmentCheckpoint work) {
 
         if (!work.compactions.isEmpty() || !work.unindexed.isEmpty()) {
-            progress.markDirty();
+            context.progress().markDirty();
         }
         work.unindexed.forEach(segment -> segment.awaitsCheckpoint = false);
         work.indexed.forEach(segment -> {
@@ -253,7 +245,7 @@ public final class SegmentCapture {
         segment.pinned = false;
         if (compaction.problem != null) {
             segment.damaged = true;
-            damage.report(compaction.problem);
+            context.damage().report(compaction.problem);
         }
         segment.damaged |= compaction.isDamaged;
         for (long sequence : compaction.damaged) {

@@ -2,13 +2,10 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
-import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -20,31 +17,17 @@ import org.jspecify.annotations.Nullable;
  * Determines which live messages were lost in the damaged ranges of a segment. Losses that an earlier start has reported are not reported
  * again. Used by one thread, for one segment at a time.
  */
-public final class SegmentLosses {
+final class SegmentLosses {
     private final StoreContext context;
-    private final Segments segments;
-    private final MessageTotals totals;
-    private final StoreProgress progress;
-    private final DamageLog damage;
-    private final MissingData missing;
+    private final FileMessages messages;
     private final RecordCodec codec = new RecordCodec();
     private List<ContentsCollector.Damage> damages = List.of();
     /** The former contents, if an index file has them; otherwise any sequence may have been a message. */
     private @Nullable SegmentContents before;
 
-    public SegmentLosses(
-            StoreContext context,
-            Segments segments,
-            MessageTotals totals,
-            StoreProgress progress,
-            DamageLog damage,
-            MissingData missing) {
+    SegmentLosses(StoreContext context, FileMessages messages) {
         this.context = context;
-        this.segments = segments;
-        this.totals = totals;
-        this.progress = progress;
-        this.damage = damage;
-        this.missing = missing;
+        this.messages = messages;
     }
 
     /** Sets the expected contents of the segment, as far as they are known. */
@@ -64,7 +47,7 @@ public final class SegmentLosses {
 
     /** Completes erasures that a power loss interrupted, and records everything else as damage. */
     void note(Segment segment) throws IOException {
-        Path path = segments.path(segment);
+        Path path = messages.segments().path(segment);
         List<Integer> torn = new ArrayList<>();
         for (ContentsCollector.Damage place : damages) {
             if (place.torn() && place.isOneMessage() && isDeleted(segment, place.claimed())) {
@@ -102,7 +85,7 @@ public final class SegmentLosses {
     /** Unreadable data may have been a list of deletions, which only an index file duplicates. */
     private void doubtDeletionsUnless(boolean wasMessage) {
         if (!wasMessage && before == null && context.hasReplicas()) {
-            missing.add(RepairPart.DELETIONS, 1, totals.last());
+            context.missing().add(RepairPart.DELETIONS, 1, messages.totals().last());
         }
     }
 
@@ -111,16 +94,17 @@ public final class SegmentLosses {
         long known = 0;
         for (long sequence = Math.max(from, segment.first); sequence <= to; sequence++) {
             if (!isDeleted(segment, sequence) && wasThere(segment, sequence)) {
-                long added = damage.lost(sequence, sequence);
+                long added = context.damage().lost(sequence, sequence);
                 lost += added;
                 known += 1 - added;
             }
         }
-        progress.markDirty();
+        context.progress().markDirty();
         if (lost > 0 || known == 0) {
-            damage.bytes(bytes);
-            String fate = missing.isEmpty() ? "; messages lost: " : "; messages missing: ";
-            damage.report(what + (lost == 0 ? "; no message is lost" : fate + lost + ", " + from + " to " + to));
+            context.damage().bytes(bytes);
+            String fate = context.missing().isEmpty() ? "; messages lost: " : "; messages missing: ";
+            context.damage()
+                    .report(what + (lost == 0 ? "; no message is lost" : fate + lost + ", " + from + " to " + to));
         }
     }
 
@@ -136,22 +120,22 @@ public final class SegmentLosses {
 
     /** Removes known lost messages that the index still lists, unless they have become readable. */
     void leaveOutKnown(Segment segment, SegmentContents contents) throws IOException {
-        if (damage.sequences().count() == 0) {
+        if (context.damage().sequences().count() == 0) {
             return;
         }
         SequenceRanges known = new SequenceRanges();
-        damage.sequences().forEach(segment.first, segment.last, known::add);
+        context.damage().sequences().forEach(segment.first, segment.last, known::add);
         if (known.isEmpty()) {
             return;
         }
         segment.damaged = true;
-        try (DiskFile file = context.disk().openExisting(segments.path(segment))) {
+        try (DiskFile file = context.disk().openExisting(messages.segments().path(segment))) {
             known.forEach((from, to) -> {
                 for (long sequence = from; sequence <= to; sequence++) {
                     int entry = (int) (sequence - segment.first);
                     if (entry < contents.entries() && contents.offsets()[entry] >= 0) {
                         if (isIntact(file, contents.offsets()[entry], segment.written)) {
-                            damage.notLost(sequence, sequence);
+                            context.damage().notLost(sequence, sequence);
                         } else {
                             segment.deleted.set(entry);
                         }

@@ -5,7 +5,7 @@ import dev.natsbroker.broker.jetstream.store.file.subjects.LiveMessages;
 import java.io.IOException;
 
 /** The live messages of a stream's segments, read from their indexes. Owned by the stream's lane. */
-public record SegmentMessages(Segments segments, ChainSearch chains) implements LiveMessages {
+record SegmentMessages(Segments segments, ChainSearch chains) implements LiveMessages {
 
     @Override
     public void forEach(Visitor visitor) throws IOException {

@@ -3,7 +3,6 @@ package dev.natsbroker.broker.jetstream.store.file.segment;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
-import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
 import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import dev.natsbroker.broker.jetstream.store.file.format.RepairPart;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
@@ -11,8 +10,6 @@ import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceSet;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
-import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -31,16 +28,7 @@ import org.jspecify.annotations.Nullable;
  * planned and installed on the stream's lane, and written in the background. No checkpoint may run meanwhile; the next one syncs and
  * references the file.
  */
-public record SegmentPatches(
-        StoreContext context,
-        SubjectCatalog subjects,
-        Segments segments,
-        SegmentReader reader,
-        SegmentWriter writer,
-        MessageTotals totals,
-        StoreProgress progress,
-        MissingData missing,
-        MessageRemoval removal) {
+public record SegmentPatches(StoreContext context, FileMessages messages) {
     /** The index has an entry for each sequence, also where there is no message. */
     private static final int SPAN_MAX = SegmentHeader.SPAN_MAX / 4;
 
@@ -88,14 +76,14 @@ public record SegmentPatches(
         private @Nullable SegmentContents result;
 
         private Patch(long sequence) {
-            int number = segments.numberOf(sequence);
-            Segment empty = number == 0 ? null : segments.get(number - 1);
-            Segment next = segments.get(number);
+            int number = messages.segments().numberOf(sequence);
+            Segment empty = number == 0 ? null : messages.segments().get(number - 1);
+            Segment next = messages.segments().get(number);
             this.old = next.first <= sequence ? next : empty != null && empty.first == sequence ? empty : null;
             this.first = old == null ? sequence : old.first;
             this.last = old == null ? sequence : old.last;
             this.limit = old == next ? next.last : Math.min(next.first, sequence + SPAN_MAX) - 1;
-            this.checkpoint = progress.checkpointNumber();
+            this.checkpoint = context.progress().checkpointNumber();
             // Must differ from the name of a missing segment, which the last checkpoint still describes.
             this.generation = old == null ? Math.toIntExact(checkpoint + 1) : old.generation + 1;
             this.deleted = old == null ? new Deletions() : old.deleted.copy();
@@ -133,7 +121,7 @@ public record SegmentPatches(
         private void keepIntact(Disk disk, Segment segment, List<byte[]> all) throws IOException {
             Set<Long> replaced =
                     all.stream().map(record -> RecordCodec.sequence(record, 0)).collect(Collectors.toSet());
-            SegmentScan scan = SegmentScan.read(disk, segments.path(segment), segment.written);
+            SegmentScan scan = SegmentScan.read(disk, messages.segments().path(segment), segment.written);
             ContentsCollector collector = new ContentsCollector(first);
             scan.forEach(collector, true);
             SegmentContents contents = collector.contents(segment.generation, segment.written);
@@ -178,23 +166,24 @@ public record SegmentPatches(
             SegmentContents contents = Objects.requireNonNull(result, "The patch was not written");
             Segment segment = old == null ? new Segment(first, generation) : old;
             if (old == null) {
-                segments.insert(segment);
+                messages.segments().insert(segment);
             } else {
                 forgetUnreadable(segment, contents);
-                obsolete.addAll(List.of(segments.path(segment), context.files().index(first, segment.generation)));
-                reader.forget(segment);
+                obsolete.addAll(List.of(
+                        messages.segments().path(segment), context.files().index(first, segment.generation)));
+                messages.reader().forget(segment);
             }
             segment.deleted.set(segment.entries(), (int) (last - first));
-            segments.replaceFile(segment, contents, checkpoint);
+            messages.segments().replaceFile(segment, contents, checkpoint);
             segment.sealed = true;
             segment.indexed = false;
             segment.unforced = true;
             segment.damaged = false;
             segment.needless = false;
             segment.listed = contents.deletes();
-            segments.attach(segment, contents.index());
+            messages.segments().attach(segment, contents.index());
             records.forEach(record -> count(segment, record));
-            totals.findFirst();
+            messages.totals().findFirst();
         }
 
         /** The rewrite has read the whole segment, and may have found more damage. */
@@ -202,8 +191,8 @@ public record SegmentPatches(
             for (long sequence = segment.nextLive(first); sequence != 0; sequence = segment.nextLive(sequence + 1)) {
                 int entry = (int) (sequence - first);
                 if (entry >= contents.entries() || contents.offsets()[entry] < 0) {
-                    missing.add(RepairPart.MESSAGES, sequence, sequence);
-                    removal.forget(segment, sequence);
+                    context.missing().add(RepairPart.MESSAGES, sequence, sequence);
+                    messages.removal().forget(segment, sequence);
                 }
             }
         }
@@ -211,16 +200,16 @@ public record SegmentPatches(
         /** The log may have deleted a message while it was in transit. */
         private void count(Segment segment, byte[] record) {
             long sequence = RecordCodec.sequence(record, 0);
-            if (!segment.isLive(sequence) && missing.lacks(RepairPart.MESSAGES, sequence)) {
+            if (!segment.isLive(sequence) && context.missing().lacks(RepairPart.MESSAGES, sequence)) {
                 int size = RecordCodec.sizeOf(record, 0);
 
                 segment.restore((int) (sequence - first), size);
-                totals.restored(1, size);
-                subjects.insert(record, RecordCodec.HEADER, RecordCodec.subjectLength(record, 0), sequence);
+                messages.totals().restored(1, size);
+                messages.subjects().insert(record, RecordCodec.HEADER, RecordCodec.subjectLength(record, 0), sequence);
             } else if (!segment.isLive(sequence)) {
-                writer.deleted(sequence, sequence);
-                if (missing.erases()) {
-                    removal.eraseAgain(sequence);
+                messages.writer().deleted(sequence, sequence);
+                if (context.missing().erases()) {
+                    messages.removal().eraseAgain(sequence);
                 }
             }
         }

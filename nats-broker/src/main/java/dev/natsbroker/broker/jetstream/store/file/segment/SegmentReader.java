@@ -45,7 +45,7 @@ public final class SegmentReader {
 
     int at;
 
-    public SegmentReader(RecordCodec codec, Segments segments, MessageLocator locator, long asset, Tail tail) {
+    SegmentReader(RecordCodec codec, Segments segments, MessageLocator locator, long asset, Tail tail) {
         this.locator = locator;
         this.codec = codec;
         this.segments = segments;

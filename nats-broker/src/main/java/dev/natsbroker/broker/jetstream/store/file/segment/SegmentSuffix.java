@@ -27,7 +27,7 @@ public final class SegmentSuffix {
      *
      * @param wanted whether the journal is damaged
      */
-    public SegmentSuffix(StoreContext context, boolean wanted) {
+    SegmentSuffix(StoreContext context, boolean wanted) {
         this.context = context;
         this.disk = context.disk();
         this.wanted = wanted;

@@ -8,8 +8,6 @@ import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreFailedException;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -32,12 +30,10 @@ public final class SegmentWriter {
 
     private final StoreContext context;
     private final int segmentBytes;
-    private final StoreHealth health;
     private final Segments segments;
     private final Tail tail;
     private final SegmentReader reader;
     private final MessageTotals totals;
-    private final StoreProgress progress;
     private final RecordCodec codec = new RecordCodec();
     private final SequenceRanges deletes = new SequenceRanges();
     /** All ranges that the newest segment lists, for its index file. */
@@ -52,23 +48,19 @@ public final class SegmentWriter {
     /** Whether its full tail waits there for the end of the batch. */
     private boolean isPostponed;
 
-    public SegmentWriter(
+    SegmentWriter(
             StoreContext context,
             int segmentBytes,
-            StoreHealth health,
             Segments segments,
             Tail tail,
             SegmentReader reader,
-            MessageTotals totals,
-            StoreProgress progress) {
+            MessageTotals totals) {
         this.context = context;
         this.segmentBytes = segmentBytes;
-        this.health = health;
         this.segments = segments;
         this.tail = tail;
         this.reader = reader;
         this.totals = totals;
-        this.progress = progress;
     }
 
     /** Counts the unwritten bytes towards the limit that the streams of the lane share. */
@@ -82,7 +74,9 @@ public final class SegmentWriter {
         UnwrittenTails tails = shared;
         if (tails != null) {
             Segment newest = segments.newest();
-            int now = newest == null || tail.length == 0 || health.hasFailed() ? 0 : tail.end() - newest.written;
+            int now = newest == null || tail.length == 0 || context.health().hasFailed()
+                    ? 0
+                    : tail.end() - newest.written;
             tails.changed(now - unwritten);
             unwritten = now;
             if (now > 0 && !isQueued) {
@@ -113,7 +107,7 @@ public final class SegmentWriter {
         if (shared != null) {
             shared.bound();
         }
-        health.ensureAlive();
+        context.health().ensureAlive();
         if (full) {
             flushForAppend();
         }
@@ -188,7 +182,7 @@ public final class SegmentWriter {
             cutOff(newest);
             throw noSpace(e);
         } catch (IOException e) {
-            throw health.failWith(e);
+            throw context.health().failWith(e);
         }
         return true;
     }
@@ -198,7 +192,7 @@ public final class SegmentWriter {
         try {
             segments.file(newest).truncate(newest.written);
         } catch (IOException e) {
-            health.fail(e);
+            context.health().fail(e);
         }
     }
 
@@ -250,7 +244,7 @@ public final class SegmentWriter {
         begin(newest.first, newest.generation + 1);
         noteLast();
         appendDeletes();
-        progress.markDirty();
+        context.progress().markDirty();
     }
 
     private void begin(long firstSequence, int generation) {
@@ -348,7 +342,7 @@ public final class SegmentWriter {
 
     /** Writes everything that is buffered. */
     public void flush() throws DiskFullException {
-        health.ensureAlive();
+        context.health().ensureAlive();
         appendDeletes();
         Segment newest = segments.newest();
         if (newest == null || tail.length == 0) {
@@ -392,7 +386,7 @@ public final class SegmentWriter {
             context.log().lackSpace();
             throw e;
         } catch (IOException e) {
-            throw health.failWith(e);
+            throw context.health().failWith(e);
         }
     }
 
@@ -446,7 +440,7 @@ public final class SegmentWriter {
                 tail.length,
                 RecordCodec.DELETES,
                 totals.last(),
-                progress.checkpointNumber() + 1,
+                context.progress().checkpointNumber() + 1,
                 end - body));
     }
 }

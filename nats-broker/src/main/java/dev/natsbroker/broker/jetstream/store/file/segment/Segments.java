@@ -4,9 +4,7 @@ import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.store.file.format.CheckpointFile.SegmentEntry;
 import dev.natsbroker.broker.jetstream.store.file.format.DamagedFileException;
 import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,8 +17,6 @@ public final class Segments {
     private static final int RESIDENT_SUBJECTS = 512;
 
     private final StoreContext context;
-    private final StoreHealth health;
-    private final DamageLog damage;
 
     private final long indexBytesMax;
     private final List<Segment> list = new ArrayList<>();
@@ -33,10 +29,8 @@ public final class Segments {
     private int latest;
     private boolean isLarge;
 
-    public Segments(StoreContext context, StoreHealth health, DamageLog damage, long indexBytesMax) {
+    Segments(StoreContext context, long indexBytesMax) {
         this.context = context;
-        this.health = health;
-        this.damage = damage;
 
         this.indexBytesMax = indexBytesMax;
     }
@@ -310,9 +304,9 @@ public final class Segments {
             return index(segment);
         } catch (IOException e) {
             segment.damaged = true;
-            damage.report("Cannot read " + path(segment) + ": " + e);
+            context.damage().report("Cannot read " + path(segment) + ": " + e);
             if (context.hasReplicas()) { // reopening the store determines which messages are missing
-                throw health.failWith(e);
+                throw context.health().failWith(e);
             }
             return null;
         }
@@ -322,7 +316,8 @@ public final class Segments {
     SegmentIndex indexForChange(Segment segment) {
         SegmentIndex index = indexOf(segment);
         if (index == null) {
-            throw health.failWith(new IOException("Cannot remove from " + path(segment) + ", which cannot be read"));
+            throw context.health()
+                    .failWith(new IOException("Cannot remove from " + path(segment) + ", which cannot be read"));
         }
         return index;
     }

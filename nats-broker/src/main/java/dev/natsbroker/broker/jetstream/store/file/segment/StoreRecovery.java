@@ -13,10 +13,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.SegmentScan;
 import dev.natsbroker.broker.jetstream.store.file.format.SequenceRanges;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles.SegmentName;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
-import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -36,15 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreRecovery {
     private final StoreContext context;
-    private final Segments segments;
-    private final SegmentWriter writer;
-    private final MessageTotals totals;
-    private final StoreProgress progress;
-    private final DamageLog damage;
+    private final FileMessages messages;
     private final SegmentLosses losses;
-    private final SegmentSuffix rest;
     private final Disk disk;
-    private final SubjectCatalog subjects;
     private final TableLoader loader;
 
     /** All segments that should be there, oldest first. */
@@ -56,41 +47,27 @@ public final class StoreRecovery {
     private long highestNumber;
     private boolean complete = true;
 
-    public StoreRecovery(
-            StoreContext context,
-            Segments segments,
-            SegmentWriter writer,
-            MessageTotals totals,
-            StoreProgress progress,
-            DamageLog damage,
-            SegmentLosses losses,
-            SegmentSuffix rest,
-            SubjectCatalog subjects) {
+    public StoreRecovery(StoreContext context, FileMessages messages) {
         this.context = context;
-        this.segments = segments;
-        this.writer = writer;
-        this.totals = totals;
-        this.progress = progress;
-        this.damage = damage;
-        this.losses = losses;
-        this.rest = rest;
+        this.messages = messages;
+        this.losses = new SegmentLosses(context, messages);
         this.disk = context.disk();
-        this.subjects = subjects;
-        this.loader = new TableLoader(subjects);
+        this.loader = new TableLoader(messages.subjects());
     }
 
     /** Loads the segments that {@code checkpoint} references, or all if there is none. */
     public void load(@Nullable CheckpointFile checkpoint, FoundFiles found) throws IOException {
-        OrphanFiles leftovers = new OrphanFiles(context, damage, rest, found);
+        OrphanFiles leftovers = new OrphanFiles(context, messages.suffix(), found);
         leftovers.removeUnfinished();
         List<SegmentEntry> entries = checkpoint != null ? checkpoint.segments() : entriesOfFiles();
         complete = checkpoint != null;
         if (checkpoint != null) {
             leftovers.removeUnnamed(checkpoint);
-            totals.advanceTo(checkpoint.last(), checkpoint.lastTime());
-            progress.continueAfter(checkpoint.number());
+            messages.totals().advanceTo(checkpoint.last(), checkpoint.lastTime());
+            context.progress().continueAfter(checkpoint.number());
         }
-        Map<Long, SegmentSummary> summaries = SegmentSummary.decode(subjects.open(found, checkpoint));
+        Map<Long, SegmentSummary> summaries =
+                SegmentSummary.decode(messages.subjects().open(found, checkpoint));
         entries.forEach(entry -> expected.add(expect(entry, summaries.get(entry.first()))));
         for (int i = entries.size() - 1; i >= 0; i--) {
             SegmentSummary summary = i == entries.size() - 1
@@ -101,12 +78,12 @@ public final class StoreRecovery {
             }
         }
         finish();
-        subjects.endLoading();
+        messages.subjects().endLoading();
     }
 
     /** See {@link OrphanFiles#cutAfter}. */
     public void cutAfter(FoundFiles found, Inventory.@Nullable Extent end) throws IOException {
-        new OrphanFiles(context, damage, rest, found).cutAfter(end);
+        new OrphanFiles(context, messages.suffix(), found).cutAfter(end);
     }
 
     /** The last checkpoint, or null if there is no valid one. */
@@ -114,8 +91,9 @@ public final class StoreRecovery {
         try {
             return CheckpointFile.read(disk, context.files().checkpoint(), context.asset());
         } catch (DamagedFileException | NoSuchFileException e) {
-            damage.mended("The checkpoint file cannot be used (" + e.getMessage()
-                    + "): all segments are read, and the whole journal is replayed");
+            context.damage()
+                    .mended("The checkpoint file cannot be used (" + e.getMessage()
+                            + "): all segments are read, and the whole journal is replayed");
             return null;
         }
     }
@@ -150,10 +128,10 @@ public final class StoreRecovery {
 
     /** Loads a sealed segment without reading its index; returns false if anything about it is unexpected. */
     private boolean loadSummary(Segment segment, SegmentEntry entry, SegmentSummary summary) throws IOException {
-        Path path = segments.path(segment);
+        Path path = messages.segments().path(segment);
         if (!segment.indexed
                 || !summary.fits(segment, entry.last())
-                || damage.sequences().count() > 0) {
+                || context.damage().sequences().count() > 0) {
             return false;
         }
         try (DiskFile file = disk.openExisting(path)) {
@@ -168,8 +146,8 @@ public final class StoreRecovery {
         segment.last = entry.last();
         segment.lastTime = entry.lastTime();
         summary.count(segment);
-        totals.restored(segment.messages, segment.bytes);
-        segments.addOldest(segment);
+        messages.totals().restored(segment.messages, segment.bytes);
+        messages.segments().addOldest(segment);
         return true;
     }
 
@@ -177,10 +155,10 @@ public final class StoreRecovery {
         Segment segment = expected.get(number);
         boolean newest = number == expected.size() - 1;
         SegmentContents contents;
-        try (DiskFile file = disk.openExisting(segments.path(segment))) {
+        try (DiskFile file = disk.openExisting(messages.segments().path(segment))) {
             contents = contentsOf(segment, file, entry, newest);
         } catch (NoSuchFileException | DamagedFileException e) {
-            FileFrame.putAside(disk, segments.path(segment));
+            FileFrame.putAside(disk, messages.segments().path(segment));
             lose(segment, entry, newest, String.valueOf(e.getMessage()));
             return;
         }
@@ -192,21 +170,22 @@ public final class StoreRecovery {
         contents.deletes().forEach(this::markDeleted);
         if (segment.indexed && contents.lacksNames(segment.deleted)) { // the index is newer than the checkpoint
             segment.indexed = false;
-            contents = scan(segment, entry, SegmentScan.read(disk, segments.path(segment), segment.written));
+            contents = scan(
+                    segment, entry, SegmentScan.read(disk, messages.segments().path(segment), segment.written));
         }
         losses.note(segment);
         segment.awaitsCheckpoint = context.hasReplicas() && entry.indexed() && !segment.indexed && segment.damaged;
         losses.leaveOutKnown(segment, contents);
         contents.count(segment, loader);
-        totals.restored(segment.messages, segment.bytes);
-        segments.addOldest(segment);
+        messages.totals().restored(segment.messages, segment.bytes);
+        messages.segments().addOldest(segment);
         if (newest && (!complete || !segment.sealed)) {
             // records after a damaged range go into a new file
             segment.sealed = segment.damaged;
         }
         if (newest || !segment.indexed) {
             segment.listed = contents.deletes();
-            segments.attach(segment, contents.index());
+            messages.segments().attach(segment, contents.index());
         }
     }
 
@@ -228,7 +207,7 @@ public final class StoreRecovery {
 
     private SegmentContents contentsOf(Segment segment, DiskFile file, SegmentEntry entry, boolean newest)
             throws IOException {
-        Path path = segments.path(segment);
+        Path path = messages.segments().path(segment);
         SegmentHeader header = SegmentHeader.read(file, path);
         if (header != null && !context.owns(header.asset())) {
             throw new DamagedFileException(path + " belongs to stream number " + header.asset());
@@ -236,7 +215,7 @@ public final class StoreRecovery {
         long size = file.size();
         boolean whole = header != null && (!complete || size >= segment.written);
         if (complete && newest && !segment.sealed && size > segment.written) {
-            rest.keepEnd(file, segment.written, entry.last() + 1);
+            messages.suffix().keepEnd(file, segment.written, entry.last() + 1);
             file.truncate(segment.written);
         }
         segment.compactedAt =
@@ -261,7 +240,7 @@ public final class StoreRecovery {
 
     /** Repairs a header, whose fields are all known from elsewhere; only a file without any record may be a foreign one. */
     private void mendHeader(Segment segment, DiskFile file, SegmentContents found) throws IOException {
-        Path path = segments.path(segment);
+        Path path = messages.segments().path(segment);
         if (found.entries() == 0 && found.deletes().isEmpty()) {
             throw new DamagedFileException("The start of " + path + " is damaged, and no record can be read");
         }
@@ -269,7 +248,7 @@ public final class StoreRecovery {
         new SegmentHeader(context.asset(), segment.first, segment.generation, 0).put(header, 0);
         file.write(ByteBuffer.wrap(header), 0);
         file.force();
-        damage.mended("The header of " + path + " was damaged and is rewritten");
+        context.damage().mended("The header of " + path + " was damaged and is rewritten");
     }
 
     /** The contents of the segment's index file, or null if there is no matching one: it is derived data. */
@@ -292,8 +271,8 @@ public final class StoreRecovery {
         segment.length = complete ? Math.min(segment.written, scan.length()) : end;
         segment.written = segment.length;
         highestNumber = Math.max(highestNumber, collector.highestNumber());
-        if (collector.streamLast() > totals.last()) {
-            totals.advanceTo(collector.streamLast(), collector.streamLastTime());
+        if (collector.streamLast() > messages.totals().last()) {
+            messages.totals().advanceTo(collector.streamLast(), collector.streamLastTime());
         }
         losses.found(collector.damage(entry.last()));
         return collector.contents(segment.generation, segment.length);
@@ -329,28 +308,32 @@ public final class StoreRecovery {
 
     private void finish() throws IOException {
         if (!complete) {
-            progress.continueAfter(highestNumber);
+            context.progress().continueAfter(highestNumber);
         }
-        Segment newest = segments.newest();
+        Segment newest = messages.segments().newest();
         if (newest != null) {
-            totals.advanceTo(
-                    Math.max(totals.last(), newest.last), totals.lastTime() == 0 ? newest.lastTime : totals.lastTime());
+            messages.totals()
+                    .advanceTo(
+                            Math.max(messages.totals().last(), newest.last),
+                            messages.totals().lastTime() == 0
+                                    ? newest.lastTime
+                                    : messages.totals().lastTime());
             SequenceRanges listed = newest.listed;
-            writer.resume(newest, listed == null ? new SequenceRanges() : listed);
+            messages.writer().resume(newest, listed == null ? new SequenceRanges() : listed);
             if (!complete && !newest.sealed) {
-                segments.file(newest).truncate(newest.written);
+                messages.segments().file(newest).truncate(newest.written);
             }
         }
-        if (newest != null && newest.sealed && newest.first > totals.last()) {
-            writer.replaceEmpty(newest);
-            orphaned.forEach(writer::deleted);
+        if (newest != null && newest.sealed && newest.first > messages.totals().last()) {
+            messages.writer().replaceEmpty(newest);
+            orphaned.forEach(messages.writer()::deleted);
         } else if (!orphaned.isEmpty() && newest != null) {
             if (newest.sealed) {
-                writer.roll(totals.last() + 1);
-                writer.noteLast();
+                messages.writer().roll(messages.totals().last() + 1);
+                messages.writer().noteLast();
             }
-            orphaned.forEach(writer::deleted);
+            orphaned.forEach(messages.writer()::deleted);
         }
-        totals.findFirst();
+        messages.totals().findFirst();
     }
 }

@@ -24,7 +24,7 @@ public final class SubjectSearch {
     private final ChainSearch chains;
     private final FilterScan scan;
 
-    public SubjectSearch(
+    SubjectSearch(
             SubjectCatalog subjects, Segments segments, MessageTotals totals, ChainSearch chains, FilterScan scan) {
         this.subjects = subjects;
         this.segments = segments;

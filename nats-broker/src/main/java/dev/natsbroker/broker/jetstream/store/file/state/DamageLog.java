@@ -44,7 +44,7 @@ public final class DamageLog {
      *
      * @param missing null unless the store has replicas
      */
-    public DamageLog(@Nullable MissingData missing) {
+    DamageLog(@Nullable MissingData missing) {
         this.missing = missing;
     }
 

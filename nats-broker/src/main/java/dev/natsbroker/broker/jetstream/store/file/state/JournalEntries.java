@@ -46,9 +46,9 @@ public final class JournalEntries {
     private byte[] scratch = new byte[64];
     private boolean silent;
 
-    public JournalEntries(StoreContext context, StoreProgress progress) {
-        this.log = context.log();
-        this.asset = context.asset();
+    JournalEntries(CommandLog log, long asset, StoreProgress progress) {
+        this.log = log;
+        this.asset = asset;
         this.progress = progress;
     }
 

@@ -2,17 +2,48 @@ package dev.natsbroker.broker.jetstream.store.file.state;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.journal.CommandLog;
+import dev.natsbroker.broker.jetstream.store.file.format.MissingData;
+import dev.natsbroker.broker.jetstream.store.file.format.StreamFile;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
+import java.util.concurrent.Executor;
 
 /**
- * The context that all parts of one stream's store share. Immutable.
+ * What all parts of one stream's store share.
  *
- * @param disk the file layer
  * @param log the journal of the stream's lane, or the Raft log of its group
- * @param files the paths of the stream's files
+ * @param background runs slow work that nothing waits for
  * @param asset the stream's id in the log and in the headers of its files
+ * @param missing what a replica has to fetch from the others
  */
-public record StoreContext(Disk disk, CommandLog log, StreamFiles files, long asset) {
+public record StoreContext(
+        Disk disk,
+        CommandLog log,
+        Executor background,
+        StreamFiles files,
+        long asset,
+        StoreHealth health,
+        StoreProgress progress,
+        JournalEntries entries,
+        DamageLog damage,
+        MissingData missing) {
+
+    /** The context of an undamaged store with this description. */
+    public static StoreContext of(
+            Disk disk, CommandLog log, Executor background, StreamFiles files, StreamFile stream) {
+        StoreProgress progress = new StoreProgress(stream.position());
+        MissingData missing = new MissingData();
+        return new StoreContext(
+                disk,
+                log,
+                background,
+                files,
+                stream.asset(),
+                new StoreHealth(log, files.directory()),
+                progress,
+                new JournalEntries(log, stream.asset(), progress),
+                new DamageLog(log.hasReplicas() ? missing : null),
+                missing);
+    }
 
     /** Whether other servers store the same stream, so that damage can be repaired. */
     public boolean hasReplicas() {

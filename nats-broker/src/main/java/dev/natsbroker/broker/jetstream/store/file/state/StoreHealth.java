@@ -1,17 +1,21 @@
 package dev.natsbroker.broker.jetstream.store.file.state;
 
+import dev.natsbroker.broker.jetstream.journal.CommandLog;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Whether a store has failed or was deleted. Both are final. Thread-safe: the sync thread reports failures, too. */
 public final class StoreHealth {
-    private final StoreContext context;
+    private final CommandLog log;
+    private final Path directory;
     private volatile @Nullable Throwable failure;
     private volatile boolean deleted;
 
-    public StoreHealth(StoreContext context) {
-        this.context = context;
+    StoreHealth(CommandLog log, Path directory) {
+        this.log = log;
+        this.directory = directory;
     }
 
     /** Stops all writing, and notifies the log unless the stream was deleted. The first cause is kept. */
@@ -20,7 +24,7 @@ public final class StoreHealth {
             failure = cause;
         }
         if (!deleted) {
-            context.log().assetFailed(cause);
+            log.assetFailed(cause);
         }
     }
 
@@ -40,8 +44,7 @@ public final class StoreHealth {
 
     private StoreFailedException rejection(Throwable cause) {
         return new StoreFailedException(
-                "The store in " + context.files().directory() + " rejects all changes until the next start: " + cause,
-                cause);
+                "The store in " + directory + " rejects all changes until the next start: " + cause, cause);
     }
 
     public boolean hasFailed() {
@@ -50,7 +53,7 @@ public final class StoreHealth {
 
     /** Whether the store or its log has failed. */
     public boolean rejectsChanges() {
-        return hasFailed() || context.log().hasFailed();
+        return hasFailed() || log.hasFailed();
     }
 
     /** Stops all writing without notifying the log: the paths may soon belong to another stream. */

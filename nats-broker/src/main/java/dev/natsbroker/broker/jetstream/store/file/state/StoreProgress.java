@@ -14,7 +14,7 @@ public final class StoreProgress {
     private boolean isInGroup;
     private boolean isDirty;
 
-    public StoreProgress(long position) {
+    StoreProgress(long position) {
         this.position = position;
     }
 

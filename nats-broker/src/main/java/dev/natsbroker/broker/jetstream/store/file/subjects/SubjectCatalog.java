@@ -12,10 +12,7 @@ import dev.natsbroker.broker.jetstream.store.file.format.FoundFiles;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexes;
 import dev.natsbroker.broker.jetstream.store.file.lsm.MapSnapshot;
 import dev.natsbroker.broker.jetstream.store.file.lsm.SpillTrigger;
-import dev.natsbroker.broker.jetstream.store.file.state.DamageLog;
 import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreHealth;
-import dev.natsbroker.broker.jetstream.store.file.state.StoreProgress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -35,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class SubjectCatalog {
 
     private final StoreContext context;
-    private final StoreHealth health;
-    private final StoreProgress progress;
-    private final DamageLog damage;
     private final LiveMessages messages;
     private final SpillTrigger trigger;
     private final long seed;
@@ -53,17 +47,8 @@ public final class SubjectCatalog {
     /** Whether the subjects have exceeded the budget while they were loaded. */
     private boolean needsRebuild;
 
-    public SubjectCatalog(
-            StoreContext context,
-            StoreHealth health,
-            StoreProgress progress,
-            DamageLog damage,
-            LiveMessages messages,
-            DiskIndexes indexes) {
+    public SubjectCatalog(StoreContext context, LiveMessages messages, DiskIndexes indexes) {
         this.context = context;
-        this.health = health;
-        this.progress = progress;
-        this.damage = damage;
         this.messages = messages;
         this.trigger = indexes.newTrigger();
         this.seed = indexes.options().seed();
@@ -271,8 +256,9 @@ public final class SubjectCatalog {
     }
 
     private void repair(IOException cause) {
-        health.ensureAlive();
-        damage.mended("The subject index of " + context.files().directory() + " is rebuilt: " + cause.getMessage());
+        context.health().ensureAlive();
+        context.damage()
+                .mended("The subject index of " + context.files().directory() + " is rebuilt: " + cause.getMessage());
         rebuild();
     }
 
@@ -281,7 +267,7 @@ public final class SubjectCatalog {
         spilled.clear();
         moveToDisk();
         fingerprint = 0;
-        progress.markDirty();
+        context.progress().markDirty();
         failOn(() -> messages.forEach(this::add));
         leaveDiskIfEmpty();
     }
@@ -290,7 +276,7 @@ public final class SubjectCatalog {
         try {
             work.run();
         } catch (IOException e) {
-            throw health.failWith(e);
+            throw context.health().failWith(e);
         }
     }
 

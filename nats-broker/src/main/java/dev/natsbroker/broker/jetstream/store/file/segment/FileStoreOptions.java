@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.jetstream.store.file;
+package dev.natsbroker.broker.jetstream.store.file.segment;
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexOptions;

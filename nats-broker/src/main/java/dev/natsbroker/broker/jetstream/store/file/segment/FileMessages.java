@@ -1,0 +1,75 @@
+package dev.natsbroker.broker.jetstream.store.file.segment;
+
+import dev.natsbroker.broker.jetstream.store.file.format.PayloadCompression;
+import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
+import dev.natsbroker.broker.jetstream.store.file.lsm.DiskIndexes;
+import dev.natsbroker.broker.jetstream.store.file.state.StoreContext;
+import dev.natsbroker.broker.jetstream.store.file.subjects.SubjectCatalog;
+
+/** The parts of a file store that hold, read and change its messages. Owned by the stream's lane. */
+public record FileMessages(
+        Segments segments,
+        SegmentSuffix suffix,
+        MessageTotals totals,
+        SubjectCatalog subjects,
+        PayloadCompression compression,
+        SegmentReader reader,
+        SegmentWriter writer,
+        FilterScan scan,
+        SubjectSearch search,
+        MessageReading reading,
+        MessageRemoval removal,
+        MessageChanges changes,
+        LoggedChanges logged,
+        LoggedPurges purges,
+        SegmentCapture capture) {
+
+    /**
+     * Wires the parts of a store without messages.
+     *
+     * @param journalIsWhole whether the journal has every entry since the last checkpoint
+     */
+    public static FileMessages of(
+            StoreContext context, FileStoreOptions options, DiskIndexes indexes, boolean journalIsWhole) {
+        Segments segments = new Segments(context, options.indexBytesMax());
+        MessageTotals totals = new MessageTotals(segments);
+        ChainSearch chains = new ChainSearch(segments);
+        FilterScan scan = new FilterScan(segments);
+        SubjectCatalog subjects = new SubjectCatalog(context, new SegmentMessages(segments, chains), indexes);
+        SubjectSearch search = new SubjectSearch(subjects, segments, totals, chains, scan);
+
+        PayloadCompression compression = new PayloadCompression();
+        MessageLocator locator = new MessageLocator(context, segments);
+        Tail tail = new Tail(options.tailBytes());
+        SegmentReader reader = new SegmentReader(new RecordCodec(), segments, locator, context.asset(), tail);
+        SegmentWriter writer = new SegmentWriter(context, options.segmentBytes(), segments, tail, reader, totals);
+        MessageRemoval removal = new MessageRemoval(context, subjects, segments, writer, totals, locator);
+        MessageChanges changes = new MessageChanges(context, subjects, segments, writer, totals, search, removal);
+        return new FileMessages(
+                segments,
+                new SegmentSuffix(context, !journalIsWhole),
+                totals,
+                subjects,
+                compression,
+                reader,
+                writer,
+                scan,
+                search,
+                new MessageReading(context, locator, segments, reader, compression, totals, removal),
+                removal,
+                changes,
+                new LoggedChanges(context, segments, writer, compression, totals, changes, removal),
+                new LoggedPurges(context, subjects, segments, writer, totals, search, changes),
+                new SegmentCapture(context, options.compactionsMax(), segments, reader, writer, totals, removal));
+    }
+
+    /** Writes what is buffered, and releases memory. */
+    public void release() {
+        writer.flushIfPossible();
+        reader.release();
+        compression.release();
+        scan.release();
+        segments.releaseAll();
+        writer.release();
+    }
+}
