@@ -141,6 +141,11 @@ public abstract class Lane implements Executor, AutoCloseable {
         return answer;
     }
 
+    /** Starts {@code work} on the lane like {@link #ask}, and completes when that does. */
+    public <T> CompletableFuture<T> submit(Supplier<? extends CompletableFuture<T>> work) {
+        return ask(work).thenCompose(started -> started);
+    }
+
     /** Fails unless the caller is this lane. */
     public void requireCurrent() {
         if (!isCurrent()) {

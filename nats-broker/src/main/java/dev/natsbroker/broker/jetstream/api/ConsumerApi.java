@@ -56,8 +56,7 @@ final class ConsumerApi {
     private CompletionStage<ApiResponse> names(ApiRequest request) {
         ListPage.Request wanted = request.readIfJson(ListPage.Request.OF_CONSUMERS, new ListPage.Request());
         return stream(request)
-                .ask(consumers -> consumers.whenShown(page(consumers, wanted, ListPage.NAMES)))
-                .thenCompose(page -> page)
+                .submit(consumers -> consumers.whenShown(page(consumers, wanted, ListPage.NAMES)))
                 .thenApplyAsync(
                         page -> ApiResponse.of("consumer_names_response")
                                 .members(page.members())
@@ -80,14 +79,13 @@ final class ConsumerApi {
     private CompletionStage<ApiResponse> list(ApiRequest request) {
         ListPage.Request wanted = request.readIfJson(ListPage.Request.OF_CONSUMERS, new ListPage.Request());
         return stream(request)
-                .ask(consumers -> {
+                .submit(consumers -> {
                     ListPage<ConsumerEntry> page = page(consumers, wanted, ListPage.INFOS);
                     List<ConsumerInfo> infos = new ArrayList<>();
                     page.items().forEach(consumer -> infos.add(consumer.info(consumer.config())));
                     return consumers.whenShown(
                             page.items(), new ListPage<>(infos, page.total(), page.offset(), page.limit()));
                 })
-                .thenCompose(page -> page)
                 .thenApplyAsync(
                         page -> ApiResponse.of("consumer_list_response")
                                 .members(page.members())
@@ -105,13 +103,12 @@ final class ConsumerApi {
         request.guard();
         String name = request.token(CONSUMER);
         return stream(request)
-                .ask(consumers -> {
+                .submit(consumers -> {
                     ConsumerEntry consumer = consumers.find(name);
                     return consumer == null
                             ? missing(consumers)
                             : consumers.whenShown(List.of(consumer), shown(consumer, context));
                 })
-                .thenCompose(durable -> durable)
                 .thenApplyAsync(
                         info -> ApiResponse.of("consumer_info_response")
                                 .inline(info)
@@ -135,8 +132,7 @@ final class ConsumerApi {
         request.requireEmpty();
         String name = request.token(CONSUMER);
         return stream(request)
-                .ask(consumers -> consumers.delete(consumers.require(name)))
-                .thenCompose(durable -> durable)
+                .submit(consumers -> consumers.delete(consumers.require(name)))
                 .thenApply(done -> ApiResponse.success("consumer_delete_response"));
     }
 
@@ -144,12 +140,11 @@ final class ConsumerApi {
         PauseRequest wanted = request.readIfJson(PauseRequest.FIELDS, new PauseRequest());
         String name = request.token(CONSUMER);
         return stream(request)
-                .ask(consumers -> {
+                .submit(consumers -> {
                     ConsumerEntry consumer = consumers.require(name);
                     consumer.pauseUntil(wanted.until);
                     return consumers.whenDurable(consumer.position(), consumer);
                 })
-                .thenCompose(durable -> durable)
                 .thenApply(consumer -> paused(consumer.config().pauseUntil()));
     }
 
@@ -209,13 +204,12 @@ final class ConsumerApi {
             return CompletableFuture.completedFuture(ApiResponse.SILENT);
         }
         String name = request.token(CONSUMER);
-        return entry.ask(consumers -> {
+        return entry.submit(consumers -> {
                     ConsumerEntry consumer = consumers.find(name);
                     return consumer == null
                             ? CompletableFuture.completedFuture(ApiResponse.SILENT)
                             : reset(request, consumers, consumer);
                 })
-                .thenCompose(response -> response)
                 .thenApply(ApiResponse::unaudited);
     }
 

@@ -114,8 +114,7 @@ final class ConsumerCreateApi {
         StreamEntry stream = request.account().require(wanted.stream());
         SubjectFilter filter = SubjectFilter.of(config.filters());
         int covered = ConsumerConfigRules.coveredFilter(config);
-        return stream.ask(consumers -> consumers.stream().operations().prepare(config, filter, covered))
-                .thenCompose(ready -> ready)
+        return stream.submit(consumers -> consumers.stream().operations().prepare(config, filter, covered))
                 .thenCompose(ready -> ready.isLong()
                         ? CompletableFuture.supplyAsync(ready::sort, context.writer())
                         : CompletableFuture.completedFuture(ready.sort()))

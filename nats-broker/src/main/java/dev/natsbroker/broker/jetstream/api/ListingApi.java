@@ -31,21 +31,18 @@ final class ListingApi {
     private CompletionStage<ApiResponse> pending(ApiRequest request) {
         ListingRequest wanted = ListingRequest.read(request, ListingRequest.OF_PENDING);
         return stream(request)
-                .ask(consumers -> {
+                .submit(consumers -> {
                     ConsumerEntry consumer = consumers.require(request.token(CONSUMER));
                     return consumers.whenShown(List.of(consumer), PendingPage.of(consumer, wanted));
                 })
-                .thenCompose(durable -> durable)
                 .thenApplyAsync(PendingPage::response, context.writer());
     }
 
     private CompletionStage<ApiResponse> subjects(ApiRequest request) {
         SubjectLevel level = new SubjectLevel(ListingRequest.read(request, ListingRequest.OF_SUBJECTS));
         StreamEntry stream = stream(request);
-        return stream.ask(consumers -> consumers.stream().operations().subjects(level.filter(), level))
-                .thenCompose(visited -> visited)
-                .thenCompose(visited -> stream.ask(consumers -> consumers.whenShown(level)))
-                .thenCompose(durable -> durable)
+        return stream.submit(consumers -> consumers.stream().operations().subjects(level.filter(), level))
+                .thenCompose(visited -> stream.submit(consumers -> consumers.whenShown(level)))
                 .thenApplyAsync(SubjectLevel::response, context.writer());
     }
 

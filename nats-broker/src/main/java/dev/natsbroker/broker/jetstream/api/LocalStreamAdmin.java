@@ -43,13 +43,12 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
         boolean isNew = account.find(request.config().name()) == null;
         return account.create(request.config(), request.pedantic())
                 .thenCompose(StreamEntry::whenListening)
-                .thenCompose(entry -> entry.ask(consumers -> {
+                .thenCompose(entry -> entry.submit(consumers -> {
                     if (isNew) {
                         consumers.advisories().publish(AssetAction.ofStream(entry.name(), AssetAction.Action.CREATE));
                     }
                     return infoOf(consumers);
                 }))
-                .thenCompose(info -> info)
                 .thenApplyAsync(info -> new Created(json(StreamInfos.withoutDomain(info)), true), context.lane());
     }
 
@@ -152,7 +151,7 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
     }
 
     private static CompletableFuture<StreamInfo> infoOf(StreamEntry entry) {
-        return entry.ask(LocalStreamAdmin::infoOf).thenCompose(info -> info);
+        return entry.submit(LocalStreamAdmin::infoOf);
     }
 
     private static CompletableFuture<StreamInfo> infoOf(StreamConsumers consumers) {
@@ -166,6 +165,6 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
     @Override
     public CompletableFuture<List<RedriveOutcome>> offer(
             JetStreamAccount account, String stream, List<RedriveOffer> offers) {
-        return account.require(stream).ask(consumers -> consumers.offer(offers)).thenCompose(durable -> durable);
+        return account.require(stream).submit(consumers -> consumers.offer(offers));
     }
 }

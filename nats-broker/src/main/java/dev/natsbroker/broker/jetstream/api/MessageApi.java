@@ -43,8 +43,7 @@ final class MessageApi {
         MessageGetRequest wanted =
                 MessageGetRequest.read(request.body(), request.served().unknownFields());
         return account.require(request.token(STREAM))
-                .ask(consumers -> whenSafe(consumers.stream(), wanted, request))
-                .thenCompose(message -> message)
+                .submit(consumers -> whenSafe(consumers.stream(), wanted, request))
                 .thenApplyAsync(
                         message -> ApiResponse.of("stream_msg_get_response")
                                 .member("message", json(message))
@@ -62,10 +61,10 @@ final class MessageApi {
                 return CompletableFuture.completedFuture(message);
             }
             request.answerBytes().complete(message.headers().length + message.payload().length);
-            return DurableReplies.after(stream, message);
+            return stream.operations().whenDurable(message);
         } catch (JetStreamException e) {
             request.answerBytes().complete(0);
-            return DurableReplies.after(stream, e).thenApply(rejection -> {
+            return stream.operations().whenDurable(e).thenApply(rejection -> {
                 throw rejection;
             });
         }
@@ -95,11 +94,10 @@ final class MessageApi {
         request.requireBody();
         DeleteRequest what = request.read(DeleteRequest.FIELDS, new DeleteRequest());
         return account.require(request.token(STREAM))
-                .ask(consumers -> {
+                .submit(consumers -> {
                     consumers.deleteMessage(what.sequence, !what.noErase);
-                    return DurableReplies.after(consumers.stream(), true);
+                    return consumers.stream().operations().whenDurable(true);
                 })
-                .thenCompose(durable -> durable)
                 .thenApply(done -> ApiResponse.success("stream_msg_delete_response"));
     }
 

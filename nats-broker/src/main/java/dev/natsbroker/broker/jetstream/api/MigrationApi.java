@@ -39,15 +39,14 @@ final class MigrationApi {
         int total = Integer.parseInt(part.group(2));
         JetStreamAccount account = request.account();
         return account.require(request.token(STREAM))
-                .ask(consumers -> {
+                .submit(consumers -> {
                     consumers.requireThere();
                     CompletableFuture<Boolean> applied = total == 0
                             ? CompletableFuture.completedFuture(true)
                             : new MigrationTarget(account, consumers).take(request.body(), offset, total);
                     return applied.thenCompose(isDone ->
                             consumers.whenAllDurable(response(consumers.stream().store(), isDone)));
-                })
-                .thenCompose(durable -> durable);
+                });
     }
 
     /** Not audited, because the advisory would repeat the messages. */

@@ -40,8 +40,7 @@ final class RedriveApi {
             ApiRequest request, Function<Redrives, CompletableFuture<RedriveStatus>> operation) {
         return request.account()
                 .require(request.token(STREAM))
-                .ask(consumers -> operation.apply(consumers.redrives()))
-                .thenCompose(durable -> durable)
+                .submit(consumers -> operation.apply(consumers.redrives()))
                 .thenApplyAsync(RedriveApi::responseOf, context.lane());
     }
 

@@ -239,7 +239,7 @@ final class RestoreReceiver {
     }
 
     private CompletableFuture<StreamInfo> announce(StreamEntry entry) {
-        return entry.ask(consumers -> {
+        return entry.submit(consumers -> {
                     consumers.advisories().publish(AssetAction.ofStream(name, AssetAction.Action.CREATE));
                     if (entry.account().context().isClustered()) { // a single nats-server does not announce them
                         for (ConsumerEntry consumer : consumers.all()) {
@@ -249,8 +249,7 @@ final class RestoreReceiver {
                         }
                     }
                     return consumers.whenAllDurable(StreamInfos.of(consumers, false, ""));
-                })
-                .thenCompose(info -> info);
+                });
     }
 
     private CompletableFuture<StreamEntry> finished() {

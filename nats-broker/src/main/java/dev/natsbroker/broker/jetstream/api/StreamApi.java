@@ -84,10 +84,8 @@ final class StreamApi {
         }
         SubjectCounts subjects = new SubjectCounts();
         DeletedSequences deleted = new DeletedSequences();
-        return entry.ask(consumers -> show(consumers.stream().operations(), details, subjects, deleted))
-                .thenCompose(shown -> shown)
-                .thenCompose(shown -> entry.ask(consumers -> consumers.whenShown(StreamInfos.of(consumers, false, ""))))
-                .thenCompose(info -> info)
+        return entry.submit(consumers -> show(consumers.stream().operations(), details, subjects, deleted))
+                .thenCompose(shown -> entry.submit(consumers -> consumers.whenShown(StreamInfos.of(consumers, false, ""))))
                 .thenApplyAsync(
                         info -> infoResponse(
                                 StreamInfos.withAlternates(withLeader(shown(info)), alternates),
@@ -138,8 +136,7 @@ final class StreamApi {
         JetStreamAccount account = request.account();
         PurgeRequest what = request.readIfJson(PurgeRequest.FIELDS, new PurgeRequest());
         return account.require(request.token(STREAM))
-                .ask(consumers -> consumers.stream().operations().purge(what.filter, what.sequence, what.keep))
-                .thenCompose(purged -> purged)
+                .submit(consumers -> consumers.stream().operations().purge(what.filter, what.sequence, what.keep))
                 .thenApply(purged -> ApiResponse.of("stream_purge_response")
                         .member("success", true)
                         .member("purged", purged.longValue())

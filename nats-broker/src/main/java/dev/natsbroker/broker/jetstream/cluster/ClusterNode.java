@@ -143,10 +143,9 @@ public final class ClusterNode {
     /** The streams of which this server has a follower replica. Thread-safe. */
     public CompletableFuture<List<FollowedStream>> followed(Predicate<StreamKey> wanted) {
         return setup.control()
-                .ask(() -> member == null
+                .submit(() -> member == null
                         ? CompletableFuture.completedFuture(List.<FollowedStream>of())
-                        : member.monitor().followed(wanted))
-                .thenCompose(infos -> infos);
+                        : member.monitor().followed(wanted));
     }
 
     /** Called when accounts have gained or lost JetStream, to start or stop their streams. */

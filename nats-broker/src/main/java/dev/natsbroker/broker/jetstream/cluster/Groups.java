@@ -84,7 +84,7 @@ final class Groups {
 
         @Override
         public CompletableFuture<Void> drain() {
-            return cluster.control().ask(new RequestDrain(cluster)::await).thenCompose(drained -> drained);
+            return cluster.control().submit(new RequestDrain(cluster)::await);
         }
 
         @Override

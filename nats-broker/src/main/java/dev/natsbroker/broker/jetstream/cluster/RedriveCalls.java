@@ -34,8 +34,7 @@ public final class RedriveCalls {
         StreamEntry stream = account == null ? null : account.find(asked.stream.name());
         return stream == null
                 ? Retries.unavailable()
-                : stream.ask(consumers -> consumers.offer(asked.offers))
-                        .thenCompose(durable -> durable)
+                : stream.submit(consumers -> consumers.offer(asked.offers))
                         .thenApply(Outcomes::new);
     }
 

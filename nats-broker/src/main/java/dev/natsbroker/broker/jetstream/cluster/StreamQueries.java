@@ -184,8 +184,7 @@ public final class StreamQueries {
                     for (StreamKey key : request.streams) {
                         StreamEntry entry = streamOwners.running(key);
                         if (entry != null && isSettled.test(key)) {
-                            asking.add(entry.ask(consumers -> consumers.whenShown(StreamInfos.of(consumers, false, "")))
-                                    .thenCompose(shown -> shown)
+                            asking.add(entry.submit(consumers -> consumers.whenShown(StreamInfos.of(consumers, false, "")))
                                     .thenAcceptAsync(
                                             info -> byName.put(key.name(), json(info, request.version)),
                                             cluster.control()));

@@ -43,8 +43,7 @@ final class AccountSuspension {
         return copy.storage()
                 .lane()
                 .lane()
-                .ask(() -> copy.start(account, LaneStores.NO_CLUSTER).stream().listening())
-                .thenCompose(listening -> listening);
+                .submit(() -> copy.start(account, LaneStores.NO_CLUSTER).stream().listening());
     }
 
     /** A failure of one stream must not stop a reload from reaching the others. Completes on the control lane, after the change of the registry. */

@@ -193,9 +193,8 @@ public final class JetStreamAccount {
         StreamConfig config = admission().forCreate(requested, pedantic);
         StreamEntry existing = streams.get(config.name());
         if (existing != null) {
-            return existing.ask(consumers -> consumers.whenDurable(
-                            consumers.stream().store().position(), existing)) // its configuration may be new
-                    .thenCompose(durable -> durable);
+            return existing.submit(consumers -> consumers.whenDurable(
+                            consumers.stream().store().position(), existing)); // its configuration may be new
         }
         restores.abort(config.name());
         StreamEntry entry = new StreamEntry(this, config, context.clock().now());
@@ -318,8 +317,7 @@ public final class JetStreamAccount {
         entry.config(config);
         reserve(config, AccountResources.reservationOf(before));
         CompletableFuture<StreamEntry> done = new CompletableFuture<>();
-        entry.ask(consumers -> consumers.updateStream(config))
-                .thenCompose(durable -> durable)
+        entry.submit(consumers -> consumers.updateStream(config))
                 .whenCompleteAsync(
                         (nothing, failure) -> {
                             if (failure != null) {

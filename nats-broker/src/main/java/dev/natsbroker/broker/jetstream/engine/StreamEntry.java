@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,9 +120,14 @@ public final class StreamEntry {
         return answer;
     }
 
+    /** Starts {@code work} on the stream's lane like {@link #ask}, and completes when that does. */
+    public <T> CompletableFuture<T> submit(Function<StreamConsumers, ? extends CompletionStage<T>> work) {
+        return ask(work).thenCompose(started -> started);
+    }
+
     /** Completes when the stream has subscribed to all of its subjects. */
     public CompletableFuture<StreamEntry> whenListening() {
-        return ask(led -> led.stream().listening().thenApply(done -> this)).thenCompose(listening -> listening);
+        return submit(led -> led.stream().listening().thenApply(done -> this));
     }
 
     private <T> void askNow(Function<StreamConsumers, T> question, CompletableFuture<T> answer) {

@@ -118,14 +118,13 @@ public final class StreamReplica {
     public <T> CompletableFuture<T> ask(Supplier<T> work) {
         return storage.lane()
                 .lane()
-                .ask(() -> {
+                .submit(() -> {
                     if (isClosed) {
                         throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
                     }
                     T result = work.get();
                     return storage.shared().commits().future(storage.logPosition(), result);
-                })
-                .thenCompose(durable -> durable);
+                });
     }
 
     /** Runs {@code work} like {@link #ask}, without a result. */

@@ -81,10 +81,9 @@ public final class StreamRestore {
                 .thenCompose(done -> opened)
                 .thenCompose(stream -> stream.services()
                         .lane()
-                        .ask(() -> stream.services()
+                        .submit(() -> stream.services()
                                 .commits()
                                 .future(stream.store().position(), true)))
-                .thenCompose(durable -> durable)
                 .thenAccept(durable -> {});
     }
 

@@ -27,13 +27,12 @@ final class HeldWork {
 
     /** Like {@link Lane#ask}; a failure is wrapped in a {@link CompletionException}. Any thread. */
     <T> CompletableFuture<T> ask(Supplier<T> question) {
-        return lane.ask(() -> {
+        return lane.submit(() -> {
                     CompletableFuture<Void> turn = new CompletableFuture<>();
                     CompletableFuture<T> answer = turn.thenCompose(released -> lane.ask(question));
                     run(() -> turn.complete(null));
                     return answer;
-                })
-                .thenCompose(answer -> answer);
+                });
     }
 
     boolean isReleased() {

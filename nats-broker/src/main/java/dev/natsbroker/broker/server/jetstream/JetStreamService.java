@@ -256,7 +256,7 @@ public final class JetStreamService implements JetStreamView, Service {
             if (limits == null && options.jetStream().defaultDomains().containsKey(account.name())) {
                 serving.add(control.ask(() -> leaveToDefaultDomain(account)));
             } else {
-                serving.add(control.ask(() -> serve(account, limits)).thenCompose(served -> served));
+                serving.add(control.submit(() -> serve(account, limits)));
             }
         }
         CompletableFuture.allOf(serving.toArray(CompletableFuture[]::new)).join();
@@ -276,7 +276,7 @@ public final class JetStreamService implements JetStreamView, Service {
         CompletableFuture.allOf(engine.accounts().stream()
                         .filter(known -> accounts.find(known.name()) != known.core()
                                 || options.jetStreamOf(known.name()) == null)
-                        .map(known -> control.ask(() -> disable(known)).thenCompose(stopped -> stopped))
+                        .map(known -> control.submit(() -> disable(known)))
                         .toArray(CompletableFuture[]::new))
                 .join();
     }
@@ -334,8 +334,7 @@ public final class JetStreamService implements JetStreamView, Service {
     @Override
     public void stop() {
         if (node != null && replication != null) {
-            control.ask(node::stop)
-                    .thenCompose(stopping -> stopping)
+            control.submit(node::stop)
                     .handle((done, failure) -> true)
                     .join();
             replication.close();
