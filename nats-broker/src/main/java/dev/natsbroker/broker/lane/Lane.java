@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import dev.natsbroker.broker.operation.Operations;
 import java.util.function.Supplier;
 
 /**
@@ -34,6 +35,7 @@ public abstract class Lane implements Executor, AutoCloseable {
     private final List<Runnable> batchEnds = new ArrayList<>();
     private final Consumer<Throwable> onFailure;
     private final Timers timers;
+    private final Operations operations;
     /** Whether there is a {@link #BATCH_END} in the mailbox; accessed on the lane only. */
     private boolean endsEarly;
     /** Whether the last batch has ended before a task of {@link #executeNext}. */
@@ -43,6 +45,7 @@ public abstract class Lane implements Executor, AutoCloseable {
     Lane(String name, BrokerClock clock, Consumer<Throwable> onFailure) {
         this.name = name;
         this.onFailure = onFailure;
+        this.operations = new Operations(this);
         this.timers = new Timers(clock, new Timers.Wakeup() {
             @Override
             public void execute(Runnable task) {
@@ -157,6 +160,11 @@ public abstract class Lane implements Executor, AutoCloseable {
     /** The lane's timers; to be used on the lane. */
     public Timers timers() {
         return timers;
+    }
+
+    /** The operations that the lane drives; to be used on the lane. */
+    public Operations operations() {
+        return operations;
     }
 
     /** Adds a hook that runs at the end of each batch, after those added before. To be called on the lane. */

@@ -70,7 +70,7 @@ final class PackageTable {
         row("mqtt.packet");
         row("mqtt.message", "mqtt.packet", "message", "subject", "jetstream.model");
         mqttRow("mqtt.store");
-        mqttRow("mqtt.session", "mqtt.store");
+        mqttRow("mqtt.session", "mqtt.store", "operation");
         mqttRow("mqtt", "mqtt.session", "mqtt.store", "auth", "protocol");
         clusterRow("cluster", "s2");
         clusterRow("cluster.route", "cluster");
@@ -93,7 +93,8 @@ final class PackageTable {
                 "runtime");
         row("replication.log", "replication", "disk");
         row("replication.ratis", "replication.log", "replication", "disk");
-        row("lane", "message", "runtime");
+        row("operation", "runtime");
+        row("lane", "operation", "message", "runtime");
         row("jetstream.model", "json", "subject", "runtime", "text");
         row("jetstream.info", "jetstream.model", "json");
         row("jetstream.rules", "jetstream.model", "json", "subject", "runtime", "text");
@@ -135,6 +136,7 @@ final class PackageTable {
         jetStreamRow("jetstream.engine.encryption", "jetstream.engine.disk", "jetstream.journal");
         streamRow(
                 "jetstream.redrive",
+                "operation",
                 "jetstream.consumer",
                 "jetstream.stream",
                 "jetstream.stream.core",
@@ -195,6 +197,7 @@ final class PackageTable {
         streamRow("jetstream.move", "jetstream.engine");
         replicaRow(
                 "jetstream.cluster",
+                "operation",
                 "jetstream.consumer",
                 "jetstream.group",
                 "jetstream.meta",
@@ -213,6 +216,7 @@ final class PackageTable {
                         "jetstream.redrive",
                         "jetstream.engine",
                         "jetstream.api.archive",
+                        "operation",
                         "jetstream.takeover.format",
                         "jetstream.cluster",
                         "jetstream.meta",
@@ -220,8 +224,8 @@ final class PackageTable {
                         "account",
                         "routing"));
         monitoringRow("monitoring");
-        monitoringRow("monitoring.jetstream", "monitoring");
-        monitoringRow("monitoring.findings", "monitoring.jetstream", "monitoring", "jetstream.peer");
+        monitoringRow("monitoring.jetstream", "monitoring", "operation");
+        monitoringRow("monitoring.findings", "monitoring.jetstream", "monitoring", "jetstream.peer", "operation");
         monitoringRow(
                 "monitoring.meters", "monitoring.findings", "monitoring.pages", "monitoring.jetstream", "monitoring");
         monitoringRow("monitoring.pages", "monitoring.findings", "monitoring.jetstream", "monitoring");

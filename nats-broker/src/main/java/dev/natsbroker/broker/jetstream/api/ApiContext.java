@@ -30,17 +30,4 @@ public record ApiContext(
         ServerLog log,
         JetStreamOptions options,
         String serverName,
-        String serverVersion) {
-    /** A context that serializes all responses on the control lane. */
-    public ApiContext(
-            Lane lane,
-            LaneIntake intake,
-            BrokerClock clock,
-            Supplier<String> ids,
-            ServerLog log,
-            JetStreamOptions options,
-            String serverName,
-            String serverVersion) {
-        this(lane, intake, lane, clock, ids, log, options, serverName, serverVersion);
-    }
-}
+        String serverVersion) {}

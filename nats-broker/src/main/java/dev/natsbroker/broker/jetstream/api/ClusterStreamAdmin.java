@@ -120,21 +120,23 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
         CompletableFuture<String> origin = queries().originOf(key);
         StreamConfig config = decisions().admission(account).forRestore(requested);
         decisions().requirePlaceable(account.name(), config);
-        return new Restore(config, (restored, localInfo) -> adopt(restored, key, origin));
+        return new Restore(config, restored -> adopt(restored, key), localInfo -> place(key, origin));
     }
 
-    private CompletableFuture<String> adopt(StreamEntry restored, StreamKey key, CompletableFuture<String> origin) {
-        Catalog catalog = catalog();
+    private CompletableFuture<?> adopt(StreamEntry restored, StreamKey key) {
         return member().adopt(restored)
-                .thenCompose(offered -> node.attempts().await(ADOPTION_TIMEOUT, () -> catalog.find(key) != null))
-                .thenCompose(isKnown -> {
-                    if (!catalog.require(key).created().equals(restored.created())) {
+                .thenCompose(offered -> node.attempts().await(ADOPTION_TIMEOUT, () -> catalog().find(key) != null))
+                .thenRun(() -> {
+                    if (!catalog().require(key).created().equals(restored.created())) {
                         throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
                     }
-                    // If servers have left since the restore began, it stays here until there are enough.
-                    return origin.thenCompose(cluster -> new MoveDecisions(member().meta()).placeAdopted(key, cluster))
-                            .exceptionally(failure -> 0L);
-                })
+                });
+    }
+
+    /** If servers have left since the restore began, the stream stays here until there are enough. */
+    private CompletableFuture<String> place(StreamKey key, CompletableFuture<String> origin) {
+        return origin.thenCompose(cluster -> new MoveDecisions(member().meta()).placeAdopted(key, cluster))
+                .exceptionally(failure -> 0L)
                 .thenCompose(revision -> infoOf(key));
     }
 

@@ -77,7 +77,8 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
     public Restore admitRestore(JetStreamAccount account, StreamConfig requested) {
         return new Restore(
                 account.admission().forRestore(requested),
-                (restored, info) -> CompletableFuture.completedFuture(json(StreamInfos.withoutDomain(info))));
+                CompletableFuture::completedFuture,
+ info -> CompletableFuture.completedFuture(json(StreamInfos.withoutDomain(info))));
     }
 
     @Override

@@ -19,16 +19,58 @@ import dev.natsbroker.broker.runtime.Timers;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.Objects;
+import dev.natsbroker.broker.operation.OperationState;
+import java.util.Set;
+import dev.natsbroker.broker.operation.SteppedOperation;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Receives one archive in chunks, each acknowledged once its messages are written. An empty chunk ends the transfer and is answered like a
- * create request; errors in the archive are reported then. Owned by the control lane.
+ * create request; errors in the archive are reported then. A server that fails before the stream is started keeps none of
+ * it. Owned by the control lane.
  */
-final class RestoreReceiver {
+final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
+    enum Step implements OperationState<Step> {
+        /** Chunks arrive, each within five seconds. */
+        RECEIVING,
+        /** The last chunks are written. */
+        WRITING,
+        /** The store files in an archive of a nats-server before 2.15 are read. */
+        CONVERTING,
+        /** The archive is checked, and its consumers against the client's permissions. */
+        ADMITTING,
+        /** The stream starts on this server. */
+        STARTING,
+        /** Advisories are published, and the stream becomes durable. */
+        ANNOUNCING,
+        /** In a cluster, the stream enters the catalog. */
+        ADOPTING,
+        /** In a cluster, it moves to its servers. */
+        PLACING,
+        DONE,
+        FAILED,
+        /** The client has stopped sending, and gets no response. */
+        ABANDONED;
+
+        @Override
+        public Set<Step> successors() {
+            return switch (this) {
+                case RECEIVING -> Set.of(WRITING, ABANDONED);
+                case WRITING -> Set.of(CONVERTING, ADMITTING);
+                case CONVERTING -> Set.of(ADMITTING, FAILED);
+                case ADMITTING -> Set.of(STARTING, FAILED);
+                case STARTING -> Set.of(ANNOUNCING, FAILED);
+                case ANNOUNCING -> Set.of(ADOPTING, FAILED);
+                case ADOPTING -> Set.of(PLACING, FAILED);
+                case PLACING -> Set.of(DONE, FAILED);
+                case DONE, FAILED, ABANDONED -> Set.of();
+            };
+        }
+    }
+
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final byte[] NOTHING = {};
     private static final String TYPE = "stream_create_response";
@@ -53,8 +95,10 @@ final class RestoreReceiver {
     private @Nullable Subscription subscription;
     private Timers.@Nullable Timer timer;
     private @Nullable ApiError problem;
+    private @Nullable StreamEntry entry;
+    private @Nullable StreamInfo localInfo;
+    private String info = "";
     private long bytes;
-    private boolean ended;
 
     RestoreReceiver(
             ApiContext context,
@@ -64,6 +108,7 @@ final class RestoreReceiver {
             long lastSequence,
             StreamAdmin.Restore admitted,
             Supplier<CompletableFuture<Void>> admitConsumers) {
+        super(context.lane().operations(), context.clock()::nanoTime, "restore", request.served().name(), admitted.config().name(), Step.RECEIVING, Step.FAILED);
         this.admitConsumers = admitConsumers;
         this.admitted = admitted;
         this.context = context;
@@ -83,7 +128,51 @@ final class RestoreReceiver {
         subscription = request.served().subscribe(subject, this::receive);
         request.advise(client -> StreamTransfer.restoreBegins(name, client));
         restartTimer();
+        start();
         return subject;
+    }
+
+    @Override
+    protected CompletableFuture<Step> work(Step step) {
+        return switch (step) {
+            case RECEIVING -> new CompletableFuture<>(); // ended by a message, or by the timer
+            case WRITING -> chunks.thenApply(written -> storeFiles == null ? Step.ADMITTING : Step.CONVERTING);
+            case CONVERTING -> then(Objects.requireNonNull(storeFiles).finish(), Step.ADMITTING);
+            case ADMITTING -> admit();
+            case STARTING -> then(startStream().thenAccept(started -> entry = started), Step.ANNOUNCING);
+            case ANNOUNCING -> then(announce().thenAccept(durable -> localInfo = durable), Step.ADOPTING);
+            case ADOPTING -> then(admitted.adoption().apply(Objects.requireNonNull(entry)), Step.PLACING);
+            case PLACING ->
+                then(admitted.placement().apply(Objects.requireNonNull(localInfo)).thenAccept(json -> info = json), Step.DONE);
+            case DONE, FAILED, ABANDONED -> throw new IllegalStateException(step + " is final");
+        };
+    }
+
+    @Override
+    protected CompletableFuture<Step> recover(Step step, Throwable cause) {
+        note(cause);
+        return next(Step.FAILED);
+    }
+
+    @Override
+    protected String awaited(Step step) {
+        return switch (step) {
+            case RECEIVING, ADMITTING, DONE, FAILED, ABANDONED -> "the client";
+            case WRITING, CONVERTING, STARTING, ANNOUNCING -> "this server's disk";
+            case ADOPTING -> "the meta leader";
+            case PLACING -> "the servers of the stream";
+        };
+    }
+
+    @Override
+    protected void cleanUp() {
+        request.account().restores().abort(restore); // unless the stream has started
+        chunks.thenRun(() -> {
+            if (storeFiles != null) {
+                storeFiles.close();
+            }
+            memory.releaseAll();
+        });
     }
 
     private void restartTimer() {
@@ -98,31 +187,20 @@ final class RestoreReceiver {
     }
 
     private void giveUp() {
-        close();
+        stopReceiving();
         note(JetStreamError.STREAM_RESTORE.toException("canceled"));
-        request.account().restores().abort(restore);
-        chunks.thenRunAsync(
-                () -> {
-                    if (storeFiles != null) {
-                        storeFiles.close();
-                    }
-                    memory.releaseAll();
-                },
-                context.lane());
+        moveTo(Step.ABANDONED);
     }
 
-    private void close() {
-        ended = true;
+    private void stopReceiving() {
         context.lane().timers().cancel(timer);
-        if (subscription != null) {
-            request.served().unsubscribe(subscription);
-        }
+        request.served().unsubscribe(Objects.requireNonNull(subscription));
         Instant end = context.clock().now();
         request.advise(client -> StreamTransfer.restoreEnds(name, start, end, bytes, client));
     }
 
     private void receive(Message message) {
-        if (ended) {
+        if (state() != Step.RECEIVING) {
             return;
         }
         if (!message.hasReply()) {
@@ -134,8 +212,9 @@ final class RestoreReceiver {
         int payload = message.bodyOffset() + message.headersLength();
         int length = message.bodyLength() - message.headersLength();
         if (length == 0) {
-            close();
-            chunks.thenRunAsync(() -> finish(reply), context.lane());
+            stopReceiving();
+            result().thenRun(() -> answer(reply));
+            moveTo(Step.WRITING);
             return;
         }
         bytes += length;
@@ -160,14 +239,18 @@ final class RestoreReceiver {
 
     private void note(@Nullable Throwable failure) {
         if (failure != null && problem == null) {
-            problem = errorOf(failure);
+            Throwable cause = Retries.causeOf(failure);
+            noteError(cause);
+            problem = cause instanceof JetStreamException rejection
+                    ? rejection.error()
+                    : JetStreamError.STREAM_RESTORE.with(Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
         }
     }
 
     private boolean taken(byte[] chunk, byte[] reply, @Nullable Throwable failure) {
         note(failure);
         memory.release(chunk.length);
-        if (!ended) {
+        if (state() == Step.RECEIVING) {
             restartTimer();
         }
         request.served().publish(reply, NOTHING, NOTHING);
@@ -194,54 +277,22 @@ final class RestoreReceiver {
         return storeFiles.add(NOTHING);
     }
 
-    private void finish(byte[] reply) {
-        if (storeFiles != null) {
-            storeFiles
-                    .finish()
-                    .whenCompleteAsync(
-                            (done, failure) -> {
-                                note(failure);
-                                complete(reply);
-                            },
-                            context.lane());
-            storeFiles.close();
-            return;
-        }
-        if (problem == null && !archive.isComplete()) {
+    private CompletableFuture<Step> admit() {
+        if (problem == null && storeFiles == null && !archive.isComplete()) {
             problem = JetStreamError.STREAM_RESTORE.with(archive.problemAtEnd());
         }
-        complete(reply);
+        return problem == null ? then(admitConsumers.get(), Step.STARTING) : next(Step.FAILED);
     }
 
-    private void complete(byte[] reply) {
-        Retries.guarded(admitConsumers).whenComplete((done, failure) -> {
-            note(failure);
-            conclude(reply);
-        });
-    }
-
-    private void conclude(byte[] reply) {
-        memory.releaseAll();
-        if (problem != null) {
-            request.account().restores().abort(restore);
-            answer(reply, failure(problem));
-            return;
-        }
+    private CompletableFuture<StreamEntry> startStream() {
         restore.run(this::skipToEnd);
-        finished()
-                .thenCompose(StreamEntry::whenListening)
-                .thenCompose(entry -> announce(entry)
-                        .thenComposeAsync(info -> admitted.completion().apply(entry, info), context.lane()))
-                .thenApply(info -> ApiResponse.of(TYPE).inline(info).build())
-                .whenCompleteAsync(
-                        (response, failure) -> answer(reply, response == null ? failure(errorOf(failure)) : response),
-                        context.lane());
+        return request.account().restores().finish(restore).thenCompose(StreamEntry::whenListening);
     }
 
-    private CompletableFuture<StreamInfo> announce(StreamEntry entry) {
-        return entry.submit(consumers -> {
+    private CompletableFuture<StreamInfo> announce() {
+        return Objects.requireNonNull(entry).submit(consumers -> {
                     consumers.advisories().publish(AssetAction.ofStream(name, AssetAction.Action.CREATE));
-                    if (entry.account().context().isClustered()) { // a single nats-server does not announce them
+                    if (request.account().context().isClustered()) { // a single nats-server does not announce them
                         for (ConsumerEntry consumer : consumers.all()) {
                             consumers
                                     .advisories()
@@ -252,13 +303,6 @@ final class RestoreReceiver {
                 });
     }
 
-    private CompletableFuture<StreamEntry> finished() {
-        try {
-            return request.account().restores().finish(restore);
-        } catch (JetStreamException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
 
     /** Messages at the end may have been deleted: their sequences are not reused. */
     private void skipToEnd(Stream stream) {
@@ -267,23 +311,9 @@ final class RestoreReceiver {
         }
     }
 
-    private static ApiResponse failure(ApiError error) {
-        return ApiResponse.of(TYPE).error(error).build();
-    }
-
-    private void answer(byte[] reply, ApiResponse response) {
-        request.served().publish(reply, NOTHING, response.json());
-    }
-
-    private static ApiError errorOf(@Nullable Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof JetStreamException rejection
-                ? rejection.error()
-                : JetStreamError.STREAM_RESTORE.with(textOf(failure));
-    }
-
-    private static String textOf(@Nullable Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause == null || cause.getMessage() == null ? String.valueOf(cause) : cause.getMessage();
+    private void answer(byte[] reply) {
+        ApiResponse.Builder response =
+                problem == null ? ApiResponse.of(TYPE).inline(info) : ApiResponse.of(TYPE).error(problem);
+        request.served().publish(reply, NOTHING, response.build().json());
     }
 }

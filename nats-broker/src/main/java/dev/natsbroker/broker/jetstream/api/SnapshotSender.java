@@ -14,6 +14,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import dev.natsbroker.broker.operation.Operation;
+import dev.natsbroker.broker.operation.OperationState;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +26,26 @@ import org.jspecify.annotations.Nullable;
  * <p>A chunk has the reply subject {@code $JS.SNAPSHOT.ACK.STREAM.ID.SIZE.INDEX}; the receiver replies to it to get more. The last chunk, if
  * it is short, has none. A message with a status line ends the transfer.
  */
-final class SnapshotSender {
+final class SnapshotSender extends Operation<SnapshotSender.Step> {
+    enum Step implements OperationState<Step> {
+        /** The receiver has yet to subscribe. */
+        AWAITING_RECEIVER,
+        /** The stream's lane reads the next messages. */
+        READING,
+        /** The window is full, until the receiver acknowledges a chunk. */
+        SENDING,
+        ENDED;
+
+        @Override
+        public Set<Step> successors() {
+            return switch (this) {
+                case AWAITING_RECEIVER -> Set.of(READING, ENDED);
+                case READING, SENDING -> Set.of(READING, SENDING, ENDED);
+                case ENDED -> Set.of();
+            };
+        }
+    }
+
     private static final long INTEREST_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long FLOW_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final byte[] NOTHING = {};
@@ -46,9 +68,7 @@ final class SnapshotSender {
     private @Nullable Runnable watch;
     private int index;
     private long unacknowledged;
-    private boolean reading;
-    private boolean complete;
-    private boolean ended;
+    private boolean isRead;
 
     SnapshotSender(
             ApiContext context,
@@ -57,6 +77,7 @@ final class SnapshotSender {
             SnapshotApi.SnapshotRequest wanted,
             SnapshotApi.Contents contents,
             Runnable onEnd) {
+        super(context.lane().operations(), context.clock()::nanoTime, "snapshot", request.served().name(), entry.name(), Step.AWAITING_RECEIVER);
         this.context = context;
         this.request = request;
         this.entry = entry;
@@ -74,6 +95,7 @@ final class SnapshotSender {
 
     /** Starts sending; called after the response to the request. */
     void begin() {
+        start();
         request.advise(client -> StreamTransfer.snapshotBegins(entry.name(), contents.state(), client));
         acks = request.served().subscribe(ackPrefix + ".*.*", this::acknowledged);
         contents.files().forEach(archive::add);
@@ -110,13 +132,17 @@ final class SnapshotSender {
         } catch (NumberFormatException e) {
             return; // only this server creates these subjects
         }
-        restartTimer();
-        pump();
+        if (state() == Step.READING || state() == Step.SENDING) {
+            restartTimer();
+        }
+        if (state() == Step.SENDING) {
+            pump();
+        }
     }
 
     private void restartTimer() {
         context.lane().timers().cancel(timer);
-        timer = ended ? null : context.lane().timers().after(FLOW_NANOS, this::timedOut);
+        timer = context.lane().timers().after(FLOW_NANOS, this::timedOut);
     }
 
     private void timedOut() {
@@ -129,48 +155,39 @@ final class SnapshotSender {
 
     /** Sends what the window allows, and reads more. */
     private void pump() {
-        while (!ended && unacknowledged < windowSize && ready.size() >= chunkSize) {
+        while (unacknowledged < windowSize && ready.size() >= chunkSize) {
             byte[] bytes = ready.toByteArray();
             ready.reset();
             int at = 0;
             while (unacknowledged < windowSize && bytes.length - at >= chunkSize) {
-                send(Arrays.copyOfRange(bytes, at, at + chunkSize), true);
+                sendAcknowledged(Arrays.copyOfRange(bytes, at, at + chunkSize));
                 at += chunkSize;
             }
             ready.write(bytes, at, bytes.length - at);
         }
-        if (ended || unacknowledged >= windowSize) {
-            return;
-        }
-        if (complete) {
+        if (unacknowledged >= windowSize) {
+            moveTo(Step.SENDING);
+        } else if (!isRead) {
+            read();
+        } else {
             if (ready.size() > 0) {
-                send(ready.toByteArray(), false);
-                ready.reset();
+                request.served().publish(target, NOTHING, NOTHING, ready.toByteArray());
             }
             end("204", null);
-        } else if (!reading) {
-            read();
         }
     }
 
-    private void send(byte[] chunk, boolean isAcknowledged) {
-        index++;
-        byte[] reply = isAcknowledged
-                ? (ackPrefix + '.' + chunk.length + '.' + index).getBytes(StandardCharsets.UTF_8)
-                : NOTHING;
-        if (isAcknowledged) {
-            if (unacknowledged == 0) {
-                unacknowledged += chunk.length;
-                restartTimer();
-            } else {
-                unacknowledged += chunk.length;
-            }
+    private void sendAcknowledged(byte[] chunk) {
+        if (unacknowledged == 0) {
+            restartTimer();
         }
-        request.served().publish(target, reply, NOTHING, chunk);
+        unacknowledged += chunk.length;
+        String reply = ackPrefix + '.' + chunk.length + '.' + ++index;
+        request.served().publish(target, reply.getBytes(StandardCharsets.UTF_8), NOTHING, chunk);
     }
 
     private void read() {
-        reading = true;
+        moveTo(Step.READING);
         entry.ask(consumers -> {
                     consumers.requireThere();
                     return source.read(consumers.stream().store());
@@ -179,8 +196,7 @@ final class SnapshotSender {
     }
 
     private void haveRead(@Nullable List<ArchiveEntry> entries, @Nullable Throwable failure) {
-        reading = false;
-        if (ended) {
+        if (hasEnded()) {
             return;
         }
         if (entries == null) {
@@ -190,25 +206,29 @@ final class SnapshotSender {
         entries.forEach(archive::add);
         if (entries.isEmpty()) {
             archive.end();
-            complete = true;
+            isRead = true;
         }
         ready.writeBytes(archive.take());
         pump();
     }
 
     private void end(String status, @Nullable String error) {
-        if (ended) {
-            return;
-        }
-        ended = true;
-        onEnd.run();
-        context.lane().timers().cancel(timer);
-        if (acks != null) {
-            request.served().unsubscribe(acks);
-        }
+        moveTo(Step.ENDED);
         byte[] headers = ("NATS/1.0 " + status + "\r\n\r\n").getBytes(StandardCharsets.UTF_8);
         request.served().publish(target, headers, NOTHING);
         Instant end = context.clock().now();
         request.advise(client -> StreamTransfer.snapshotEnds(entry.name(), start, end, client, error));
+    }
+
+    @Override
+    protected void cleanUp() {
+        onEnd.run();
+        context.lane().timers().cancel(timer);
+        request.served().unsubscribe(Objects.requireNonNull(acks));
+    }
+
+    @Override
+    protected String awaited(Step step) {
+        return step == Step.READING ? "this server's disk" : "the client";
     }
 }

@@ -16,7 +16,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -57,9 +56,13 @@ interface StreamAdmin {
      * A restore that was admitted.
      *
      * @param config the configuration to restore, with its defaults
-     * @param completion called on the control lane with the restored stream and its local info; returns the info for the client
+     * @param adoption makes the restored stream one of the account's streams
+     * @param placement moves it to its servers; gets its local info, and returns that for the client
      */
-    record Restore(StreamConfig config, BiFunction<StreamEntry, StreamInfo, CompletableFuture<String>> completion) {}
+    record Restore(
+            StreamConfig config,
+            Function<StreamEntry, CompletableFuture<?>> adoption,
+            Function<StreamInfo, CompletableFuture<String>> placement) {}
 
     /** Creates a stream, or finds one with the same configuration. */
     CompletableFuture<Created> create(JetStreamAccount account, StreamConfigRequest request);

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import dev.natsbroker.broker.operation.OperationStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param loweredQuorum how many servers may continue the meta group during a rescue; else 0
  * @param streamProblems what is wrong with the streams that it should hold
  * @param catchingUp the streams whose local replica is incomplete, by account and name
- * @param operations the step-downs and moves that it drives
+ * @param operations those of its control lane
  * @param elections how often it has become the leader of a group of streams
  * @param commits how many of its blocks were committed
  * @param commitNanos their total commit time
@@ -31,7 +32,7 @@ public record ClusterFigures(
         int loweredQuorum,
         Map<StreamKey, String> streamProblems,
         List<CatchUp> catchingUp,
-        List<StreamOperation> operations,
+        List<OperationStatus> operations,
         long elections,
         long commits,
         long commitNanos) {
@@ -57,28 +58,6 @@ public record ClusterFigures(
      */
     public record CatchUp(
             String account, String stream, String raftGroup, long missingMessages, long lag, String reason) {}
-
-    /**
-     * An operation on a stream that is in progress.
-     *
-     * @param kind {@code step-down} on the old leader, {@code move in place} on its successor, or {@code move} on the leader of the target
-     * @param account the name of the stream's account
-     * @param stream its name
-     * @param state the name of its state
-     * @param age the nanoseconds since it was requested
-     * @param stateAge the nanoseconds since it has entered the state
-     * @param waitsFor what it waits for there
-     * @param lastError the latest failure that it has met; empty if there was none, or if it has copied more since
-     */
-    public record StreamOperation(
-            String kind,
-            String account,
-            String stream,
-            String state,
-            long age,
-            long stateAge,
-            String waitsFor,
-            String lastError) {}
 
     /**
      * One group.

@@ -45,7 +45,6 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final StoreIdentity identity;
     private final MetaMaintenance maintenance;
     private final StreamOwners streamOwners;
-    private final Operations operations;
     private final Reconciler reconciler;
     private final Groups groups;
     private final LeadershipTransfer leadership;
@@ -83,8 +82,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.pairs = new PairRecovery(cluster, meta);
         this.maintenance = new MetaMaintenance(meta, bootstrapRecord, cluster.clusterClock());
         this.streamOwners = new StreamOwners(cluster);
-        this.operations = new Operations(cluster.log());
-        this.reconciler = new Reconciler(cluster, operations, streamOwners, heartbeat);
+        this.reconciler = new Reconciler(cluster, streamOwners, heartbeat);
         this.groups = new Groups(cluster, identity, streamOwners, this::reviewStreams, this::reviewStream);
         this.leadership = new LeadershipTransfer(cluster, streamOwners, group, metaMembership, this::reviewStreams);
         this.shares = new ClusterAccountUsage(cluster, groups);
@@ -94,11 +92,11 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.handovers = new Handovers(cluster, streamOwners, elections);
         this.streamRescue = new StreamRescue(cluster, meta, groups);
         this.stepDowns =
-                new StreamStepDowns(cluster, operations, streamOwners, leadership, queries, this::reviewStream);
+                new StreamStepDowns(cluster, streamOwners, leadership, queries, this::reviewStream);
         this.clients = new RequestClients(cluster);
         this.rights = new RequestRights(cluster);
         this.redrives = new RedriveCalls(cluster);
-        this.monitor = new ClusterMonitor(cluster, metaRescue, groups, streamOwners, reconciler, operations);
+        this.monitor = new ClusterMonitor(cluster, metaRescue, groups, streamOwners, reconciler);
     }
 
     void start() {
@@ -178,10 +176,6 @@ public final class ClusterMember implements MetaGroup.Listener {
         return stepDowns;
     }
 
-    /** The step-downs and moves that this server drives. */
-    public List<ClusterFigures.StreamOperation> operations() {
-        return operations.list();
-    }
 
     /** Queries streams on whichever server runs them. */
     public StreamQueries queries() {
@@ -290,7 +284,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         metaWatch.review();
         catalogFetch.review();
         groups.review();
-        operations.review();
+        cluster.control().operations().review(cluster.log());
         if (isRemoved) {
             leadership.resignAll(Departure.REMOVAL);
         } else if (isLeaving) {

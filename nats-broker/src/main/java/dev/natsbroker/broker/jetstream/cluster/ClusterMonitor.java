@@ -24,8 +24,7 @@ record ClusterMonitor(
         MetaRescue meta,
         Groups groups,
         StreamOwners streamOwners,
-        Reconciler reconciler,
-        Operations operations) {
+        Reconciler reconciler) {
 
     /** @param conflict see {@link ClusterNode#conflict} */
     ClusterFigures figures(@Nullable String conflict) {
@@ -47,7 +46,7 @@ record ClusterMonitor(
                 meta.loweredQuorum(),
                 problems,
                 catchingUp(shown, problems),
-                operations.list(),
+                cluster.control().operations().list(),
                 groups.elections(),
                 groups.times().count(),
                 groups.times().totalNanos());

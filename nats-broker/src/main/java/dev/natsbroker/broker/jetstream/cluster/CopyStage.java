@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import dev.natsbroker.broker.operation.OperationState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class CopyStage extends MoveStage<CopyStage.Step> {
 
     /** The states, and in {@link #successors} all transitions. */
-    enum Step implements Operation.State<Step> {
+    enum Step implements OperationState<Step> {
         /** Other streams move first. */
         QUEUED,
         /** The stream's leader says whether exports would save copying. */
@@ -80,8 +81,8 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     private long nextGap;
     private Step failed = Step.QUEUED;
 
-    CopyStage(ClusterContext cluster, Operations operations, Place place, MoveTurns turns, Runnable onEnd) {
-        super(cluster, operations, place, Step.QUEUED, Step.ENDED, onEnd);
+    CopyStage(ClusterContext cluster, Place place, MoveTurns turns, Runnable onEnd) {
+        super(cluster, place, Step.QUEUED, Step.ENDED, onEnd);
         this.turns = turns;
         this.replicas = new TargetReplicas(cluster, stream.assignment(), move.target());
     }
@@ -119,7 +120,7 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     }
 
     @Override
-    String awaited(Step step) {
+    protected String awaited(Step step) {
         return switch (step) {
             case QUEUED -> "the moves of other streams";
             case REPAIRING -> "complete replicas on " + replicas.incomplete();
@@ -132,8 +133,8 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     }
 
     @Override
-    boolean isQueued() {
-        return state() == Step.QUEUED;
+    protected boolean isWatched() {
+        return state() != Step.QUEUED;
     }
 
     private boolean isFrozen() {

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import dev.natsbroker.broker.operation.OperationState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class ExportStage extends MoveStage<ExportStage.Step> {
 
     /** The states, and in {@link #successors} all transitions. */
-    enum Step implements Operation.State<Step> {
+    enum Step implements OperationState<Step> {
         /** The old leader stops the stream. */
         STOPPING,
         /** The servers that keep the stream export it. */
@@ -73,8 +74,8 @@ final class ExportStage extends MoveStage<ExportStage.Step> {
 
     /** @param review deletes a store that was imported for a stage that has ended */
     ExportStage(
-            ClusterContext cluster, Operations operations, Place place, Consumer<StreamKey> review, Runnable onEnd) {
-        super(cluster, operations, place, Step.STOPPING, Step.ENDED, onEnd);
+            ClusterContext cluster, Place place, Consumer<StreamKey> review, Runnable onEnd) {
+        super(cluster, place, Step.STOPPING, Step.ENDED, onEnd);
         this.owner = (ReplicatedStreamOwner) place.owner();
         this.review = review;
     }
@@ -86,9 +87,7 @@ final class ExportStage extends MoveStage<ExportStage.Step> {
             case EXPORTING -> export();
             case IMPORTING -> importStore();
             case COMMITTING ->
-                Objects.requireNonNull(target())
-                        .committed(cluster.catalog().revision())
-                        .thenApply(committed -> Step.ADVANCING);
+                then(Objects.requireNonNull(target()).committed(cluster.catalog().revision()), Step.ADVANCING);
             case ADVANCING ->
                 await(
                         move.inPlace()
@@ -114,7 +113,7 @@ final class ExportStage extends MoveStage<ExportStage.Step> {
     }
 
     @Override
-    String awaited(Step step) {
+    protected String awaited(Step step) {
         return switch (step) {
             case STOPPING -> "the leader of the stream";
             case EXPORTING -> "the exports of " + exporting;

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import dev.natsbroker.broker.operation.OperationState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <S> its states
  */
-abstract class MoveStage<S extends Enum<S> & Operation.State<S>> extends Operation<S> {
+abstract class MoveStage<S extends Enum<S> & OperationState<S>> extends ClusterOperation<S> {
 
     /**
      * The move that a stage belongs to.
@@ -38,8 +39,8 @@ abstract class MoveStage<S extends Enum<S> & Operation.State<S>> extends Operati
     private final S ended;
     private final Runnable onEnd;
 
-    MoveStage(ClusterContext cluster, Operations operations, Place place, S first, S ended, Runnable onEnd) {
-        super(cluster, operations, place.stream.movesInPlace() ? "move in place" : "move", place.stream.key(), first);
+    MoveStage(ClusterContext cluster, Place place, S first, S ended, Runnable onEnd) {
+        super(cluster, place.stream.movesInPlace() ? "move in place" : "move", place.stream.key(), first, ended);
         this.place = place;
         this.stream = place.stream;
         this.move = Objects.requireNonNull(stream.move());
@@ -55,25 +56,30 @@ abstract class MoveStage<S extends Enum<S> & Operation.State<S>> extends Operati
     abstract CompletableFuture<S> retryOrGiveUp(S present, Throwable cause);
 
     @Override
-    final CompletableFuture<S> work(S present) {
+    protected final CompletableFuture<S> work(S present) {
         return isCurrent() ? proceed(present) : next(ended);
     }
 
     @Override
-    final CompletableFuture<S> recover(S present, Throwable cause) {
+    protected final CompletableFuture<S> recover(S present, Throwable cause) {
         return isCurrent() ? retryOrGiveUp(present, cause) : next(ended);
     }
 
     @Override
-    final void cleanUp() {
+    protected final void cleanUp() {
         onEnd.run();
     }
 
     @Override
-    final Duration age() {
+    protected final Duration age() {
         Duration age =
                 Duration.between(move.since(), cluster.hosting().setup().clock().now());
         return age.isNegative() ? Duration.ZERO : age; // the clock of the meta leader may be ahead
+    }
+
+    @Override
+    protected boolean isWatched() {
+        return true;
     }
 
     final boolean isCurrent() {

@@ -13,16 +13,14 @@ import org.jspecify.annotations.Nullable;
 final class MoveTarget {
 
     private final ClusterContext cluster;
-    private final Operations operations;
     private final StreamOwners streamOwners;
     private final Consumer<StreamKey> review;
     private final MoveTurns turns = new MoveTurns();
     private final Map<StreamKey, MoveStage<?>> stages = new HashMap<>();
 
     /** @param review reconciles a stream */
-    MoveTarget(ClusterContext cluster, Operations operations, StreamOwners streamOwners, Consumer<StreamKey> review) {
+    MoveTarget(ClusterContext cluster, StreamOwners streamOwners, Consumer<StreamKey> review) {
         this.cluster = cluster;
-        this.operations = operations;
         this.streamOwners = streamOwners;
         this.review = review;
     }
@@ -66,10 +64,10 @@ final class MoveTarget {
         MoveStage.Place place = new MoveStage.Place(streamOwners, stream, owner);
         Runnable onEnd = () -> startNext(stream.key());
         if (move.isExporting()) {
-            return new ExportStage(cluster, operations, place, review, onEnd);
+            return new ExportStage(cluster, place, review, onEnd);
         }
         return owner.isOnHold() || streamOwners.find(stream.key(), move.target()) == null
                 ? null
-                : new CopyStage(cluster, operations, place, turns, onEnd);
+                : new CopyStage(cluster, place, turns, onEnd);
     }
 }

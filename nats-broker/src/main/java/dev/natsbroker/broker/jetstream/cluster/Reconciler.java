@@ -37,14 +37,14 @@ final class Reconciler {
     private boolean isStopped;
 
     /** @param onServing is notified when a stream owner has begun to serve its streams */
-    Reconciler(ClusterContext cluster, Operations operations, StreamOwners streamOwners, Runnable onServing) {
+    Reconciler(ClusterContext cluster, StreamOwners streamOwners, Runnable onServing) {
         this.cluster = cluster;
         this.streamOwners = streamOwners;
         this.steps = new StreamSteps(
                 cluster,
                 streamOwners,
                 new StreamAdoption(cluster, streamOwners.local()),
-                new MoveTarget(cluster, operations, streamOwners, key -> review(List.of(key))));
+                new MoveTarget(cluster, streamOwners, key -> review(List.of(key))));
         this.onServing = onServing;
     }
 

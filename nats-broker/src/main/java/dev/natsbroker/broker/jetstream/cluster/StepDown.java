@@ -15,17 +15,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import dev.natsbroker.broker.operation.OperationState;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One step-down, on the server that leads the stream: finds a sibling group that the successor leads, has the meta leader begin a move in place,
- * and waits while the successor carries that out ({@link ExportStage}). If this server fails, a move that has begun ends without it. Owned by the
- * control lane.
+ * and waits while the successor carries that out ({@link ExportStage}). If this server fails, a move that has begun ends without it. Its result
+ * completes when the successor serves the stream. Owned by the control lane.
  */
-final class StepDown extends Operation<StepDown.Step> {
+final class StepDown extends ClusterOperation<StepDown.Step> {
 
     /** The states, and in {@link #successors} all transitions. */
-    enum Step implements Operation.State<Step> {
+    enum Step implements OperationState<Step> {
         /** Looks for a group that the successor leads. */
         CHOOSING_GROUP,
         /** The meta leader creates a group. */
@@ -77,20 +78,17 @@ final class StepDown extends Operation<StepDown.Step> {
     private final Consumer<StreamKey> review;
     private final StreamRecord stream;
     private final StepDownDecisions.Request request;
-    private final CompletableFuture<Boolean> result = new CompletableFuture<>();
     private @Nullable StreamReplica withdrawn;
-    private @Nullable Throwable failure;
 
     /** @param review starts a stream again if it may run */
     StepDown(
             ClusterContext cluster,
-            Operations operations,
             StreamOwners streamOwners,
             StreamQueries queries,
             Consumer<StreamKey> review,
             StreamRecord stream,
             String successor) {
-        super(cluster, operations, "step-down", stream.key(), Step.CHOOSING_GROUP);
+        super(cluster, "step-down", stream.key(), Step.CHOOSING_GROUP, Step.FAILED);
         this.streamOwners = streamOwners;
         this.queries = queries;
         this.review = review;
@@ -99,13 +97,9 @@ final class StepDown extends Operation<StepDown.Step> {
                 new StepDownDecisions.Request(stream.key(), stream.assignment().copy(), successor);
     }
 
-    /** Completes when the successor serves the stream. */
-    CompletableFuture<Boolean> result() {
-        return result;
-    }
 
     @Override
-    CompletableFuture<Step> work(Step step) {
+    protected CompletableFuture<Step> work(Step step) {
         return switch (step) {
             case CHOOSING_GROUP -> chooseGroup();
             case ADDING_GROUP ->
@@ -113,29 +107,28 @@ final class StepDown extends Operation<StepDown.Step> {
                         .thenCompose(this::awaitCatalog)
                         .thenCompose(added -> after(RETRY, Step.CHOOSING_GROUP));
             case TRANSFERRING_GROUP -> transferGroup().thenCompose(done -> after(RETRY, Step.CHOOSING_GROUP));
-            case DRAINING -> drain().thenApply(drained -> Step.FREEZING);
+            case DRAINING -> then(drain(), Step.FREEZING);
             case FREEZING ->
                 insist(BEGIN_TIMEOUT, () -> cluster.askMetaLeader(BEGIN, request))
                         .thenCompose(this::awaitCatalog)
                         .thenApply(begun -> Step.MOVING);
             case MOVING -> awaitMove();
             case STARTING ->
-                queries.infos(List.of(cluster.catalog().require(key))).thenApply(served -> Step.DONE);
+                then(queries.infos(List.of(cluster.catalog().require(key))), Step.DONE);
             case DONE, FAILED -> throw new IllegalStateException(step + " is final");
         };
     }
 
     @Override
-    CompletableFuture<Step> recover(Step step, Throwable cause) {
+    protected CompletableFuture<Step> recover(Step step, Throwable cause) {
         if (step.successors().contains(Step.CHOOSING_GROUP) && !hasPassed(DEADLINE)) {
             return after(RETRY, Step.CHOOSING_GROUP);
         }
-        failure = cause;
-        return next(Step.FAILED);
+        return super.recover(step, cause);
     }
 
     @Override
-    String awaited(Step step) {
+    protected String awaited(Step step) {
         return switch (step) {
             case CHOOSING_GROUP, TRANSFERRING_GROUP -> "a group that server '" + request.server() + "' leads";
             case ADDING_GROUP, FREEZING -> "the meta leader";
@@ -145,13 +138,13 @@ final class StepDown extends Operation<StepDown.Step> {
     }
 
     @Override
-    void cleanUp() {
+    protected void cleanUp() {
         stopIfWithdrawn();
-        if (failure == null) {
-            result.complete(true);
-        } else {
-            result.completeExceptionally(failure);
-        }
+    }
+
+    @Override
+    protected boolean isWatched() {
+        return true;
     }
 
     private SiblingGroups siblings() {

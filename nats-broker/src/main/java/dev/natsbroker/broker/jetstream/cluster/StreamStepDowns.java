@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamStepDowns {
     private final ClusterContext cluster;
-    private final Operations operations;
     private final StreamOwners streamOwners;
     private final LeadershipTransfer leadership;
     private final StreamQueries queries;
@@ -34,13 +33,11 @@ public final class StreamStepDowns {
     /** @param review starts a stream again if it may run */
     StreamStepDowns(
             ClusterContext cluster,
-            Operations operations,
             StreamOwners streamOwners,
             LeadershipTransfer leadership,
             StreamQueries queries,
             Consumer<StreamKey> review) {
         this.cluster = cluster;
-        this.operations = operations;
         this.streamOwners = streamOwners;
         this.leadership = leadership;
         this.queries = queries;
@@ -89,7 +86,7 @@ public final class StreamStepDowns {
                     .toException();
         }
         leaving.put(key, successor);
-        StepDown stepDown = new StepDown(cluster, operations, streamOwners, queries, review, stream, successor);
+        StepDown stepDown = new StepDown(cluster, streamOwners, queries, review, stream, successor);
         stepDown.start();
         return stepDown.result().whenComplete((done, failure) -> leaving.remove(key));
     }

@@ -342,6 +342,12 @@ public final class StreamConsumers {
         }
     }
 
+    private void suspendRedrive() {
+        if (redrives != null) {
+            redrives.suspend();
+        }
+    }
+
     /** Deletes a message at a client's request, also from the consumers that keep a copy; {@code erase} overwrites its bytes. */
     public void deleteMessage(long sequence, boolean erase) {
         StoredMessage message = new StoredMessage();
@@ -387,6 +393,7 @@ public final class StreamConsumers {
     /** Stops the stream and its consumers, and discards their in-memory state. */
     private void discard() {
         try {
+            suspendRedrive();
             stream.stop(false);
         } finally {
             stream.usage().release();
@@ -445,6 +452,7 @@ public final class StreamConsumers {
     Stream deleteStream() {
         deleted = true;
         stream.store().beginDelete();
+        suspendRedrive();
         stream.stop(true);
         for (ConsumerEntry consumer : List.copyOf(consumers.values())) {
             gone(consumer.name());

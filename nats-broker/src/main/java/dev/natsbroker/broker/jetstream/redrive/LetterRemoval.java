@@ -15,27 +15,29 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import dev.natsbroker.broker.operation.OperationState;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Removes redriven dead letters once their messages are acknowledged or have a newer dead letter. One whose consumer has lost the message, by
  * its deletion for example, stays for another redrive. Owned by the lane of the dead letter stream.
  *
- * <pre>
- *   IDLE → ASKING ⇄ SLEEPING          a restart or a new leader begins in ASKING
- *            └→ IDLE
- * </pre>
- *
- * Only the range of these dead letters is stored. After a restart it asks about all in that range.
+ * <p>Only the range of these dead letters is stored. After a restart it asks about all in that range. It never ends, and so is not listed
+ * as an operation.
  */
 final class LetterRemoval {
-    private enum State {
+    private enum State implements OperationState<State> {
         /** No dead letter waits. */
         IDLE,
         /** The consumers are asked, page by page. */
         ASKING,
         /** Between two passes. */
-        SLEEPING
+        SLEEPING;
+
+        @Override
+        public Set<State> successors() {
+            return this == ASKING ? Set.of(ASKING, SLEEPING, IDLE) : Set.of(ASKING);
+        }
     }
 
     /** @param clientId the id of a dead letter that a client has written; otherwise empty */
@@ -101,7 +103,7 @@ final class LetterRemoval {
     }
 
     private void askPage() {
-        state = State.ASKING;
+        state = state.to(State.ASKING);
         RedriveNote.Range range = unread;
         Map<Long, Watched> page = range == null ? watched.tailMap(askedUpTo, false) : read(range);
         offers.send(
@@ -134,7 +136,7 @@ final class LetterRemoval {
             return;
         }
         askedUpTo = 0;
-        state = watched.isEmpty() ? State.IDLE : State.SLEEPING;
+        state = state.to(watched.isEmpty() ? State.IDLE : State.SLEEPING);
         if (state == State.SLEEPING) {
             pacer.backOff(hasProgressed);
         }

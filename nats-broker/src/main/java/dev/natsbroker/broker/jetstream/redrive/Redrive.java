@@ -17,6 +17,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import dev.natsbroker.broker.operation.Operation;
+import dev.natsbroker.broker.operation.OperationState;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,9 +27,9 @@ import java.util.concurrent.TimeUnit;
  * <p>Its progress is stored after each page. A restart or a new leader continues in {@link State#PACING}, and repeats at most that page, which
  * the consumers recognize. It has no deadline: it waits for a consumer until it is cancelled.
  */
-final class Redrive {
+final class Redrive extends Operation<Redrive.State> {
     /** The states, and in {@link #successors} all transitions. */
-    enum State {
+    enum State implements OperationState<State> {
         /** The next page is due when the rate allows it. */
         PACING,
         /** A page is with the consumers. */
@@ -41,17 +43,14 @@ final class Redrive {
         /** The remaining dead letters stay. */
         CANCELLED;
 
-        Set<State> successors() {
+        @Override
+        public Set<State> successors() {
             return switch (this) {
                 case PACING, WAITING -> Set.of(OFFERING, CANCELLED);
                 case OFFERING -> Set.of(PACING, WAITING, DONE, CANCELLING);
                 case CANCELLING -> Set.of(CANCELLED);
                 case DONE, CANCELLED -> Set.of();
             };
-        }
-
-        boolean isFinal() {
-            return successors().isEmpty();
         }
 
         /** The name in the API and in the note. */
@@ -79,7 +78,6 @@ final class Redrive {
     private final NavigableSet<Long> ahead;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private LetterPage page = LetterPage.NONE;
-    private State state;
     private long next;
     private long redriven;
     private long skipped;
@@ -88,6 +86,7 @@ final class Redrive {
     private String obstacle = "";
 
     Redrive(Stream stream, RedriveNote note, OfferRound offers, LetterRemoval removal, RedriveNote.Progress progress) {
+        super(stream.services().lane().operations(), stream.services().clock()::nanoTime, "redrive", stream.host().account(), stream.config().name(), State.ofShown(progress.state()));
         this.stream = stream;
         this.note = note;
         this.offers = offers;
@@ -96,7 +95,6 @@ final class Redrive {
         this.filter = SubjectFilter.of(selection.filter());
         this.pacer = new Pacer(stream, this::offerPage);
         this.ahead = new TreeSet<>(progress.ahead());
-        this.state = State.ofShown(progress.state());
         this.next = progress.next();
         this.redriven = progress.redriven();
         this.skipped = progress.skipped();
@@ -116,8 +114,9 @@ final class Redrive {
 
     /** Starts or continues, unless it has ended. */
     void run() {
-        if (isRunning()) {
+        if (!hasEnded()) {
             save();
+            start();
             log("runs from sequence " + next + " to " + selection.to());
             pacer.after(0);
         }
@@ -125,21 +124,27 @@ final class Redrive {
 
     /** Completes when the counts are final. */
     CompletableFuture<Void> cancel() {
-        if (state == State.OFFERING) {
+        if (state() == State.OFFERING) {
             moveTo(State.CANCELLING);
-        } else if (state.successors().contains(State.CANCELLED) && state != State.CANCELLING) {
-            end(State.CANCELLED);
+        } else if (state() == State.PACING || state() == State.WAITING) {
+            moveTo(State.CANCELLED);
         }
-        return isRunning() ? ended : CompletableFuture.completedFuture(null);
+        return hasEnded() ? CompletableFuture.completedFuture(null) : ended;
     }
 
-    boolean isRunning() {
-        return !state.isFinal();
+
+    @Override
+    protected String awaited(State state) {
+        return switch (state) {
+            case PACING -> "its rate";
+            case WAITING -> "a consumer: " + obstacle;
+            case OFFERING, CANCELLING, DONE, CANCELLED -> "the answers of the consumers";
+        };
     }
 
-    RedriveStatus status() {
+    RedriveStatus report() {
         String reason = obstacle.isEmpty() ? lastSkip : "waiting: " + obstacle;
-        return new RedriveStatus(state.shown(), redriven, skipped, remaining, removal.waitingCount(), reason);
+        return new RedriveStatus(state().shown(), redriven, skipped, remaining, removal.waitingCount(), reason);
     }
 
     private void offerPage() {
@@ -177,11 +182,11 @@ final class Redrive {
         }
         long before = redriven;
         count(outcomes);
-        if (state == State.CANCELLING) {
-            end(State.CANCELLED);
+        if (state() == State.CANCELLING) {
+            moveTo(State.CANCELLED);
         } else if (next > selection.to()) {
             remaining = 0; // the stream's limits may have removed some
-            end(State.DONE);
+            moveTo(State.DONE);
         } else {
             moveTo(obstacle.isEmpty() ? State.PACING : State.WAITING);
             save();
@@ -221,34 +226,28 @@ final class Redrive {
     private void pause(long taken, long begun) {
         long due = selection.rate() == 0 || remaining == 0 ? 0 : taken * TimeUnit.SECONDS.toNanos(1) / selection.rate();
         long left = begun + due - stream.services().clock().nanoTime();
-        if (state == State.WAITING && left <= 0) {
+        if (state() == State.WAITING && left <= 0) {
             pacer.backOff(taken > 0);
         } else {
             pacer.after(left);
         }
     }
 
-    private void end(State last) {
+    @Override
+    protected void cleanUp() {
         pacer.cancel();
         page = LetterPage.NONE;
         obstacle = "";
-        moveTo(last);
         save();
-        log("is " + state.shown() + ": " + redriven + " redriven, " + skipped + " skipped, " + remaining
+        log("is " + state().shown() + ": " + redriven + " redriven, " + skipped + " skipped, " + remaining
                 + " remaining");
         ended.complete(null);
     }
 
-    private void moveTo(State successor) {
-        if (!state.successors().contains(successor)) {
-            throw new IllegalStateException("A redrive cannot go from " + state + " to " + successor);
-        }
-        state = successor;
-    }
 
     private void save() {
         note.progress(new RedriveNote.Progress(
-                state.shown(), selection, next, List.copyOf(ahead), redriven, skipped, remaining, lastSkip));
+                state().shown(), selection, next, List.copyOf(ahead), redriven, skipped, remaining, lastSkip));
     }
 
     private void log(String text) {

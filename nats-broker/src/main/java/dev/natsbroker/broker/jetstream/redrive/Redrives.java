@@ -41,7 +41,7 @@ public final class Redrives {
 
     /** Starts a redrive; completes when that is durable. */
     public CompletableFuture<RedriveStatus> start(RedriveSelection selection) {
-        if (latest != null && latest.isRunning()) {
+        if (latest != null && !latest.hasEnded()) {
             throw rejection(409, "one is running for stream " + stream.config().name() + "; wait for it, or cancel it");
         }
         run(Redrive.begin(stream, selection));
@@ -56,13 +56,20 @@ public final class Redrives {
 
     /** The status of the latest redrive, once a crash can no longer undo it. */
     public CompletableFuture<RedriveStatus> status() {
-        return stream.operations().whenDurable(requireLatest().status());
+        return stream.operations().whenDurable(requireLatest().report());
     }
 
     /** Cancels the latest redrive, unless it has ended; completes with its final status. */
     public CompletableFuture<RedriveStatus> cancel() {
         Redrive redrive = requireLatest();
-        return redrive.cancel().thenCompose(ended -> stream.operations().whenDurable(redrive.status()));
+        return redrive.cancel().thenCompose(ended -> stream.operations().whenDurable(redrive.report()));
+    }
+
+    /** Called when the stream has stopped on this server. */
+    public void suspend() {
+        if (latest != null) {
+            latest.suspend();
+        }
     }
 
     private Redrive requireLatest() {

@@ -6,11 +6,13 @@ import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import dev.natsbroker.broker.operation.OperationStatus;
 import java.util.stream.Collectors;
 
 /** Checks the meta group, and the servers of replicated streams. The catalog also names the streams that no running server has. */
 record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInventory inventory) {
     private static final Duration STALLED_MOVE = Duration.ofMinutes(1);
+    private static final Set<String> MOVES = Set.of("step-down", "move", "move in place");
 
     void run() {
         meta();
@@ -95,9 +97,9 @@ record ClusterChecks(Inspection inspection, ClusterFigures cluster, AssetInvento
                                 .remedy("Read that server's log, and check its disk."));
     }
 
-    private void operation(ClusterFigures.StreamOperation operation) {
+    private void operation(OperationStatus operation) {
         Duration age = Duration.ofNanos(operation.stateAge());
-        if (!operation.lastError().isEmpty() && age.compareTo(STALLED_MOVE) > 0) {
+        if (MOVES.contains(operation.kind()) && !operation.lastError().isEmpty() && age.compareTo(STALLED_MOVE) > 0) {
             inspection.add(Affected.stream(operation.account(), operation.stream())
                     .warning(FindingKind.MOVE_STALLED, "does not finish its " + operation.kind())
                     .because(shown("it waits for " + operation.waitsFor() + ", after: " + operation.lastError()))

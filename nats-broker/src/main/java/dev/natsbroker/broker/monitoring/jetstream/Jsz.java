@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.json.OmitEmpty;
 import java.time.Instant;
 import java.util.List;
+import dev.natsbroker.broker.operation.OperationStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,7 +87,7 @@ record Jsz(
      * @param journal the journal statistics
      * @param problems the current problems
      * @param catchingUp the replicas of this server that catch up or are repaired
-     * @param operations the step-downs and moves that this server drives
+     * @param operations the operations that this server drives
      * @param unservedAccounts accounts that have stored streams, but no JetStream by the configuration
      */
     record Own(
@@ -94,7 +95,7 @@ record Jsz(
             @OmitEmpty @Nullable Journal journal,
             @OmitEmpty List<JetStreamProblem> problems,
             @OmitEmpty List<ClusterFigures.CatchUp> catchingUp,
-            @OmitEmpty List<ClusterFigures.StreamOperation> operations,
+            @OmitEmpty List<OperationStatus> operations,
             @OmitEmpty List<String> unservedAccounts,
             @OmitEmpty @Nullable DiskSpace disk) {
         static final Own NONE = new Own("", null, List.of(), List.of(), List.of(), List.of(), null);

@@ -94,6 +94,7 @@ public final class JszSource {
                         lanes,
                         JetStreamProblems.find(jetStream, inquiry, lanes, figures),
                         inquiry.cluster(jetStream),
+                        inquiry,
                         options.disk()));
     }
 
@@ -102,13 +103,14 @@ public final class JszSource {
             Collection<LaneFigures> lanes,
             List<JetStreamProblem> problems,
             @Nullable ClusterFigures cluster,
+            LaneInquiry inquiry,
             boolean withDisk) {
         return new Jsz.Own(
                 syncMode(engine),
                 journal(engine.laneCount(), lanes),
                 problems,
                 cluster == null ? List.of() : cluster.catchingUp(),
-                cluster == null ? List.of() : cluster.operations(),
+                inquiry.operations(engine),
                 engine.waitingAccounts().stream().sorted().toList(),
                 withDisk ? diskSpace(engine) : null);
     }

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import dev.natsbroker.broker.operation.OperationStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +84,15 @@ public final class LaneInquiry {
             }
         }
         return answers;
+    }
+
+    /** The operations in progress, omitting those of lanes that do not respond. */
+    List<OperationStatus> operations(JetStream engine) {
+        return engine.lanes().stream()
+                .map(lane -> await(lane.ask(lane.operations()::list), lane.toString()))
+                .filter(Objects::nonNull)
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** The server's state in its JetStream cluster; null if it is standalone. A server too busy to respond counts as unhealthy. */

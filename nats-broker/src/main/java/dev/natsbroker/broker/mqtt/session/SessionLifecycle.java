@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The life of a session while this server has its {@link SessionLease}: from a CONNECT until the session is stored for the next, or while the will
- * or the expiry of an absent client is due. Each {@link SessionStep} starts one piece of work, whose result is the next. Owned by an event loop.
+ * or the expiry of an absent client is due. Each {@link SessionStep} starts one piece of work, whose result is the next. It is not
+ * listed as an operation, because a server has very many. Owned by an event loop.
  */
 public final class SessionLifecycle {
 
@@ -93,17 +94,11 @@ public final class SessionLifecycle {
         }
         Stages.done()
                 .thenCompose(begun -> work())
-                .thenApply(this::requireSuccessor)
+                .thenApply(next::to)
                 .exceptionally(problem -> recover(Stages.cause(problem)))
                 .thenAccept(this::enter);
     }
 
-    private SessionStep requireSuccessor(SessionStep next) {
-        if (!step.successors().contains(next)) {
-            throw new IllegalStateException("a session cannot go from " + step + " to " + next);
-        }
-        return next;
-    }
 
     private CompletableFuture<SessionStep> work() {
         return switch (step) {

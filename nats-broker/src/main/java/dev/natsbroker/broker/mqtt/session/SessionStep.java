@@ -1,9 +1,10 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import dev.natsbroker.broker.operation.OperationState;
 import java.util.Set;
 
 /** The states of a {@link SessionLifecycle}, and in {@link #successors} all transitions. */
-enum SessionStep {
+enum SessionStep implements OperationState<SessionStep> {
     /** The account's streams are created, if they are missing. */
     PREPARING,
     /** Another connection of this server has the session, and is told to close. */
@@ -33,7 +34,8 @@ enum SessionStep {
     RELEASED;
 
     /** Any state may fail. That ends in {@link #RELEASED}, unless a conflict makes a CONNECT begin again with {@link #LOADING}. */
-    Set<SessionStep> successors() {
+    @Override
+    public Set<SessionStep> successors() {
         return switch (this) {
             case PREPARING -> Set.of(QUEUED);
             case QUEUED, REQUESTING -> Set.of(LOADING);

@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import dev.natsbroker.broker.operation.OperationStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,9 +72,7 @@ final class ApiFixture implements AutoCloseable {
                 stores,
                 new StreamConsumerFactory(stores, null),
                 false);
-        ApiContext context = new ApiContext(
-                control.lane,
-                control.intake,
+        ApiContext context = new ApiContext(control.lane, control.intake, control.lane,
                 clock,
                 new Nuid(new Random(7))::next,
                 new CollectingLog(),
@@ -138,9 +137,14 @@ final class ApiFixture implements AutoCloseable {
         }
     }
 
-    /** Whether a stream has something long to do. */
+    /** The operations of the API that are in progress. */
+    List<OperationStatus> operations() {
+        return control.lane.ask(control.lane.operations()::list).join();
+    }
+
+    /** Whether a stream has something long to do, or a restore has got its last chunk. */
     private boolean isGoingOn() {
-        return lanes.stream()
+        return operations().stream().anyMatch(each -> each.kind().equals("restore") && !each.state().equals("receiving")) || lanes.stream()
                 .anyMatch(lane -> lane.lane.ask(lane.shared.work()::isGoingOn).join());
     }
 

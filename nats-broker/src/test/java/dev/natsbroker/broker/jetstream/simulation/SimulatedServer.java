@@ -10,7 +10,6 @@ import dev.natsbroker.broker.disk.SimulatedDisk;
 import dev.natsbroker.broker.jetstream.api.ApiContext;
 import dev.natsbroker.broker.jetstream.api.JetStreamApi;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
-import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
 import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.cluster.ClusterParts;
 import dev.natsbroker.broker.jetstream.cluster.PublishRights;
@@ -61,6 +60,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import dev.natsbroker.broker.operation.OperationStatus;
 import java.util.stream.Collectors;
 
 /** One life of a server over a simulated disk: the engine, its API and its part in the cluster. It ends when the disk's image is taken. */
@@ -181,7 +181,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         control.execute(() -> {
             RouterPublishers publishers = new RouterPublishers(router(2));
             ApiContext context =
-                    new ApiContext(control, intake, this, new Nuid(world.random)::next, this, options, name, "2.15.1");
+                    new ApiContext(control, intake, control, this, new Nuid(world.random)::next, this, options, name, "2.15.1");
             new JetStreamApi(context, publishers::of, node, sender -> PublishRights.ALL)
                     .serve(account, engine.enable(account, world.accountLimits).join());
             control.atBatchEnd(publishers::flush);
@@ -317,12 +317,14 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
         return figures.getNow(ClusterFigures.UNFOUNDED);
     }
 
+    /** The operations that it drives now. */
+    List<OperationStatus> operations() {
+        return engine.lanes().stream().flatMap(lane -> lane.operations().list().stream()).toList();
+    }
+
     /** Whether it drives an operation in this state now. */
     boolean isIn(String state) {
-        ClusterMember member = node.member();
-        return member != null
-                && member.operations().stream()
-                        .anyMatch(operation -> operation.state().equals(state));
+        return operations().stream().anyMatch(operation -> operation.state().equals(state));
     }
 
     /** Does something on the control lane, and waits for its result. */

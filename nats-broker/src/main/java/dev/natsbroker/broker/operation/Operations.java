@@ -1,26 +1,27 @@
-package dev.natsbroker.broker.jetstream.cluster;
+package dev.natsbroker.broker.operation;
 
-import dev.natsbroker.broker.runtime.ServerLog;
-import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.Set;
+import java.time.Duration;
 
-/** The operations that are in progress on this server. Owned by the control lane. */
-final class Operations {
 
+/** The operations that are in progress on one thread, which owns this list. */
+public final class Operations {
     private static final Duration STUCK_AFTER = Duration.ofSeconds(8);
 
     /** Thousands of streams may wait for the same reason. */
     private static final int WARNINGS_AT_ONCE = 10;
 
-    private final ServerLog log;
+    final Executor owner;
     private final Set<Operation<?>> running = new LinkedHashSet<>();
     private final Set<Operation<?>> reported = new HashSet<>();
 
-    Operations(ServerLog log) {
-        this.log = log;
+    public Operations(Executor owner) {
+        this.owner = owner;
     }
 
     void add(Operation<?> operation) {
@@ -33,30 +34,30 @@ final class Operations {
     }
 
     /** In the order in which they were started. */
-    List<ClusterFigures.StreamOperation> list() {
+    public List<OperationStatus> list() {
         return running.stream().map(Operation::status).toList();
     }
 
-    /** Logs each operation that has got stuck, once. Called about once a second. */
-    void review() {
+    /** Logs each watched operation that has got stuck, once. Called about once a second. */
+    public void review(ServerLog log) {
         reported.removeIf(operation -> !isStuck(operation));
         running.stream()
-                .filter(operation -> isStuck(operation) && !operation.isQueued() && !reported.contains(operation))
+                .filter(operation -> operation.isWatched() && isStuck(operation) && !reported.contains(operation))
                 .limit(WARNINGS_AT_ONCE)
                 .toList()
-                .forEach(this::report);
+                .forEach(operation -> report(operation, log));
     }
 
     private static boolean isStuck(Operation<?> operation) {
         return operation.stalled().compareTo(STUCK_AFTER) >= 0;
     }
 
-    private void report(Operation<?> operation) {
+    private void report(Operation<?> operation, ServerLog log) {
         reported.add(operation);
-        ClusterFigures.StreamOperation status = operation.status();
-        log.warn("JetStream: the " + status.kind() + " of stream " + operation.key + " has made no progress for "
-                + operation.stalled().toSeconds() + " s. It is in state " + status.state() + ", and waits for "
-                + status.waitsFor()
+        OperationStatus status = operation.status();
+        log.warn("JetStream: the " + status.kind() + " of stream '" + status.account() + " > " + status.stream()
+                + "' has made no progress for " + operation.stalled().toSeconds() + " s. It is in state "
+                + status.state() + ", and waits for " + status.waitsFor()
                 + (status.lastError().isEmpty() ? "" : "; the last error was: " + status.lastError()));
     }
 }
