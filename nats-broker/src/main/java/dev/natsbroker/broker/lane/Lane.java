@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.lane;
 
+import dev.natsbroker.broker.operation.Operations;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.Timers;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import dev.natsbroker.broker.operation.Operations;
 import java.util.function.Supplier;
 
 /**

@@ -1,11 +1,10 @@
 package dev.natsbroker.broker.operation;
 
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Locale;
-import java.util.function.LongSupplier;
 import java.util.Set;
-import java.time.Duration;
-
+import java.util.function.LongSupplier;
 
 /**
  * Work that outlives a request, as a state machine. Events move it on; see {@link SteppedOperation} for one that moves by itself. Owned by the
@@ -27,7 +26,8 @@ public abstract class Operation<S extends Enum<S> & OperationState<S>> {
     private String lastError = "";
 
     /** The names are those of its {@link OperationStatus}. */
-    protected Operation(Operations operations, LongSupplier nanoTime, String kind, String account, String stream, S first) {
+    protected Operation(
+            Operations operations, LongSupplier nanoTime, String kind, String account, String stream, S first) {
         this.operations = operations;
         this.nanoTime = nanoTime;
         this.kind = kind;
@@ -111,6 +111,7 @@ public abstract class Operation<S extends Enum<S> & OperationState<S>> {
 
     final OperationStatus status() {
         String name = state.name().toLowerCase(Locale.ROOT);
-        return new OperationStatus(kind, account, stream, name, age().toNanos(), since(enteredAt).toNanos(), awaited(state), lastError);
+        return new OperationStatus(
+                kind, account, stream, name, age().toNanos(), since(enteredAt).toNanos(), awaited(state), lastError);
     }
 }

@@ -2,7 +2,6 @@ package dev.natsbroker.broker.operation;
 
 import java.util.Set;
 
-
 /**
  * A state of an operation. The enum that implements it has all transitions in one table, {@link #successors}.
  *

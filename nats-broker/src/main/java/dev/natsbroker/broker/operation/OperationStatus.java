@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.operation;
 
-
 /**
  * An operation that is in progress, as {@code /jsz} shows it.
  *
@@ -14,4 +13,11 @@ package dev.natsbroker.broker.operation;
  * @param lastError the latest failure that it has met; empty if there was none, or if it has made progress since
  */
 public record OperationStatus(
-        String kind, String account, String stream, String state, long age, long stateAge, String waitsFor, String lastError) {}
+        String kind,
+        String account,
+        String stream,
+        String state,
+        long age,
+        long stateAge,
+        String waitsFor,
+        String lastError) {}

@@ -1,13 +1,12 @@
 package dev.natsbroker.broker.operation;
 
-import java.util.concurrent.Executor;
+import dev.natsbroker.broker.runtime.ServerLog;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.Set;
-import java.time.Duration;
-
+import java.util.concurrent.Executor;
 
 /** The operations that are in progress on one thread, which owns this list. */
 public final class Operations {

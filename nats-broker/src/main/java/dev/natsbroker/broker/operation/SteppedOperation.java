@@ -1,11 +1,10 @@
 package dev.natsbroker.broker.operation;
 
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-
 
 /**
  * An operation in which each state starts one piece of work, whose result is the next state. That is entered in a task of its own, on whichever
@@ -20,7 +19,13 @@ public abstract class SteppedOperation<S extends Enum<S> & OperationState<S>> ex
 
     /** @param failed the final state after a failure from which it does not {@link #recover} */
     protected SteppedOperation(
-            Operations operations, LongSupplier nanoTime, String kind, String account, String stream, S first, S failed) {
+            Operations operations,
+            LongSupplier nanoTime,
+            String kind,
+            String account,
+            String stream,
+            S first,
+            S failed) {
         super(operations, nanoTime, kind, account, stream, first);
         this.failed = failed;
     }
@@ -67,7 +72,9 @@ public abstract class SteppedOperation<S extends Enum<S> & OperationState<S>> ex
             if (thrown == null) {
                 moveTo(successor);
             } else {
-                Throwable cause = thrown instanceof CompletionException ? Objects.requireNonNullElse(thrown.getCause(), thrown) : thrown;
+                Throwable cause = thrown instanceof CompletionException
+                        ? Objects.requireNonNullElse(thrown.getCause(), thrown)
+                        : thrown;
                 noteError(cause);
                 follow(recover(state(), cause));
             }

@@ -80,7 +80,7 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
     /** A stream that only lacks its first leader has been created, and is empty. One that its server cannot set up has not. */
     private CompletableFuture<String> infoOfNew(StreamKey key) {
         StreamRecord stream = catalog().require(key);
-        StreamInfo empty = member().catalogInfos().ofOffline(stream);
+        StreamInfo empty = member().infos().ofOffline(stream);
         return queries()
                 .offline(List.of(stream))
                 .thenCompose(broken -> broken.isEmpty()
@@ -125,7 +125,8 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
 
     private CompletableFuture<?> adopt(StreamEntry restored, StreamKey key) {
         return member().adopt(restored)
-                .thenCompose(offered -> node.attempts().await(ADOPTION_TIMEOUT, () -> catalog().find(key) != null))
+                .thenCompose(offered ->
+                        node.attempts().await(ADOPTION_TIMEOUT, () -> catalog().find(key) != null))
                 .thenRun(() -> {
                     if (!catalog().require(key).created().equals(restored.created())) {
                         throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
@@ -179,7 +180,7 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
             }
             missing.add(stream.config().name());
             if (stream.assignment().isOfflineIn(member.meta().livePeers())) {
-                shown.add(GoJson.compactText(member.catalogInfos().ofOffline(stream)));
+                shown.add(GoJson.compactText(member.infos().ofOffline(stream)));
             }
         }
         return new Infos(shown, missing, offline);
@@ -194,7 +195,7 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
 
     @Override
     public List<StreamAlternate> alternates(StreamKey stream) {
-        return member().catalogInfos().alternatesOf(stream);
+        return member().infos().alternatesOf(stream);
     }
 
     @Override
@@ -233,6 +234,6 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
     @Override
     public CompletableFuture<List<RedriveOutcome>> offer(
             JetStreamAccount account, String stream, List<RedriveOffer> offers) {
-        return member().redrives().send(new StreamKey(account.name(), stream), offers);
+        return queries().offer(new StreamKey(account.name(), stream), offers);
     }
 }

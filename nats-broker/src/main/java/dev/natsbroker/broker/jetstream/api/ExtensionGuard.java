@@ -53,7 +53,7 @@ final class ExtensionGuard {
     void arrived(ApiRequest request) {
         ClusterMember member = member();
         if (member != null && request.origin() != null && mayNeedRights(request)) {
-            member.rights().keep(keyOf(request), localRights(request));
+            member.clients().keep(keyOf(request), localRights(request));
         }
     }
 
@@ -81,10 +81,10 @@ final class ExtensionGuard {
     CompletableFuture<PublishRights> rightsOf(ApiRequest request) {
         ClusterMember member = member();
         if (member != null && request.origin() == null) {
-            return member.rights().find(keyOf(request));
+            return member.clients().findRights(keyOf(request));
         }
         if (member != null) {
-            member.rights().forget(keyOf(request));
+            member.clients().takeRights(keyOf(request));
         }
         return CompletableFuture.completedFuture(localRights(request));
     }

@@ -78,7 +78,7 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
         return new Restore(
                 account.admission().forRestore(requested),
                 CompletableFuture::completedFuture,
- info -> CompletableFuture.completedFuture(json(StreamInfos.withoutDomain(info))));
+                info -> CompletableFuture.completedFuture(json(StreamInfos.withoutDomain(info))));
     }
 
     @Override

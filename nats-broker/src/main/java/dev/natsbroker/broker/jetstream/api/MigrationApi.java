@@ -38,15 +38,14 @@ final class MigrationApi {
         int offset = Integer.parseInt(part.group(1));
         int total = Integer.parseInt(part.group(2));
         JetStreamAccount account = request.account();
-        return account.require(request.token(STREAM))
-                .submit(consumers -> {
-                    consumers.requireThere();
-                    CompletableFuture<Boolean> applied = total == 0
-                            ? CompletableFuture.completedFuture(true)
-                            : new MigrationTarget(account, consumers).take(request.body(), offset, total);
-                    return applied.thenCompose(isDone ->
-                            consumers.whenAllDurable(response(consumers.stream().store(), isDone)));
-                });
+        return account.require(request.token(STREAM)).submit(consumers -> {
+            consumers.requireThere();
+            CompletableFuture<Boolean> applied = total == 0
+                    ? CompletableFuture.completedFuture(true)
+                    : new MigrationTarget(account, consumers).take(request.body(), offset, total);
+            return applied.thenCompose(isDone ->
+                    consumers.whenAllDurable(response(consumers.stream().store(), isDone)));
+        });
     }
 
     /** Not audited, because the advisory would repeat the messages. */

@@ -101,7 +101,7 @@ final class PeerApi {
                 .require(key.name())
                 .ask(consumers ->
                         request.tokenCount() > CONSUMER ? consumers.require(request.token(CONSUMER)) : consumers)
-                .thenComposeAsync(found -> member.stepDowns().stepDown(key, wanted.placement()), context.lane());
+                .thenComposeAsync(found -> member.leadership().stepDown(key, wanted.placement()), context.lane());
     }
 
     /** A consumer is stored on the servers of its stream, so the stream moves in both cases. */

@@ -15,16 +15,16 @@ import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.operation.OperationState;
+import dev.natsbroker.broker.operation.SteppedOperation;
 import dev.natsbroker.broker.runtime.Timers;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.Objects;
-import dev.natsbroker.broker.operation.OperationState;
-import java.util.Set;
-import dev.natsbroker.broker.operation.SteppedOperation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +108,14 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
             long lastSequence,
             StreamAdmin.Restore admitted,
             Supplier<CompletableFuture<Void>> admitConsumers) {
-        super(context.lane().operations(), context.clock()::nanoTime, "restore", request.served().name(), admitted.config().name(), Step.RECEIVING, Step.FAILED);
+        super(
+                context.lane().operations(),
+                context.clock()::nanoTime,
+                "restore",
+                request.served().name(),
+                admitted.config().name(),
+                Step.RECEIVING,
+                Step.FAILED);
         this.admitConsumers = admitConsumers;
         this.admitted = admitted;
         this.context = context;
@@ -143,7 +150,11 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
             case ANNOUNCING -> then(announce().thenAccept(durable -> localInfo = durable), Step.ADOPTING);
             case ADOPTING -> then(admitted.adoption().apply(Objects.requireNonNull(entry)), Step.PLACING);
             case PLACING ->
-                then(admitted.placement().apply(Objects.requireNonNull(localInfo)).thenAccept(json -> info = json), Step.DONE);
+                then(
+                        admitted.placement()
+                                .apply(Objects.requireNonNull(localInfo))
+                                .thenAccept(json -> info = json),
+                        Step.DONE);
             case DONE, FAILED, ABANDONED -> throw new IllegalStateException(step + " is final");
         };
     }
@@ -243,7 +254,8 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
             noteError(cause);
             problem = cause instanceof JetStreamException rejection
                     ? rejection.error()
-                    : JetStreamError.STREAM_RESTORE.with(Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
+                    : JetStreamError.STREAM_RESTORE.with(
+                            Objects.requireNonNullElse(cause.getMessage(), cause.toString()));
         }
     }
 
@@ -291,18 +303,17 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
 
     private CompletableFuture<StreamInfo> announce() {
         return Objects.requireNonNull(entry).submit(consumers -> {
-                    consumers.advisories().publish(AssetAction.ofStream(name, AssetAction.Action.CREATE));
-                    if (request.account().context().isClustered()) { // a single nats-server does not announce them
-                        for (ConsumerEntry consumer : consumers.all()) {
-                            consumers
-                                    .advisories()
-                                    .publish(AssetAction.ofConsumer(name, consumer.name(), AssetAction.Action.CREATE));
-                        }
-                    }
-                    return consumers.whenAllDurable(StreamInfos.of(consumers, false, ""));
-                });
+            consumers.advisories().publish(AssetAction.ofStream(name, AssetAction.Action.CREATE));
+            if (request.account().context().isClustered()) { // a single nats-server does not announce them
+                for (ConsumerEntry consumer : consumers.all()) {
+                    consumers
+                            .advisories()
+                            .publish(AssetAction.ofConsumer(name, consumer.name(), AssetAction.Action.CREATE));
+                }
+            }
+            return consumers.whenAllDurable(StreamInfos.of(consumers, false, ""));
+        });
     }
-
 
     /** Messages at the end may have been deleted: their sequences are not reused. */
     private void skipToEnd(Stream stream) {
@@ -312,8 +323,9 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
     }
 
     private void answer(byte[] reply) {
-        ApiResponse.Builder response =
-                problem == null ? ApiResponse.of(TYPE).inline(info) : ApiResponse.of(TYPE).error(problem);
+        ApiResponse.Builder response = problem == null
+                ? ApiResponse.of(TYPE).inline(info)
+                : ApiResponse.of(TYPE).error(problem);
         request.served().publish(reply, NOTHING, response.build().json());
     }
 }

@@ -6,6 +6,8 @@ import dev.natsbroker.broker.jetstream.api.archive.ArchiveWriter;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.operation.Operation;
+import dev.natsbroker.broker.operation.OperationState;
 import dev.natsbroker.broker.runtime.Timers;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -13,10 +15,8 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import dev.natsbroker.broker.operation.Operation;
-import dev.natsbroker.broker.operation.OperationState;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +77,13 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
             SnapshotApi.SnapshotRequest wanted,
             SnapshotApi.Contents contents,
             Runnable onEnd) {
-        super(context.lane().operations(), context.clock()::nanoTime, "snapshot", request.served().name(), entry.name(), Step.AWAITING_RECEIVER);
+        super(
+                context.lane().operations(),
+                context.clock()::nanoTime,
+                "snapshot",
+                request.served().name(),
+                entry.name(),
+                Step.AWAITING_RECEIVER);
         this.context = context;
         this.request = request;
         this.entry = entry;

@@ -85,7 +85,8 @@ final class StreamApi {
         SubjectCounts subjects = new SubjectCounts();
         DeletedSequences deleted = new DeletedSequences();
         return entry.submit(consumers -> show(consumers.stream().operations(), details, subjects, deleted))
-                .thenCompose(shown -> entry.submit(consumers -> consumers.whenShown(StreamInfos.of(consumers, false, ""))))
+                .thenCompose(
+                        shown -> entry.submit(consumers -> consumers.whenShown(StreamInfos.of(consumers, false, ""))))
                 .thenApplyAsync(
                         info -> infoResponse(
                                 StreamInfos.withAlternates(withLeader(shown(info)), alternates),

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.engine.JetStream;
+import dev.natsbroker.broker.jetstream.engine.ServerNames;
 import dev.natsbroker.broker.jetstream.engine.StreamHosting;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
@@ -8,6 +9,7 @@ import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
+import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,12 +53,30 @@ record ClusterContext(
         return replicas.self();
     }
 
+    /** The name of this server's cluster; empty until the catalog has the server. */
+    String name() {
+        ServerRecord self = catalog.servers().get(self());
+        return self == null ? "" : self.profile().cluster();
+    }
+
+    ServerNames server() {
+        return hosting.setup().server();
+    }
+
+    Instant now() {
+        return replicas.clock().now();
+    }
+
     Lane control() {
         return hosting.setup().control();
     }
 
     ServerLog log() {
         return replicas.log();
+    }
+
+    ClusterParts.Advisories advisories() {
+        return parts.advisories();
     }
 
     ClusterClock clusterClock() {
@@ -111,8 +132,7 @@ record ClusterContext(
         if (catalog.revision() < copy) {
             throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
         }
-        return catalog.streams().stream()
-                .flatMap(stream -> stream.assignments().stream())
+        return assignments()
                 .filter(assignment -> assignment.copy() == copy)
                 .findAny()
                 .orElse(null);
@@ -145,6 +165,11 @@ record ClusterContext(
 
     <Q, A> CompletableFuture<A> askMetaLeader(Call<Q, A> call, Q question) {
         return ask(livePeers.leaderOf(MetaGroup.ID), call, question);
+    }
+
+    /** The assignments of all streams, with the targets of their moves. Callable from any thread. */
+    Stream<Assignment> assignments() {
+        return catalog.streams().stream().flatMap(stream -> stream.assignments().stream());
     }
 
     <T> CompletableFuture<T> onControl(CompletableFuture<T> work) {

@@ -3,10 +3,10 @@ package dev.natsbroker.broker.jetstream.cluster;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
+import dev.natsbroker.broker.operation.OperationStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import dev.natsbroker.broker.operation.OperationStatus;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.meta.MetaMaintenance;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.ServerRecord;
+import dev.natsbroker.broker.jetstream.meta.StepDownDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
@@ -39,7 +40,6 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final GroupMembership metaMembership;
     private final MetaRescue metaRescue;
     private final MetaLeaderWatch metaWatch;
-    private final CatalogFetch catalogFetch;
     private final PairRecovery pairs;
     private final StreamRescue streamRescue;
     private final StoreIdentity identity;
@@ -53,10 +53,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final Elections elections;
     private final AwaitedStreams awaited;
     private final Handovers handovers;
-    private final StreamStepDowns stepDowns;
     private final RequestClients clients;
-    private final RequestRights rights;
-    private final RedriveCalls redrives;
     private final ClusterMonitor monitor;
     private boolean isRemoved;
     private boolean isClosed;
@@ -78,43 +75,35 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.metaRescue = new MetaRescue(cluster, identity, group, heartbeat);
         this.metaMembership = metaRescue.membership();
         this.metaWatch = new MetaLeaderWatch(cluster, metaMembership);
-        this.catalogFetch = new CatalogFetch(cluster, identity, group, metaMembership);
         this.pairs = new PairRecovery(cluster, meta);
         this.maintenance = new MetaMaintenance(meta, bootstrapRecord, cluster.clusterClock());
         this.streamOwners = new StreamOwners(cluster);
         this.reconciler = new Reconciler(cluster, streamOwners, heartbeat);
         this.groups = new Groups(cluster, identity, streamOwners, this::reviewStreams, this::reviewStream);
-        this.leadership = new LeadershipTransfer(cluster, streamOwners, group, metaMembership, this::reviewStreams);
         this.shares = new ClusterAccountUsage(cluster, groups);
         this.queries = new StreamQueries(cluster, streamOwners, reconciler, groups);
+        this.leadership = new LeadershipTransfer(
+                cluster, streamOwners, queries, group, metaMembership, this::reviewStreams, this::reviewStream);
         this.elections = new Elections(cluster);
         this.awaited = new AwaitedStreams(cluster, elections);
         this.handovers = new Handovers(cluster, streamOwners, elections);
         this.streamRescue = new StreamRescue(cluster, meta, groups);
-        this.stepDowns =
-                new StreamStepDowns(cluster, streamOwners, leadership, queries, this::reviewStream);
         this.clients = new RequestClients(cluster);
-        this.rights = new RequestRights(cluster);
-        this.redrives = new RedriveCalls(cluster);
         this.monitor = new ClusterMonitor(cluster, metaRescue, groups, streamOwners, reconciler);
     }
 
     void start() {
         cluster.hosting().findOlderServerBy(cluster::olderServer);
         cluster.answer(STARTED, new MoveDecisions(meta)::serverStarted);
-        cluster.answer(StreamAdoption.ADOPT, new StreamDecisions(meta)::adopt);
-        MoveTarget.answerWith(cluster, new MoveDecisions(meta));
-        new MoveSource(cluster, streamOwners, groups, this::reviewStream).start();
-        new MoveReplica(cluster, groups).start();
-        stepDowns.start(meta);
+        cluster.answer(Reconciler.ADOPT, new StreamDecisions(meta)::adopt);
+        new MoveCalls(cluster, streamOwners, groups, this::reviewStream).start(new MoveDecisions(meta));
+        leadership.start(new StepDownDecisions(meta));
         new RequestDrain(cluster).start();
         queries.start();
         handovers.start();
         clients.start();
-        rights.start();
-        redrives.start();
         streamRescue.start();
-        catalogFetch.start();
+        metaRescue.start();
         cluster.answer(ReplicaRank.CALL, this::rankIn);
         metaMembership.open();
         fenceLocalStreams();
@@ -171,12 +160,6 @@ public final class ClusterMember implements MetaGroup.Listener {
         return leadership;
     }
 
-    /** Handles step-downs of single streams. */
-    public StreamStepDowns stepDowns() {
-        return stepDowns;
-    }
-
-
     /** Queries streams on whichever server runs them. */
     public StreamQueries queries() {
         return queries;
@@ -192,28 +175,22 @@ public final class ClusterMember implements MetaGroup.Listener {
         return clients;
     }
 
-    /** The permissions of the clients that send requests. */
-    public RequestRights rights() {
-        return rights;
-    }
-
-    /** Takes dead letters back to their streams. */
-    public RedriveCalls redrives() {
-        return redrives;
-    }
-
     /** Builds stream infos from the catalog, without querying the streams' servers. */
-    public CatalogInfos catalogInfos() {
-        return new CatalogInfos(cluster);
+    public ClusterInfos infos() {
+        return new ClusterInfos(cluster);
     }
 
     /** Hands a stream that this server has restored to the cluster for adoption. */
     public CompletableFuture<Void> adopt(StreamEntry restored) {
-        return cluster.onControl(cluster.hosting().takeOver(restored)).thenAccept(intake()::offer);
+        return cluster.onControl(cluster.hosting().takeOver(restored)).thenAccept(reconciler::offer);
     }
 
-    StreamIntake intake() {
-        return new StreamIntake(cluster, streamOwners.local(), reconciler);
+    ClusterContext context() {
+        return cluster;
+    }
+
+    Reconciler reconciler() {
+        return reconciler;
     }
 
     boolean lacksSpace() {
@@ -282,7 +259,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         pairs.review();
         metaRescue.review();
         metaWatch.review();
-        catalogFetch.review();
+        metaRescue.fetchMissedRescue();
         groups.review();
         cluster.control().operations().review(cluster.log());
         if (isRemoved) {
@@ -336,12 +313,7 @@ public final class ClusterMember implements MetaGroup.Listener {
             cluster.log()
                     .warn(
                             "JetStream: this server was removed from the cluster. Stop it when its streams have moved to other servers");
-            cluster.parts()
-                    .advisories()
-                    .publish(
-                            null,
-                            ClusterAdvisory.serverRemoved(
-                                    cluster.hosting().setup().server(), new ClusterInfos(cluster).clusterName()));
+            cluster.advisories().publish(null, ClusterAdvisory.serverRemoved(cluster.server(), cluster.name()));
         }
     }
 
@@ -354,9 +326,8 @@ public final class ClusterMember implements MetaGroup.Listener {
             ClusterInfos infos = new ClusterInfos(cluster);
             GroupStatus status = metaMembership.status().log();
             List<PeerInfo> others = infos.replicas(status.voters(), cluster.self(), status);
-            cluster.parts()
-                    .advisories()
-                    .publish(null, ClusterAdvisory.metaLeaderElected(cluster.self(), others, infos.clusterName()));
+            cluster.advisories()
+                    .publish(null, ClusterAdvisory.metaLeaderElected(cluster.self(), others, cluster.name()));
         }
         heartbeat.run();
     }

@@ -20,11 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the cluster's state for monitoring. Used on the control lane. */
 record ClusterMonitor(
-        ClusterContext cluster,
-        MetaRescue meta,
-        Groups groups,
-        StreamOwners streamOwners,
-        Reconciler reconciler) {
+        ClusterContext cluster, MetaRescue meta, Groups groups, StreamOwners streamOwners, Reconciler reconciler) {
 
     /** @param conflict see {@link ClusterNode#conflict} */
     ClusterFigures figures(@Nullable String conflict) {
@@ -39,7 +35,7 @@ record ClusterMonitor(
         ClusterFigures.Group ofMeta = show(meta.membership(), cluster.catalog().serverNames(false), 0);
         Map<StreamKey, String> problems = streamProblems(shown);
         return new ClusterFigures(
-                new ClusterInfos(cluster).clusterName(),
+                cluster.name(),
                 ofMeta,
                 List.copyOf(shown.values()),
                 conflict != null ? conflict : metaProblem(ofMeta),
@@ -151,8 +147,7 @@ record ClusterMonitor(
         Queue<FollowedStream> found = new ConcurrentLinkedQueue<>();
         List<CompletableFuture<?>> asking = new ArrayList<>();
         for (StreamRecord stream : cluster.catalog().streams()) {
-            CompletableFuture<FollowedStream> replica =
-                    wanted.test(stream.key()) ? new ReplicaInfos(cluster, groups).of(stream) : null;
+            CompletableFuture<FollowedStream> replica = wanted.test(stream.key()) ? groups.followed(stream) : null;
             if (replica != null) {
                 asking.add(replica.thenAccept(found::add));
             }

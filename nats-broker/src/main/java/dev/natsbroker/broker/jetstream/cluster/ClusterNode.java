@@ -169,7 +169,7 @@ public final class ClusterNode {
         }
         report(present, ++ticks % USAGE_TICKS == 0);
         present.heard();
-        takeover.review(present.intake());
+        takeover.review(present.context(), present.reconciler());
         String conflict = takeover.isWorking() ? others.conflict(livePeers) : conflict();
         if (conflict != null) {
             warn(" conflict", conflict.substring("JetStream ".length()));

@@ -1,12 +1,11 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import java.time.Duration;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.operation.OperationState;
 import dev.natsbroker.broker.operation.SteppedOperation;
-import dev.natsbroker.broker.jetstream.meta.StreamKey;
-import java.util.function.Supplier;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-
+import java.util.function.Supplier;
 
 /**
  * An operation that waits for other servers, and so runs on the cluster's clock. Owned by the control lane.
@@ -20,7 +19,14 @@ abstract class ClusterOperation<S extends Enum<S> & OperationState<S>> extends S
     final StreamKey key;
 
     ClusterOperation(ClusterContext cluster, String kind, StreamKey key, S first, S failed) {
-        super(cluster.control().operations(), cluster.clusterClock()::nanoTime, kind, key.account(), key.name(), first, failed);
+        super(
+                cluster.control().operations(),
+                cluster.clusterClock()::nanoTime,
+                kind,
+                key.account(),
+                key.name(),
+                first,
+                failed);
         this.cluster = cluster;
         this.key = key;
     }

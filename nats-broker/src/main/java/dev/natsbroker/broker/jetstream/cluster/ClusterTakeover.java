@@ -108,13 +108,12 @@ final class ClusterTakeover {
     }
 
     /** Begins the next step, if one is due. Called about twice a second. */
-    void review(StreamIntake intake) {
-        ClusterContext cluster = intake.cluster();
+    void review(ClusterContext cluster, Reconciler reconciler) {
         reviews = Math.min(reviews + 1, QUIET_REVIEWS);
         if (files == null || phase == TakeoverPhase.NONE || !step.isDone() || failure != null || isStopped) {
             return;
         }
-        step = nextStep(files, cluster, intake).whenComplete((done, cause) -> {
+        step = nextStep(files, cluster, reconciler).whenComplete((done, cause) -> {
             if (cause != null && !isStopped) {
                 failure = "JetStream cannot take over the store of nats-server until it is restarted: "
                         + Retries.causeOf(cause).getMessage();
@@ -123,7 +122,7 @@ final class ClusterTakeover {
         });
     }
 
-    private CompletableFuture<?> nextStep(MemberTakeover own, ClusterContext cluster, StreamIntake intake) {
+    private CompletableFuture<?> nextStep(MemberTakeover own, ClusterContext cluster, Reconciler reconciler) {
         TakeoverPlan agreed = plan;
         if (agreed == null && !reports.containsKey(cluster.self())) {
             return inBackground(cluster, own::report).thenAccept(report -> reports.put(cluster.self(), report));
@@ -133,9 +132,9 @@ final class ClusterTakeover {
         } else if (phase == TakeoverPhase.COMPARING) {
             phase = TakeoverPhase.CONVERTING;
             return inBackground(cluster, () -> own.convert(agreed))
-                    .thenAccept(copies -> copies.forEach(intake::offer))
-                    .thenCompose(offered -> createMemoryStreams(own, agreed, cluster, intake));
-        } else if (agreed.streamsOf(cluster.self()).stream().noneMatch(stream -> intake.isOffered(keyOf(stream)))) {
+                    .thenAccept(copies -> copies.forEach(reconciler::offer))
+                    .thenCompose(offered -> createMemoryStreams(own, agreed, cluster, reconciler));
+        } else if (agreed.streamsOf(cluster.self()).stream().noneMatch(stream -> reconciler.isOffered(keyOf(stream)))) {
             phase = TakeoverPhase.WAITING;
             return completeIfDone(own, agreed, cluster);
         }
@@ -188,11 +187,11 @@ final class ClusterTakeover {
     }
 
     private static CompletableFuture<?> createMemoryStreams(
-            MemberTakeover own, TakeoverPlan agreed, ClusterContext cluster, StreamIntake intake) {
+            MemberTakeover own, TakeoverPlan agreed, ClusterContext cluster, Reconciler reconciler) {
         return CompletableFuture.allOf(agreed.streamsOf(cluster.self()).stream()
                 .filter(stream -> stream.isInMemory() && cluster.catalog().find(keyOf(stream)) == null)
                 .map(stream -> cluster.onControl(own.createInMemory(stream, cluster.hosting()))
-                        .thenAccept(intake::offer))
+                        .thenAccept(reconciler::offer))
                 .toArray(CompletableFuture[]::new));
     }
 

@@ -3,17 +3,16 @@ package dev.natsbroker.broker.jetstream.cluster;
 import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.group.StoreExports;
-import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.move.MessagePage;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.operation.OperationState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import dev.natsbroker.broker.operation.OperationState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,11 +63,6 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
         }
     }
 
-    static final Call<MoveDecisions.Stage, Long> BEGIN_EXPORT =
-            new Call<>("move-export-begin", MoveDecisions.Stage.class, Long.class);
-    static final Call<MoveDecisions.Stage, Long> RESTART =
-            new Call<>("move-restart", MoveDecisions.Stage.class, Long.class);
-
     private static final Duration RETRY = Duration.ofMillis(500);
     private static final Duration REPAIR_POLL = Duration.ofMillis(100);
 
@@ -94,7 +88,7 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
             case SURVEYING ->
                 survey().thenApply(
                                 source -> source.hasSealedSegments() ? Step.REQUESTING_EXPORT : Step.COPYING_MESSAGES);
-            case REQUESTING_EXPORT -> await(cluster.askMetaLeader(BEGIN_EXPORT, stage));
+            case REQUESTING_EXPORT -> await(cluster.askMetaLeader(MoveCalls.BEGIN_EXPORT, stage));
             case REPAIRING -> replicas.ask().thenCompose(this::judgeRepair);
             case VERIFYING ->
                 survey().thenApply(source -> source.erasedAt() > move.exportedAt()
@@ -103,8 +97,9 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
             case COPYING_MESSAGES -> copyMessages();
             case COPYING_DELETIONS -> copyDeletions();
             case COPYING_CONSUMERS -> copyConsumers();
-            case ADVANCING -> await(cluster.askMetaLeader(ADVANCE, stage)).thenApply(this::announceArrival);
-            case RESTARTING -> await(cluster.askMetaLeader(RESTART, stage));
+            case ADVANCING ->
+                await(cluster.askMetaLeader(MoveCalls.ADVANCE, stage)).thenApply(this::announceArrival);
+            case RESTARTING -> await(cluster.askMetaLeader(MoveCalls.RESTART, stage));
             case RETRYING -> after(RETRY, Step.QUEUED);
             case ENDED -> throw new IllegalStateException(step + " is final");
         };
@@ -163,7 +158,7 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     }
 
     private CompletableFuture<StoreExports.Survey> survey() {
-        return insist(RETRY, () -> askSource(MoveSource.SURVEY, stage));
+        return insist(RETRY, () -> askSource(MoveCalls.SURVEY, stage));
     }
 
     private CompletableFuture<Step> judgeRepair(TargetReplicas.Verdict verdict) {
@@ -189,17 +184,17 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     private CompletableFuture<Step> copyMessages() {
         CompletableFuture<byte[]> asked = nextPage != null
                 ? nextPage
-                : write(copy -> copy.store().lastSequence() + 1).thenCompose(from -> fetch(MoveSource.MESSAGES, from));
+                : write(copy -> copy.store().lastSequence() + 1).thenCompose(from -> fetch(MoveCalls.MESSAGES, from));
         return asked.thenCompose(page -> {
             long next = MessagePage.nextSequence(page);
-            nextPage = next == 0 ? null : fetch(MoveSource.MESSAGES, next);
+            nextPage = next == 0 ? null : fetch(MoveCalls.MESSAGES, next);
             return write(copy -> MessagePage.apply(page, copy.store()))
                     .thenApply(isLast -> isLast ? Step.COPYING_DELETIONS : again(Step.COPYING_MESSAGES));
         });
     }
 
     private CompletableFuture<Step> copyDeletions() {
-        return fetch(MoveSource.GAPS, nextGap)
+        return fetch(MoveCalls.GAPS, nextGap)
                 .thenCompose(page -> write(copy -> page.apply(copy.store())))
                 .thenApply(next -> {
                     nextGap = next;
@@ -211,7 +206,7 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     }
 
     private CompletableFuture<Step> copyConsumers() {
-        return fetch(MoveSource.LAST, 0)
+        return fetch(MoveCalls.LAST, 0)
                 .thenCompose(page -> write(copy -> {
                     page.apply(copy);
                     return Step.ADVANCING;
@@ -223,8 +218,8 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
         return step;
     }
 
-    private <P> CompletableFuture<P> fetch(Call<MoveSource.PageRequest, P> call, long from) {
-        return insist(RETRY, () -> askSource(call, new MoveSource.PageRequest(stage, from)));
+    private <P> CompletableFuture<P> fetch(Call<MoveCalls.PageRequest, P> call, long from) {
+        return insist(RETRY, () -> askSource(call, new MoveCalls.PageRequest(stage, from)));
     }
 
     /** An earlier leader may have ended the move meanwhile: then the stream runs here, and must not be touched. */
@@ -248,9 +243,7 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
         boolean onlyChangesServers = move.origin().equals(stream.config())
                 && move.target().isReplicated() == stream.assignment().isReplicated();
         if (onlyChangesServers && now != null && now.assignment().equals(move.target())) {
-            cluster.parts()
-                    .advisories()
-                    .publish(key.account(), AssetAction.ofStream(key.name(), AssetAction.Action.MODIFY));
+            cluster.advisories().publish(key.account(), AssetAction.ofStream(key.name(), AssetAction.Action.MODIFY));
         }
         return next;
     }

@@ -3,8 +3,8 @@ package dev.natsbroker.broker.jetstream.cluster;
 import dev.natsbroker.broker.jetstream.meta.Move;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
-import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.operation.OperationState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import dev.natsbroker.broker.operation.OperationState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,11 +53,6 @@ final class ExportStage extends MoveStage<ExportStage.Step> {
         }
     }
 
-    static final Call<MoveDecisions.Export, Long> END_EXPORT =
-            new Call<>("move-export-end", MoveDecisions.Export.class, Long.class);
-    static final Call<MoveDecisions.Stage, Long> UNFREEZE =
-            new Call<>("move-thaw", MoveDecisions.Stage.class, Long.class);
-
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(4);
 
     /** How long enough exports wait for the others. A server that is later has to fetch what it lacks. */
@@ -73,8 +67,7 @@ final class ExportStage extends MoveStage<ExportStage.Step> {
     private long position;
 
     /** @param review deletes a store that was imported for a stage that has ended */
-    ExportStage(
-            ClusterContext cluster, Place place, Consumer<StreamKey> review, Runnable onEnd) {
+    ExportStage(ClusterContext cluster, Place place, Consumer<StreamKey> review, Runnable onEnd) {
         super(cluster, place, Step.STOPPING, Step.ENDED, onEnd);
         this.owner = (ReplicatedStreamOwner) place.owner();
         this.review = review;
@@ -87,13 +80,17 @@ final class ExportStage extends MoveStage<ExportStage.Step> {
             case EXPORTING -> export();
             case IMPORTING -> importStore();
             case COMMITTING ->
-                then(Objects.requireNonNull(target()).committed(cluster.catalog().revision()), Step.ADVANCING);
+                then(
+                        Objects.requireNonNull(target())
+                                .committed(cluster.catalog().revision()),
+                        Step.ADVANCING);
             case ADVANCING ->
                 await(
                         move.inPlace()
-                                ? cluster.askMetaLeader(ADVANCE, stage)
-                                : cluster.askMetaLeader(END_EXPORT, new MoveDecisions.Export(stage, position)));
-            case ABANDONING -> await(cluster.askMetaLeader(UNFREEZE, stage));
+                                ? cluster.askMetaLeader(MoveCalls.ADVANCE, stage)
+                                : cluster.askMetaLeader(
+                                        MoveCalls.END_EXPORT, new MoveDecisions.Export(stage, position)));
+            case ABANDONING -> await(cluster.askMetaLeader(MoveCalls.UNFREEZE, stage));
             case ENDED -> throw new IllegalStateException(step + " is final");
         };
     }
@@ -124,11 +121,10 @@ final class ExportStage extends MoveStage<ExportStage.Step> {
     }
 
     private CompletableFuture<Step> stop() {
-        return insist(REQUEST_TIMEOUT, () -> askSource(MoveSource.FREEZE, stage))
-                .thenApply(stoppedAt -> {
-                    position = stoppedAt;
-                    return target() == null ? Step.EXPORTING : Step.COMMITTING;
-                });
+        return insist(REQUEST_TIMEOUT, () -> askSource(MoveCalls.FREEZE, stage)).thenApply(stoppedAt -> {
+            position = stoppedAt;
+            return target() == null ? Step.EXPORTING : Step.COMMITTING;
+        });
     }
 
     private CompletableFuture<Step> export() {
@@ -137,7 +133,7 @@ final class ExportStage extends MoveStage<ExportStage.Step> {
         List<String> servers = stayingServers();
         exporting.addAll(servers);
         for (String server : servers) {
-            insist(REQUEST_TIMEOUT, () -> cluster.ask(server, MoveReplica.EXPORT, request))
+            insist(REQUEST_TIMEOUT, () -> cluster.ask(server, MoveCalls.EXPORT, request))
                     .whenComplete((done, failure) -> {
                         exporting.remove(server);
                         if (failure == null) {
@@ -171,7 +167,7 @@ final class ExportStage extends MoveStage<ExportStage.Step> {
         if (exported.contains(cluster.self())) {
             return importStore(null);
         }
-        return cluster.ask(exported.get(0), MoveReplica.DESCRIPTION, move.target())
+        return cluster.ask(exported.get(0), MoveCalls.DESCRIPTION, move.target())
                 .thenCompose(description -> isCurrent() ? importStore(description) : Retries.unavailable());
     }
 

@@ -1,11 +1,16 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
+import dev.natsbroker.broker.jetstream.meta.MetaGroup;
+import dev.natsbroker.broker.jetstream.peer.Continuation;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
+import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
 import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
+import dev.natsbroker.broker.jetstream.replica.ReplicaTransfer;
+import dev.natsbroker.broker.replication.Consensus;
 import dev.natsbroker.broker.replication.GroupStatus;
 import dev.natsbroker.broker.replication.ReplicatedLog;
 import java.io.IOException;
@@ -106,7 +111,7 @@ final class GroupMembership {
 
     private void openFiles() throws IOException {
         if (!isOpen) {
-            new PredecessorReplica(cluster, identity, group).takeOver();
+            takeOverPredecessor();
             replica.open(group.initialMembers(), identity.isBootstrapping(group), group.firstLeader());
             isOpen = true;
         }
@@ -178,5 +183,49 @@ final class GroupMembership {
     /** Whether the log is known to have had no block when it was closed. One from an earlier run may just be unreadable. Thread-safe. */
     boolean hadEmptyLog() {
         return hadEmptyLog;
+    }
+
+    /** Whether this server's replica of the group that this one continues becomes the new replica. One that may have committed more than the survivor's must not. */
+    boolean takesOverPredecessor() {
+        Continuation how = group.continuation();
+        return how != null && (how.isLossless() || isSurvivor(how));
+    }
+
+    private boolean isSurvivor(Continuation how) {
+        return how.survivor().equals(cluster.self()) && how.store().equals(identity.store());
+    }
+
+    /** Takes that replica over, unless that is already done. Called in the background, while neither replica is open. */
+    private void takeOverPredecessor() throws IOException {
+        Continuation how = group.continuation();
+        if (how == null || !takesOverPredecessor()) {
+            return;
+        }
+        boolean isMeta = group.id() == MetaGroup.ID;
+        ReplicaTransfer.Place earlier =
+                place(isMeta ? MetaEpoch.nameOf(how.earlier()) : Long.toString(how.earlier()), how.initialMembers());
+        ReplicaTransfer.Place next = place(
+                isMeta ? MetaEpoch.nameOf(epochAfter(how.earlier())) : Long.toString(group.id()),
+                group.initialMembers());
+        new ReplicaTransfer(cluster.replicas(), earlier, next)
+                .run(roleIn(how), !isMeta && identity.hasTakenPart(group));
+    }
+
+    /** The store may have recorded an even later epoch by now. */
+    private long epochAfter(long earlier) {
+        List<Long> history = identity.epoch().history();
+        return history.get(history.indexOf(earlier) + 1);
+    }
+
+    private Consensus.Role roleIn(Continuation how) {
+        if (!isSurvivor(how)) {
+            return Consensus.Role.NEWCOMER;
+        }
+        return how.isLossless() ? Consensus.Role.SOLE_MEMBER_IF_VOTER : Consensus.Role.SOLE_MEMBER;
+    }
+
+    private ReplicaTransfer.Place place(String name, Map<String, String> initialMembers) {
+        return new ReplicaTransfer.Place(
+                cluster.bootstrapRecord().id() + '-' + name, cluster.directory().resolve(name), initialMembers);
     }
 }

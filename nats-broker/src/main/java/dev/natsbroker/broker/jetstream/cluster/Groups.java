@@ -10,7 +10,6 @@ import dev.natsbroker.broker.jetstream.group.GroupHost;
 import dev.natsbroker.broker.jetstream.group.GroupLeader;
 import dev.natsbroker.broker.jetstream.group.StreamGroup;
 import dev.natsbroker.broker.jetstream.meta.Assignment;
-import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.CatalogChange;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
@@ -45,7 +44,6 @@ final class Groups {
         private final StreamGroup streams;
         private final GroupMembership membership;
         private final LeaderWatch watch;
-        private final LeaseWatch lease;
 
         private Joined(GroupRecord group) {
             String name = cluster.bootstrapRecord().id() + '-' + group.id();
@@ -53,13 +51,12 @@ final class Groups {
                     new StreamGroup(cluster.replicas(), cluster.hosting(), name, directoryOf(group.id()), times, this);
             this.membership = new GroupMembership(cluster, identity, group, streams.replica());
             this.watch = new LeaderWatch(cluster, membership, streams);
-            this.lease = new LeaseWatch(cluster, membership);
         }
 
         /** Why the consumers of the group deliver nothing although this server leads it, or null. */
         @Nullable
         String leaseProblem() {
-            return lease.problem();
+            return watch.leaseProblem();
         }
 
         StreamGroup streams() {
@@ -101,9 +98,7 @@ final class Groups {
         public boolean isObsolete(long number) {
             return number <= cluster.catalog().revision()
                     && !cluster.catalog().hasLost(number)
-                    && cluster.catalog().streams().stream()
-                            .flatMap(stream -> stream.assignments().stream())
-                            .noneMatch(assignment -> assignment.copy() == number);
+                    && cluster.assignments().noneMatch(assignment -> assignment.copy() == number);
         }
 
         @Override
@@ -178,10 +173,8 @@ final class Groups {
 
     /** Whether a replica here may yet start from a copy that its group has dropped. A catalog that still assigns it is too old to tell. */
     private boolean isNeeded(long dropped) {
-        Catalog catalog = cluster.catalog();
-        return catalog.revision() < dropped
-                || catalog.streams().stream()
-                        .flatMap(stream -> stream.assignments().stream())
+        return cluster.catalog().revision() < dropped
+                || cluster.assignments()
                         .filter(assignment -> assignment.copy() == dropped
                                 || assignment.formerCopies().contains(dropped))
                         .anyMatch(this::isMissing);
@@ -209,6 +202,17 @@ final class Groups {
             throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
         }
         return group;
+    }
+
+    /** What this server's replica holds of a stream that it follows; null if it has none, or leads it. Callable from any thread. */
+    @Nullable
+    CompletableFuture<FollowedStream> followed(StreamRecord stream) {
+        Joined group = joined.get(stream.assignment().group());
+        StreamReplica copy =
+                group == null ? null : group.streams.copy(stream.assignment().copy());
+        return group == null || copy == null || copy.entry() != null
+                ? null
+                : copy.ask(() -> new ClusterInfos(cluster).ofReplica(stream, group.membership, copy));
     }
 
     /** By the names of the groups. */
@@ -249,11 +253,8 @@ final class Groups {
     }
 
     private void open(Joined made) {
-        GroupRecord group = made.membership.group();
-        Continuation how = group.continuation();
-        Joined earlier = how != null && new PredecessorReplica(cluster, identity, group).isTakenOver()
-                ? joined.remove(how.earlier())
-                : null;
+        Continuation how = made.membership.group().continuation();
+        Joined earlier = how != null && made.membership.takesOverPredecessor() ? joined.remove(how.earlier()) : null;
         if (earlier == null) {
             made.membership.open();
         } else {
@@ -299,7 +300,6 @@ final class Groups {
     /** Called about once a second. */
     void review() {
         joined.values().forEach(group -> group.watch.review());
-        joined.values().forEach(group -> group.lease.review());
         formerCopies.review(cluster.control());
         if (!joined.isEmpty()) {
             ReplicaContext replicas = cluster.replicas();
@@ -314,10 +314,8 @@ final class Groups {
                     .warn("JetStream: less than 64 MiB are left for " + cluster.directory()
                             + ": the replicated streams that this server leads"
                             + " reject messages. Purge or delete what is not needed, or make the disk larger");
-            ServerNames self = cluster.hosting().setup().server();
-            cluster.parts()
-                    .advisories()
-                    .publish(null, new OutOfSpace(self.name(), self.id(), new ClusterInfos(cluster).clusterName()));
+            ServerNames self = cluster.server();
+            cluster.advisories().publish(null, new OutOfSpace(self.name(), self.id(), cluster.name()));
         }
         isFull = lacksSpace;
         joined.values().forEach(group -> group.streams.full(lacksSpace));

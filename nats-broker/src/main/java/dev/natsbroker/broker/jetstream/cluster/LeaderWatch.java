@@ -6,12 +6,17 @@ import dev.natsbroker.broker.jetstream.group.FollowerReads;
 import dev.natsbroker.broker.jetstream.group.StreamGroup;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
 import java.time.Duration;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
-/** Chooses a replica's direct get mode from its own and its leader's state, and reports a lost quorum. Owned by the control lane. */
+/**
+ * Watches the leader of a group. Chooses the replica's direct get mode, and reports a lost quorum, or followers that are too far away to grant a
+ * lease. Owned by the control lane.
+ */
 final class LeaderWatch {
 
     /** Longer than an election takes. */
@@ -22,6 +27,11 @@ final class LeaderWatch {
 
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
+    /** A pause, or a burst on the link, makes a few responses late. */
+    private static final int LATE_REVIEWS = 3;
+
+    private static final int ROUND_TRIPS_PER_TIMEOUT = 3;
+
     private final ClusterContext cluster;
     private final GroupMembership membership;
     private final StreamGroup streams;
@@ -31,6 +41,8 @@ final class LeaderWatch {
     private boolean wasCurrent;
     private long ledAt;
     private long reportedAt;
+    private int lateReviews;
+    private @Nullable String leaseProblem;
 
     LeaderWatch(ClusterContext cluster, GroupMembership membership, StreamGroup streams) {
         this.cluster = cluster;
@@ -56,6 +68,7 @@ final class LeaderWatch {
 
     /** Called about once a second. */
     void review() {
+        reviewLease();
         reviewsWithoutLeader++;
         noteLeader();
         read(wantedMode());
@@ -104,11 +117,38 @@ final class LeaderWatch {
     private void reportQuorumLost(StreamReplica copy) {
         StreamKey key = StreamOwner.keyOf(copy);
         ClusterInfo servers = new ClusterInfos(cluster).ofGroup(key, membership, null);
-        ClusterParts.Advisories advisories = cluster.parts().advisories();
+        ClusterParts.Advisories advisories = cluster.advisories();
         advisories.publishWithSystem(key.account(), ClusterAdvisory.quorumLost(key.name(), null, servers));
         cluster.onControl(copy.ask(copy::consumers))
                 .thenAccept(consumers -> consumers.forEach(each -> advisories.publishWithSystem(
                         key.account(),
                         ClusterAdvisory.quorumLost(key.name(), each.definition().name(), servers))));
+    }
+
+    /** Why the consumers of the group deliver nothing, or null. */
+    @Nullable
+    String leaseProblem() {
+        return leaseProblem;
+    }
+
+    private void reviewLease() {
+        Duration roundTrip = membership.roundTripBeyondLease();
+        if (roundTrip.isZero()) {
+            if (leaseProblem != null && membership.leaderSince() != null) {
+                cluster.log().info(logPrefix() + "holds a lease again");
+            }
+            lateReviews = 0;
+            leaseProblem = null;
+        } else if (leaseProblem == null && ++lateReviews >= LATE_REVIEWS) {
+            long seconds = roundTrip.multipliedBy(ROUND_TRIPS_PER_TIMEOUT).toSeconds() + 1;
+            leaseProblem = "leads without a lease, so consumers deliver nothing: the round trip to a majority takes "
+                    + roundTrip.toMillis() + " ms. Check the network, or set jetstream.election_timeout to " + seconds
+                    + "s on all servers";
+            cluster.log().warn(logPrefix() + leaseProblem);
+        }
+    }
+
+    private String logPrefix() {
+        return Replica.logPrefix(membership.status().group());
     }
 }

@@ -1,6 +1,11 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
+import dev.natsbroker.broker.jetstream.meta.Move;
+import dev.natsbroker.broker.jetstream.meta.SiblingGroups;
+import dev.natsbroker.broker.jetstream.meta.StepDownDecisions;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
@@ -9,11 +14,14 @@ import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import dev.natsbroker.broker.replication.GroupStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,28 +46,88 @@ public final class LeadershipTransfer {
 
     private final ClusterContext cluster;
     private final StreamOwners streamOwners;
+    private final StreamQueries queries;
     private final MetaGroup meta;
     private final GroupMembership metaMembership;
     private final Runnable onChange;
+    private final Consumer<StreamKey> review;
+
+    /** The streams that are stepping down, with their successors. */
+    private final Map<StreamKey, String> leaving = new HashMap<>();
+
     private Set<ReplicatedStreamOwner> incomplete = Set.of();
     private CompletableFuture<?> resigning = CompletableFuture.completedFuture(null);
 
-    /** @param onChange is notified when a group has stopped serving its streams, or has to serve them again */
+    /**
+     * @param onChange is notified when a group has stopped serving its streams, or has to serve them again
+     * @param review starts a stream again if it may run
+     */
     LeadershipTransfer(
             ClusterContext cluster,
             StreamOwners streamOwners,
+            StreamQueries queries,
             MetaGroup meta,
             GroupMembership metaMembership,
-            Runnable onChange) {
+            Runnable onChange,
+            Consumer<StreamKey> review) {
         this.cluster = cluster;
         this.streamOwners = streamOwners;
+        this.queries = queries;
         this.meta = meta;
         this.metaMembership = metaMembership;
         this.onChange = onChange;
+        this.review = review;
+    }
+
+    void start(StepDownDecisions decisions) {
+        cluster.answer(StepDown.ADD_GROUP, decisions::addGroup);
+        cluster.answer(StepDown.BEGIN, decisions::begin);
+
+        cluster.answer(StepDown.TRANSFER_LEADERSHIP, request -> {
+            ReplicatedStreamOwner streamOwner = streamOwners.led().get(request.group());
+            return streamOwner == null || !streamOwner.membership().successors().contains(request.server())
+                    ? Retries.unavailable()
+                    : stepDown(streamOwner, request.server());
+        });
+    }
+
+    /**
+     * Transfers the leadership of a single stream without affecting the other streams of its group: the stream {@linkplain Move#inPlace moves in
+     * place} to a sibling group that the successor leads. Completes when that server serves it.
+     */
+    public CompletableFuture<Boolean> stepDown(StreamKey key, @Nullable Placement wanted) {
+        if (!(streamOwners.require(key).streamOwner() instanceof ReplicatedStreamOwner streamOwner)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        StreamRecord stream = cluster.catalog().require(key);
+        if (streamOwner.isHandingOver() || leaving.containsKey(key) || stream.movesInPlace()) {
+            return Retries.unavailable();
+        }
+        SiblingGroups siblings = new SiblingGroups(cluster.catalog(), cluster.livePeers(), stream);
+        if (!siblings.areReachable()) {
+            return stepDown(
+                    streamOwner, successors(streamOwner.membership(), wanted).get(0));
+        }
+        String successor = siblings.bestOf(
+                successorsOfStream(streamOwner.membership(), stream.assignment().copy(), wanted), leaving.values());
+        boolean canMove = stream.move() == null && cluster.livePeers().leaderOf(MetaGroup.ID) != null;
+        if (siblings.isAlone() && (siblings.ledBy(successor) == null || !canMove)) {
+            return stepDown(streamOwner, successor);
+        }
+        if (!canMove) {
+            throw (stream.move() == null
+                            ? JetStreamError.CLUSTER_NOT_AVAILABLE
+                            : JetStreamError.STREAM_MOVE_IN_PROGRESS)
+                    .toException();
+        }
+        leaving.put(key, successor);
+        StepDown stepDown = new StepDown(cluster, streamOwners, queries, review, stream, successor);
+        stepDown.start();
+        return stepDown.result().whenComplete((done, failure) -> leaving.remove(key));
     }
 
     /** Transfers the leadership of a group with all its streams. Completes when that server serves them. */
-    CompletableFuture<Boolean> stepDown(ReplicatedStreamOwner streamOwner, String server) {
+    private CompletableFuture<Boolean> stepDown(ReplicatedStreamOwner streamOwner, String server) {
         return transferLeadership(streamOwner, server, REQUESTED)
                 .thenCompose(done -> awaitSuccessor(streamOwner.membership()));
     }
@@ -160,12 +228,12 @@ public final class LeadershipTransfer {
     }
 
     /** The servers that can take over a group and match {@code wanted}, the best one first; fails if there is none. */
-    List<String> successors(GroupMembership membership, @Nullable Placement wanted) {
+    private List<String> successors(GroupMembership membership, @Nullable Placement wanted) {
         return choose(membership, membership == metaMembership ? metaSuccessors() : membership.successors(), wanted);
     }
 
     /** The servers that can take over a single stream, in any order; other streams of the group may be incomplete there. */
-    List<String> successorsOfStream(GroupMembership membership, long store, @Nullable Placement wanted) {
+    private List<String> successorsOfStream(GroupMembership membership, long store, @Nullable Placement wanted) {
         Set<String> members = cluster.catalog().serverNames(false);
         List<String> able = membership.status().log().followers().stream()
                 .filter(ClusterInfos::isCurrent)

@@ -2,17 +2,23 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.engine.ClusterAdvisory;
 import dev.natsbroker.broker.jetstream.engine.ServerNames;
+import dev.natsbroker.broker.jetstream.meta.CatalogChange;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
+import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.replica.Replica;
+import dev.natsbroker.broker.replication.GroupStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +30,9 @@ public final class MetaRescue {
     /** As in nats-server. */
     private static final Duration LOWERED_FOR = Duration.ofMinutes(5);
 
+    /** Requests the catalog of the epoch with the given id. */
+    private static final Call<Long, CatalogChange> CATALOG = new Call<>("catalog", Long.class, CatalogChange.class);
+
     private final ClusterContext cluster;
     private final StoreIdentity identity;
     private final MetaGroup state;
@@ -34,6 +43,7 @@ public final class MetaRescue {
 
     private long loweredAt;
     private boolean isExamining;
+    private boolean isFetching;
     private boolean isClosed;
 
     /** @param heartbeat schedules a heartbeat that announces a new epoch */
@@ -44,6 +54,14 @@ public final class MetaRescue {
         this.heartbeat = heartbeat;
         this.membership =
                 new GroupMembership(cluster, identity, groupOf(identity.epoch()), replicaOf(identity.epoch()));
+    }
+
+    void start() {
+        cluster.answer(
+                CATALOG,
+                epoch -> epoch == identity.epoch().id()
+                        ? CompletableFuture.completedFuture(state.snapshot())
+                        : Retries.unavailable());
     }
 
     /** This server's membership in the meta group of the current epoch. */
@@ -96,21 +114,14 @@ public final class MetaRescue {
         cluster.log()
                 .warn("JetStream: unsafe quorum rescue applied, quorum lowered " + before + " -> " + quorum + " for "
                         + LOWERED_FOR.toMinutes() + " minutes");
-        cluster.parts()
-                .advisories()
-                .publish(
-                        null,
-                        ClusterAdvisory.metaRescue(
-                                cluster.hosting().setup().server(),
-                                before,
-                                loweredQuorum,
-                                new ClusterInfos(cluster).clusterName()));
+        cluster.advisories()
+                .publish(null, ClusterAdvisory.metaRescue(cluster.server(), before, loweredQuorum, cluster.name()));
         return before;
     }
 
     /** The server that answers. */
     public ServerNames server() {
-        return cluster.hosting().setup().server();
+        return cluster.server();
     }
 
     private @Nullable String denial(ReplicaRank own) {
@@ -214,6 +225,37 @@ public final class MetaRescue {
         loweredQuorum = 0;
         membership.replace(groupOf(epoch), () -> replicaOf(epoch));
         heartbeat.run();
+    }
+
+    /**
+     * Fetches the catalog from another server when this server has missed a rescue and does not follow the meta group, usually because it was
+     * removed. Otherwise it would keep serving replicas that the cluster has abandoned. Called about once a second.
+     */
+    void fetchMissedRescue() {
+        GroupStatus log = membership.status().log();
+        if (isFetching || log.leader() != null && log.voters().contains(cluster.self())) {
+            return;
+        }
+        MetaEpoch epoch = identity.epoch();
+        cluster.livePeers().online().entrySet().stream()
+                .filter(other -> knowsLaterRescue(other.getValue(), epoch))
+                .findFirst()
+                .ifPresent(other -> fetch(other.getKey(), epoch));
+    }
+
+    private boolean knowsLaterRescue(Heartbeat other, MetaEpoch epoch) {
+        return other.recovery().epoch().equals(epoch)
+                && other.recovery().rescuedAt() > cluster.catalog().revision();
+    }
+
+    private void fetch(String server, MetaEpoch epoch) {
+        isFetching = true;
+        cluster.ask(server, CATALOG, epoch.id()).whenComplete((snapshot, failure) -> {
+            isFetching = false;
+            if (failure == null && epoch.equals(identity.epoch())) {
+                state.learn(snapshot);
+            }
+        });
     }
 
     void close() {

@@ -5,11 +5,11 @@ import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.operation.OperationState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import dev.natsbroker.broker.operation.OperationState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +28,6 @@ abstract class MoveStage<S extends Enum<S> & OperationState<S>> extends ClusterO
      * @param owner of its target
      */
     record Place(StreamOwners streamOwners, StreamRecord stream, StreamOwner owner) {}
-
-    static final Call<MoveDecisions.Stage, Long> ADVANCE =
-            new Call<>("move-advance", MoveDecisions.Stage.class, Long.class);
 
     final StreamRecord stream;
     final Move move;
@@ -72,8 +69,7 @@ abstract class MoveStage<S extends Enum<S> & OperationState<S>> extends ClusterO
 
     @Override
     protected final Duration age() {
-        Duration age =
-                Duration.between(move.since(), cluster.hosting().setup().clock().now());
+        Duration age = Duration.between(move.since(), cluster.now());
         return age.isNegative() ? Duration.ZERO : age; // the clock of the meta leader may be ahead
     }
 

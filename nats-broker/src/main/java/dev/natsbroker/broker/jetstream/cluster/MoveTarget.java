@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.meta.Move;
-import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import java.util.HashMap;
@@ -23,15 +22,6 @@ final class MoveTarget {
         this.cluster = cluster;
         this.streamOwners = streamOwners;
         this.review = review;
-    }
-
-    /** Has the meta leader answer the requests of the stages. */
-    static void answerWith(ClusterContext cluster, MoveDecisions decisions) {
-        cluster.answer(MoveStage.ADVANCE, decisions::advance);
-        cluster.answer(CopyStage.BEGIN_EXPORT, decisions::beginExport);
-        cluster.answer(CopyStage.RESTART, decisions::restart);
-        cluster.answer(ExportStage.END_EXPORT, decisions::endExport);
-        cluster.answer(ExportStage.UNFREEZE, decisions::unfreeze);
     }
 
     /** Ends a stream's stage if it is over, and starts the next one if the stream moves here. */

@@ -34,7 +34,7 @@ final class ReplicatedStreamOwner extends StreamOwner {
         this.membership = membership;
         this.lead = lead;
         this.isOnHold = membership.lacksMembers();
-        this.since = cluster.hosting().setup().clock().now();
+        this.since = cluster.now();
     }
 
     GroupMembership membership() {

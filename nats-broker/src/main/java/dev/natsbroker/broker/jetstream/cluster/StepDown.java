@@ -10,12 +10,12 @@ import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.operation.OperationState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import dev.natsbroker.broker.operation.OperationState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +97,6 @@ final class StepDown extends ClusterOperation<StepDown.Step> {
                 new StepDownDecisions.Request(stream.key(), stream.assignment().copy(), successor);
     }
 
-
     @Override
     protected CompletableFuture<Step> work(Step step) {
         return switch (step) {
@@ -113,8 +112,7 @@ final class StepDown extends ClusterOperation<StepDown.Step> {
                         .thenCompose(this::awaitCatalog)
                         .thenApply(begun -> Step.MOVING);
             case MOVING -> awaitMove();
-            case STARTING ->
-                then(queries.infos(List.of(cluster.catalog().require(key))), Step.DONE);
+            case STARTING -> then(queries.infos(List.of(cluster.catalog().require(key))), Step.DONE);
             case DONE, FAILED -> throw new IllegalStateException(step + " is final");
         };
     }

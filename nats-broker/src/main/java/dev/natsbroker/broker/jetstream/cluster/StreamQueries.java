@@ -1,5 +1,9 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
+import dev.natsbroker.broker.jetstream.consumer.RedriveOffer;
+import dev.natsbroker.broker.jetstream.consumer.RedriveOutcome;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
@@ -22,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +50,10 @@ public final class StreamQueries {
 
     private record Origin(StreamKey stream, String cluster) {}
 
+    private record Offers(StreamKey stream, List<RedriveOffer> offers) {}
+
+    private record Outcomes(List<RedriveOutcome> outcomes) {}
+
     private static final Call<InfoRequest, Infos> INFOS = new Call<>("infos", InfoRequest.class, Infos.class);
     private static final Call<Proposal, Boolean> CHECK = new Call<>("check", Proposal.class, Boolean.class);
     private static final Call<ConsumerName, Boolean> CONSUMER =
@@ -52,6 +61,10 @@ public final class StreamQueries {
     private static final Call<Origin, Boolean> ORIGIN = new Call<>("origin", Origin.class, Boolean.class);
 
     private static final Call<StreamKey, Boolean> BROKEN = new Call<>("broken", StreamKey.class, Boolean.class);
+
+    /** Release 0.3.0 has a call named {@code redrive}. Either release finds the other unavailable, and waits for its upgrade. */
+    private static final Call<Offers, Outcomes> OFFER = new Call<>("redrive-offer", Offers.class, Outcomes.class);
+
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration ORIGIN_TIMEOUT = Duration.ofSeconds(1);
@@ -74,8 +87,9 @@ public final class StreamQueries {
     void start() {
         cluster.answer(INFOS, this::infosHere);
         cluster.answer(BROKEN, key -> CompletableFuture.completedFuture(reconciler.isBroken(key)));
-        cluster.answer(CHECK, this::checkHere);
-        cluster.answer(CONSUMER, this::requireConsumerHere);
+        cluster.answer(CHECK, asked -> checkHere(asked.stream, all -> all.requireFit(asked.config)));
+        cluster.answer(CONSUMER, asked -> checkHere(asked.stream, all -> all.require(asked.name)));
+        cluster.answer(OFFER, this::offerHere);
         cluster.answer(ORIGIN, origin -> {
             origins.put(origin.stream, origin.cluster);
             cluster.clusterClock().after(SHORT_TIMEOUT, cluster.control(), () -> origins.remove(origin.stream));
@@ -184,7 +198,8 @@ public final class StreamQueries {
                     for (StreamKey key : request.streams) {
                         StreamEntry entry = streamOwners.running(key);
                         if (entry != null && isSettled.test(key)) {
-                            asking.add(entry.submit(consumers -> consumers.whenShown(StreamInfos.of(consumers, false, "")))
+                            asking.add(entry.submit(
+                                            consumers -> consumers.whenShown(StreamInfos.of(consumers, false, "")))
                                     .thenAcceptAsync(
                                             info -> byName.put(key.name(), json(info, request.version)),
                                             cluster.control()));
@@ -203,7 +218,7 @@ public final class StreamQueries {
 
     /** What this server's replica holds of a stream that has no leader; null if there is none here. */
     public @Nullable CompletableFuture<FollowedStream> infoOfReplica(StreamRecord stream) {
-        return new ReplicaInfos(cluster, groups).of(stream);
+        return groups.followed(stream);
     }
 
     /** Fails if the consumers of a stream do not allow a new configuration, or if that cannot be determined. */
@@ -216,12 +231,13 @@ public final class StreamQueries {
                 : cluster.ask(leaderOf(stream), CHECK, new Proposal(stream.key(), config));
     }
 
-    private CompletableFuture<Boolean> checkHere(Proposal proposal) {
-        StreamEntry entry = streamOwners.running(proposal.stream);
+    /** Runs a check, which throws its rejection, on the lane of a stream. */
+    private CompletableFuture<Boolean> checkHere(StreamKey key, Consumer<StreamConsumers> check) {
+        StreamEntry entry = streamOwners.running(key);
         return entry == null
                 ? Retries.unavailable()
                 : entry.ask(consumers -> {
-                    consumers.requireFit(proposal.config);
+                    check.accept(consumers);
                     return true;
                 });
     }
@@ -234,26 +250,30 @@ public final class StreamQueries {
                         cluster.ask(leaderOf(catalog.require(key)), CONSUMER, new ConsumerName(key, name)));
     }
 
-    private CompletableFuture<Boolean> requireConsumerHere(ConsumerName consumer) {
-        StreamEntry entry = streamOwners.running(consumer.stream);
-        return entry == null
+    /** See {@link dev.natsbroker.broker.jetstream.redrive.DeadLetterOrigins#offer}. */
+    public CompletableFuture<List<RedriveOutcome>> offer(StreamKey key, List<RedriveOffer> offers) {
+        return cluster.ask(leaderOf(catalog.require(key)), OFFER, new Offers(key, offers))
+                .thenApply(Outcomes::outcomes);
+    }
+
+    private CompletableFuture<Outcomes> offerHere(Offers asked) {
+        JetStreamAccount account = cluster.engine().account(asked.stream.account());
+        StreamEntry stream = account == null ? null : account.find(asked.stream.name());
+        return stream == null
                 ? Retries.unavailable()
-                : entry.ask(consumers -> {
-                    consumers.require(consumer.name);
-                    return true;
-                });
+                : stream.submit(consumers -> consumers.offer(asked.offers)).thenApply(Outcomes::new);
     }
 
     /** Reports that a local client has requested a stream: in a super-cluster the meta leader needs to know the client's cluster. */
     public void sendOrigin(StreamKey key) {
         if (isSuperCluster()) {
-            cluster.askMetaLeader(ORIGIN, new Origin(key, new ClusterInfos(cluster).clusterName()));
+            cluster.askMetaLeader(ORIGIN, new Origin(key, cluster.name()));
         }
     }
 
     /** The cluster in which a client requested a stream; this server's cluster if none was reported. */
     public CompletableFuture<String> originOf(StreamKey key) {
-        String own = new ClusterInfos(cluster).clusterName();
+        String own = cluster.name();
         return isSuperCluster()
                 ? cluster.attempts()
                         .await(ORIGIN_TIMEOUT, () -> origins.containsKey(key))

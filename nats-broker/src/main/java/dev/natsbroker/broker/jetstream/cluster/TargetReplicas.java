@@ -53,7 +53,7 @@ final class TargetReplicas {
         Map<String, Completeness> answers = new HashMap<>();
         return CompletableFuture.allOf(target.servers().stream()
                         .filter(cluster.livePeers()::isOnline)
-                        .map(server -> cluster.ask(server, MoveReplica.COMPLETENESS, target)
+                        .map(server -> cluster.ask(server, MoveCalls.COMPLETENESS, target)
                                 .thenAccept(answer -> answers.put(server, answer)))
                         .toArray(CompletableFuture[]::new))
                 .handle((all, failure) -> judge(answers));

@@ -43,7 +43,8 @@ final class AccountSuspension {
         return copy.storage()
                 .lane()
                 .lane()
-                .submit(() -> copy.start(account, LaneStores.NO_CLUSTER).stream().listening());
+                .submit(() ->
+                        copy.start(account, LaneStores.NO_CLUSTER).stream().listening());
     }
 
     /** A failure of one stream must not stop a reload from reaching the others. Completes on the control lane, after the change of the registry. */

@@ -194,7 +194,7 @@ public final class JetStreamAccount {
         StreamEntry existing = streams.get(config.name());
         if (existing != null) {
             return existing.submit(consumers -> consumers.whenDurable(
-                            consumers.stream().store().position(), existing)); // its configuration may be new
+                    consumers.stream().store().position(), existing)); // its configuration may be new
         }
         restores.abort(config.name());
         StreamEntry entry = new StreamEntry(this, config, context.clock().now());

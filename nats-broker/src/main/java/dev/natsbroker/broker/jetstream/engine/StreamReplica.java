@@ -116,15 +116,13 @@ public final class StreamReplica {
 
     /** Runs {@code work} on the lane; the future completes there, once all that the copy holds then is durable. Thread-safe. */
     public <T> CompletableFuture<T> ask(Supplier<T> work) {
-        return storage.lane()
-                .lane()
-                .submit(() -> {
-                    if (isClosed) {
-                        throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
-                    }
-                    T result = work.get();
-                    return storage.shared().commits().future(storage.logPosition(), result);
-                });
+        return storage.lane().lane().submit(() -> {
+            if (isClosed) {
+                throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+            }
+            T result = work.get();
+            return storage.shared().commits().future(storage.logPosition(), result);
+        });
     }
 
     /** Runs {@code work} like {@link #ask}, without a result. */

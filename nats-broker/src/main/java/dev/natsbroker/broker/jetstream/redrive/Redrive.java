@@ -7,6 +7,8 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.store.ReadableStore;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.operation.Operation;
+import dev.natsbroker.broker.operation.OperationState;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,8 +19,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import dev.natsbroker.broker.operation.Operation;
-import dev.natsbroker.broker.operation.OperationState;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -86,7 +86,13 @@ final class Redrive extends Operation<Redrive.State> {
     private String obstacle = "";
 
     Redrive(Stream stream, RedriveNote note, OfferRound offers, LetterRemoval removal, RedriveNote.Progress progress) {
-        super(stream.services().lane().operations(), stream.services().clock()::nanoTime, "redrive", stream.host().account(), stream.config().name(), State.ofShown(progress.state()));
+        super(
+                stream.services().lane().operations(),
+                stream.services().clock()::nanoTime,
+                "redrive",
+                stream.host().account(),
+                stream.config().name(),
+                State.ofShown(progress.state()));
         this.stream = stream;
         this.note = note;
         this.offers = offers;
@@ -131,7 +137,6 @@ final class Redrive extends Operation<Redrive.State> {
         }
         return hasEnded() ? CompletableFuture.completedFuture(null) : ended;
     }
-
 
     @Override
     protected String awaited(State state) {
@@ -243,7 +248,6 @@ final class Redrive extends Operation<Redrive.State> {
                 + " remaining");
         ended.complete(null);
     }
-
 
     private void save() {
         note.progress(new RedriveNote.Progress(

@@ -28,11 +28,11 @@ final class HeldWork {
     /** Like {@link Lane#ask}; a failure is wrapped in a {@link CompletionException}. Any thread. */
     <T> CompletableFuture<T> ask(Supplier<T> question) {
         return lane.submit(() -> {
-                    CompletableFuture<Void> turn = new CompletableFuture<>();
-                    CompletableFuture<T> answer = turn.thenCompose(released -> lane.ask(question));
-                    run(() -> turn.complete(null));
-                    return answer;
-                });
+            CompletableFuture<Void> turn = new CompletableFuture<>();
+            CompletableFuture<T> answer = turn.thenCompose(released -> lane.ask(question));
+            run(() -> turn.complete(null));
+            return answer;
+        });
     }
 
     boolean isReleased() {

@@ -3,10 +3,10 @@ package dev.natsbroker.broker.monitoring.findings;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.operation.OperationStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import dev.natsbroker.broker.operation.OperationStatus;
 import java.util.stream.Collectors;
 
 /** Checks the meta group, and the servers of replicated streams. The catalog also names the streams that no running server has. */

@@ -8,9 +8,9 @@ import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
 import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.operation.OperationStatus;
 import java.time.Instant;
 import java.util.List;
-import dev.natsbroker.broker.operation.OperationStatus;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.monitoring.JetStreamView;
+import dev.natsbroker.broker.operation.OperationStatus;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -24,7 +25,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import dev.natsbroker.broker.operation.OperationStatus;
 import org.jspecify.annotations.Nullable;
 
 /**

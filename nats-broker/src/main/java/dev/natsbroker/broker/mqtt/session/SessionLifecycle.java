@@ -99,7 +99,6 @@ public final class SessionLifecycle {
                 .thenAccept(this::enter);
     }
 
-
     private CompletableFuture<SessionStep> work() {
         return switch (step) {
             case PREPARING -> then(stores.streams.ready(), SessionStep.QUEUED);

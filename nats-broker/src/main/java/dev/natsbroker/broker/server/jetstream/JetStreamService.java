@@ -334,9 +334,7 @@ public final class JetStreamService implements JetStreamView, Service {
     @Override
     public void stop() {
         if (node != null && replication != null) {
-            control.submit(node::stop)
-                    .handle((done, failure) -> true)
-                    .join();
+            control.submit(node::stop).handle((done, failure) -> true).join();
             replication.close();
         }
         engine.stop();

@@ -19,6 +19,7 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.operation.OperationStatus;
 import dev.natsbroker.broker.routing.RoutedPublisher;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.runtime.ManualClock;
@@ -34,7 +35,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
-import dev.natsbroker.broker.operation.OperationStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +72,10 @@ final class ApiFixture implements AutoCloseable {
                 stores,
                 new StreamConsumerFactory(stores, null),
                 false);
-        ApiContext context = new ApiContext(control.lane, control.intake, control.lane,
+        ApiContext context = new ApiContext(
+                control.lane,
+                control.intake,
+                control.lane,
                 clock,
                 new Nuid(new Random(7))::next,
                 new CollectingLog(),
@@ -144,8 +147,12 @@ final class ApiFixture implements AutoCloseable {
 
     /** Whether a stream has something long to do, or a restore has got its last chunk. */
     private boolean isGoingOn() {
-        return operations().stream().anyMatch(each -> each.kind().equals("restore") && !each.state().equals("receiving")) || lanes.stream()
-                .anyMatch(lane -> lane.lane.ask(lane.shared.work()::isGoingOn).join());
+        return operations().stream()
+                        .anyMatch(each ->
+                                each.kind().equals("restore") && !each.state().equals("receiving"))
+                || lanes.stream()
+                        .anyMatch(lane ->
+                                lane.lane.ask(lane.shared.work()::isGoingOn).join());
     }
 
     /** Moves time. */

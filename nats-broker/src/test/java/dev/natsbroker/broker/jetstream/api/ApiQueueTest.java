@@ -55,7 +55,10 @@ class ApiQueueTest {
     private ApiAccount account() {
         Account core = new Account("A", false);
         Router router = new Router(new DeliveryBatch(0, () -> {}), new Random(1));
-        ApiContext context = new ApiContext(lane, new LaneIntake(lane, 1, 1, (receiver, failure) -> {}), lane,
+        ApiContext context = new ApiContext(
+                lane,
+                new LaneIntake(lane, 1, 1, (receiver, failure) -> {}),
+                lane,
                 clock,
                 () -> "id",
                 new Slf4jLog(),

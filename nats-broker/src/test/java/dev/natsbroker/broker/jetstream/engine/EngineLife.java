@@ -217,7 +217,10 @@ final class EngineLife implements AutoCloseable {
         engine = started;
         api = await(control.ask(() -> {
             JetStreamApi made = new JetStreamApi(
-                    new ApiContext(control, intake, control,
+                    new ApiContext(
+                            control,
+                            intake,
+                            control,
                             clock,
                             new Nuid(new Random(7))::next,
                             new CollectingLog(),

@@ -34,6 +34,7 @@ import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.MessageSource;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.operation.OperationStatus;
 import dev.natsbroker.broker.replication.Consensus;
 import dev.natsbroker.broker.replication.Parts;
 import dev.natsbroker.broker.replication.PeerNetwork;
@@ -60,7 +61,6 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import dev.natsbroker.broker.operation.OperationStatus;
 import java.util.stream.Collectors;
 
 /** One life of a server over a simulated disk: the engine, its API and its part in the cluster. It ends when the disk's image is taken. */
@@ -180,8 +180,8 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 null);
         control.execute(() -> {
             RouterPublishers publishers = new RouterPublishers(router(2));
-            ApiContext context =
-                    new ApiContext(control, intake, control, this, new Nuid(world.random)::next, this, options, name, "2.15.1");
+            ApiContext context = new ApiContext(
+                    control, intake, control, this, new Nuid(world.random)::next, this, options, name, "2.15.1");
             new JetStreamApi(context, publishers::of, node, sender -> PublishRights.ALL)
                     .serve(account, engine.enable(account, world.accountLimits).join());
             control.atBatchEnd(publishers::flush);
@@ -319,7 +319,9 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
 
     /** The operations that it drives now. */
     List<OperationStatus> operations() {
-        return engine.lanes().stream().flatMap(lane -> lane.operations().list().stream()).toList();
+        return engine.lanes().stream()
+                .flatMap(lane -> lane.operations().list().stream())
+                .toList();
     }
 
     /** Whether it drives an operation in this state now. */

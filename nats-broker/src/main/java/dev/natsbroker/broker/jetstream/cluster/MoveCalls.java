@@ -1,21 +1,24 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
+import dev.natsbroker.broker.jetstream.group.Completeness;
 import dev.natsbroker.broker.jetstream.group.StoreExports;
 import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.move.GapPage;
 import dev.natsbroker.broker.jetstream.move.LastPage;
 import dev.natsbroker.broker.jetstream.move.MessagePage;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Retries;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Answers what the target of a move asks the leader of the stream. Owned by the control lane. */
-final class MoveSource {
+/** What the leader of a move's target asks the stream's leader, the replicas and the meta leader, with the answers. Owned by the control lane. */
+final class MoveCalls {
 
     /** @param from the sequence that the page begins at */
     record PageRequest(MoveDecisions.Stage stage, long from) {}
@@ -28,25 +31,51 @@ final class MoveSource {
     static final Call<MoveDecisions.Stage, StoreExports.Survey> SURVEY =
             new Call<>("move-survey", MoveDecisions.Stage.class, StoreExports.Survey.class);
 
+    static final Call<MoveDecisions.Export, Boolean> EXPORT =
+            new Call<>("move-export", MoveDecisions.Export.class, Boolean.class);
+    static final Call<Assignment, byte[]> DESCRIPTION =
+            new Call<>("move-export-description", Assignment.class, byte[].class);
+    static final Call<Assignment, Completeness> COMPLETENESS =
+            new Call<>("move-completeness", Assignment.class, Completeness.class);
+
+    static final Call<MoveDecisions.Stage, Long> ADVANCE =
+            new Call<>("move-advance", MoveDecisions.Stage.class, Long.class);
+    static final Call<MoveDecisions.Stage, Long> BEGIN_EXPORT =
+            new Call<>("move-export-begin", MoveDecisions.Stage.class, Long.class);
+    static final Call<MoveDecisions.Stage, Long> RESTART =
+            new Call<>("move-restart", MoveDecisions.Stage.class, Long.class);
+    static final Call<MoveDecisions.Export, Long> END_EXPORT =
+            new Call<>("move-export-end", MoveDecisions.Export.class, Long.class);
+    static final Call<MoveDecisions.Stage, Long> UNFREEZE =
+            new Call<>("move-thaw", MoveDecisions.Stage.class, Long.class);
+
     private final ClusterContext cluster;
     private final StreamOwners streamOwners;
     private final Groups groups;
     private final Consumer<StreamKey> review;
 
     /** @param review starts a stream again if it may run */
-    MoveSource(ClusterContext cluster, StreamOwners streamOwners, Groups groups, Consumer<StreamKey> review) {
+    MoveCalls(ClusterContext cluster, StreamOwners streamOwners, Groups groups, Consumer<StreamKey> review) {
         this.cluster = cluster;
         this.streamOwners = streamOwners;
         this.groups = groups;
         this.review = review;
     }
 
-    void start() {
+    void start(MoveDecisions decisions) {
         cluster.answer(MESSAGES, request -> read(request.stage, copy -> MessagePage.read(copy.store(), request.from)));
         cluster.answer(GAPS, request -> read(request.stage, copy -> GapPage.read(copy.store(), request.from)));
         cluster.answer(LAST, request -> read(request.stage, LastPage::read));
         cluster.answer(FREEZE, this::freeze);
         cluster.answer(SURVEY, this::survey);
+        cluster.answer(EXPORT, this::export);
+        cluster.answer(DESCRIPTION, target -> groups.require(target).streams().describeExport(target.copy()));
+        cluster.answer(COMPLETENESS, target -> groups.require(target).streams().completenessOf(target.copy()));
+        cluster.answer(ADVANCE, decisions::advance);
+        cluster.answer(BEGIN_EXPORT, decisions::beginExport);
+        cluster.answer(RESTART, decisions::restart);
+        cluster.answer(END_EXPORT, decisions::endExport);
+        cluster.answer(UNFREEZE, decisions::unfreeze);
     }
 
     /** The move may be canceled before the stream has stopped. */
@@ -82,5 +111,29 @@ final class MoveSource {
                             }
                             return page.apply(held.copy());
                         }));
+    }
+
+    private CompletableFuture<Boolean> export(MoveDecisions.Export request) {
+        StreamRecord stream = cluster.requireAt(request.stage());
+        Assignment target = Objects.requireNonNull(stream.move()).target();
+        Groups.Joined to = groups.require(target);
+        if (!to.membership().isOpen()) {
+            return Retries.unavailable(); // it may be about to take over its predecessor's directory
+        }
+        // A stream that moves in place runs again only if the move has failed, and then its exports are never used.
+        long revision =
+                stream.movesInPlace() ? Long.MAX_VALUE : cluster.catalog().revision();
+        StoreExports.Order order = new StoreExports.Order(
+                stream.assignment().copy(),
+                request.position(),
+                revision,
+                target.copy(),
+                cluster.assignment(target),
+                cluster.catalog().formerCopiesOf(target));
+        return groups.require(stream.assignment())
+                .streams()
+                .exports()
+                .export(order, to.streams())
+                .thenApply(done -> true);
     }
 }
