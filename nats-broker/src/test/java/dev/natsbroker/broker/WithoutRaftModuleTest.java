@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application that has excluded {@code nats-broker-raft}, and with it Apache Ratis. MQTT is hidden too: it is loaded only for its port. */
+/** An application that has excluded {@code nats-broker-raft}, and with it Apache Ratis. MQTT is hidden too, but for its entry in the list of parts. */
 class WithoutRaftModuleTest {
 
     private static final String STANDALONE =
@@ -32,7 +32,7 @@ class WithoutRaftModuleTest {
     private static final class Excluding extends ClassLoader {
 
         private static final Pattern EXCLUDED = Pattern.compile(
-                "(org\\.apache\\.ratis|.*\\.replication\\.(ratis|log)|.*\\.(broker|codec)\\.mqtt)\\..*");
+                "(org\\.apache\\.ratis|.*\\.replication\\.(ratis|log)|.*\\.(broker|codec)\\.mqtt)\\.(?!port\\.MqttPart$).*");
 
         Excluding() {
             super(WithoutRaftModuleTest.class.getClassLoader());

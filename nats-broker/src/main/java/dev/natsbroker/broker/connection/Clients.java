@@ -45,7 +45,6 @@ public final class Clients {
     private final AtomicLong slowConsumers = new AtomicLong();
     private final AtomicLong staleConnections = new AtomicLong();
     private final AtomicLong stalledClients = new AtomicLong();
-    private final MqttCounters mqttCounters = new MqttCounters();
     private final FailedSignIns failedSignIns = new FailedSignIns();
     /** Guards the ring of closed clients, which is accessed only once per connection, and by monitoring. */
     private final ReentrantLock closedLock = new ReentrantLock();
@@ -309,10 +308,5 @@ public final class Clients {
     /** The number of times that a publisher was stalled for a receiver. */
     public long stalledClients() {
         return stalledClients.get();
-    }
-
-    /** The counters of MQTT clients. */
-    public MqttCounters mqttCounters() {
-        return mqttCounters;
     }
 }

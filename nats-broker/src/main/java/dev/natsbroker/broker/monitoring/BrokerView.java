@@ -7,6 +7,7 @@ import dev.natsbroker.broker.link.LoopContext;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ public interface BrokerView {
 
     /** The address of the web console, or null without. */
     default @Nullable InetSocketAddress consoleAddress() {
-        return null;
+        return addressOf("console");
     }
 
     /** The address that WebSocket clients connect to, or null without. */
@@ -52,7 +53,22 @@ public interface BrokerView {
 
     /** The address that MQTT clients connect to, or null without. */
     default @Nullable InetSocketAddress mqttAddress() {
-        return null;
+        return addressOf("mqtt");
+    }
+
+    private @Nullable InetSocketAddress addressOf(String name) {
+        PartView part = parts().get(name);
+        return part == null ? null : part.address();
+    }
+
+    /**
+     * The optional parts that are running, by their names.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    default Map<String, PartView> parts() {
+        return Map.of();
     }
 
     /** The address that the monitoring pages are served at, or null without. */

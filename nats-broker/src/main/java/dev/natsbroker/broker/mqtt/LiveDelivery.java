@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.mqtt;
 
-import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.link.Chunk;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.link.OutboundLink;
@@ -15,6 +14,7 @@ import dev.natsbroker.broker.mqtt.packet.PublishFlags;
 import dev.natsbroker.broker.mqtt.session.MqttSubscription;
 import dev.natsbroker.broker.mqtt.session.OutboundPublish;
 import dev.natsbroker.broker.mqtt.store.MessageSnapshot;
+import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.protocol.CloseReason;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.mqtt.session.AccountSessions;
 import dev.natsbroker.broker.mqtt.session.SessionLifecycle;
 import dev.natsbroker.broker.mqtt.session.SessionOwner;
+import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.protocol.CloseReason;
 import java.net.InetSocketAddress;
@@ -33,13 +34,19 @@ public final class MqttServer {
     private volatile boolean isStopped;
 
     /** A server on the broker's event loops. */
-    public MqttServer(Clients clients, List<LoopContext> contexts, Supplier<BrokerOptions> options, String serverId) {
+    public MqttServer(
+            Clients clients,
+            List<LoopContext> contexts,
+            Supplier<BrokerOptions> options,
+            String serverId,
+            MqttCounters counters) {
         this.clients = clients;
         this.options = options;
         this.self = new SessionOwner(
                 Objects.requireNonNullElse(options.get().identity().serverName(), serverId), serverId);
         this.loops = contexts.stream()
-                .map(each -> new LoopResources(new MqttLoop(each, contexts.size(), clients, options), contexts.size()))
+                .map(each -> new LoopResources(
+                        new MqttLoop(each, contexts.size(), clients, options, counters), contexts.size()))
                 .toList();
     }
 
@@ -95,6 +102,11 @@ public final class MqttServer {
             clients.log()
                     .warn("MQTT: not all sessions were stored within js_api_timeout; they continue as after a crash");
         }
+    }
+
+    /** The number of open connections. */
+    public double connections() {
+        return (double) clients.open().stream().filter(MqttServer::isMqtt).count();
     }
 
     static boolean isMqtt(ClientConnection client) {

@@ -3,7 +3,6 @@ package dev.natsbroker.broker.mqtt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.connection.ClientConnection;
-import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.link.Chunk;
 import dev.natsbroker.broker.link.Staging;
 import dev.natsbroker.broker.mqtt.message.MessageProperties;
@@ -15,6 +14,7 @@ import dev.natsbroker.broker.mqtt.packet.PropertyValues;
 import dev.natsbroker.broker.mqtt.packet.PublishFlags;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.session.OutboundPublish;
+import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.mqtt.MqttConnectReturnCode;

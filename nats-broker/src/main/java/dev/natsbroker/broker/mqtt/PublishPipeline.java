@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.mqtt;
 
-import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.message.Sparkplug;
 import dev.natsbroker.broker.mqtt.packet.PacketException;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.session.ReceivedPackets;
+import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreException;
 import io.netty.handler.codec.mqtt.MqttMessageType;

@@ -2,7 +2,6 @@ package dev.natsbroker.broker.mqtt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.mqtt.message.MessageProperties;
 import dev.natsbroker.broker.mqtt.message.MqttHeaders;
@@ -14,6 +13,7 @@ import dev.natsbroker.broker.mqtt.packet.PacketFramer;
 import dev.natsbroker.broker.mqtt.packet.PropertyValues;
 import dev.natsbroker.broker.mqtt.packet.PublishFlags;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
+import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
@@ -171,7 +171,7 @@ final class PublishReader {
     void flushCounts() {
         if (messages > 0) {
             device.connection().countPublished(messages, payloadBytes);
-            device.loop().clients().mqttCounters().add(MqttCounters.Event.RECEIVED_QOS0, messages - storedMessages);
+            device.loop().count(MqttCounters.Event.RECEIVED_QOS0, messages - storedMessages);
             messages = 0;
             storedMessages = 0;
             payloadBytes = 0;

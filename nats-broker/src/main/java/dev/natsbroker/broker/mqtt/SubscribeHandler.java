@@ -3,13 +3,13 @@ package dev.natsbroker.broker.mqtt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.auth.Permissions;
-import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.mqtt.message.TopicFilter;
 import dev.natsbroker.broker.mqtt.packet.PacketException;
 import dev.natsbroker.broker.mqtt.packet.PropertyValues;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.session.MqttSession;
 import dev.natsbroker.broker.mqtt.session.MqttSubscription;
+import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreException;
 import dev.natsbroker.broker.subject.Subjects;

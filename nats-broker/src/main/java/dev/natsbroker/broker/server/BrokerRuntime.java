@@ -18,18 +18,19 @@ import dev.natsbroker.broker.server.auth.AuthService;
 import dev.natsbroker.broker.server.auth.LoginServices;
 import dev.natsbroker.broker.server.clients.ClientPort;
 import dev.natsbroker.broker.server.clients.ClientService;
-import dev.natsbroker.broker.server.clients.ConsolePort;
-import dev.natsbroker.broker.server.clients.MqttPort;
 import dev.natsbroker.broker.server.clients.WebSocketPort;
 import dev.natsbroker.broker.server.cluster.ClusterService;
 import dev.natsbroker.broker.server.jetstream.JetStreamService;
 import dev.natsbroker.broker.server.service.ControlLane;
 import dev.natsbroker.broker.server.service.Environment;
+import dev.natsbroker.broker.server.service.Part;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
 import dev.natsbroker.broker.server.service.Service;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.Network;
+import dev.natsbroker.broker.transport.TlsSetup;
+import dev.natsbroker.broker.websocket.WebSocketListener;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -142,45 +143,38 @@ public final class BrokerRuntime {
         SystemService system = services.add(new SystemService(server, pages, auth.administration(reloadOnRequest)));
         services.add(auth);
         ClientService clients = services.add(new ClientService(state, auth::admission));
-        MqttPort mqtt = options.mqtt().enabled() ? openMqtt() : null;
-        WebSocketPort webSocket = options.webSocket().enabled() ? openWebSocket(mqtt) : null;
-        if (options.console().enabled()) {
-            state.show(services.add(ConsolePort.open(server, initial.consoleTls(), auth::admission)));
+        WebSocketPort webSocket = null;
+        if (options.webSocket().enabled()) {
+            webSocket = services.add(WebSocketPort.open(server, initial.webSocketTls()));
+            state.show(webSocket);
+        }
+        WebSocketListener shared = webSocket == null ? null : webSocket.listener();
+        for (Part part : Services.PARTS) {
+            if (part.isEnabled(options)) {
+                TlsSetup tls = initial.partsTls().get(part.name());
+                state.show(part, services.add(part.open(new Part.Setup(server, tls, auth::admission, shared))));
+            }
         }
         state.show(services.add(ClientPort.open(server, initial.tls())));
-        clusterOpener = () -> openCluster(system, clients, webSocket);
+        clusterOpener = () -> openCluster(system, clients, shared);
         if (options.hasOtherServers()) {
-            openCluster(system, clients, webSocket);
+            openCluster(system, clients, shared);
         }
         if (jetStream != null) {
             services.add(jetStream.membership());
         }
     }
 
-    private ClusterService openCluster(SystemService system, ClientService clients, @Nullable WebSocketPort webSocket) {
+    private ClusterService openCluster(
+            SystemService system, ClientService clients, @Nullable WebSocketListener webSocket) {
         ClusterService others = services.add(new ClusterService(server, auth::admission, logins.worker(), clients));
         others.watchLeafNodes(system.leafWatcher());
         if (webSocket != null) {
-            others.acceptLeafNodesAt(webSocket.listener());
+            others.acceptLeafNodesAt(webSocket);
         }
         cluster = others;
         state.show(others);
         return others;
-    }
-
-    private MqttPort openMqtt() {
-        MqttPort port = services.add(MqttPort.open(server, initial.mqttTls()));
-        state.show(port);
-        return port;
-    }
-
-    private WebSocketPort openWebSocket(@Nullable MqttPort mqtt) {
-        WebSocketPort port = services.add(WebSocketPort.open(server, initial.webSocketTls()));
-        state.show(port);
-        if (mqtt != null) {
-            mqtt.acceptAt(port.listener());
-        }
-        return port;
     }
 
     /** The read-only view of the broker. */

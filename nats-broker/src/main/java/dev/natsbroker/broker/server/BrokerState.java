@@ -8,6 +8,7 @@ import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.FindingHistory;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.MonitoringServer;
+import dev.natsbroker.broker.monitoring.PartView;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.CompatibleVersion;
@@ -15,15 +16,16 @@ import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.Moment;
 import dev.natsbroker.broker.server.admin.MonitoringPort;
 import dev.natsbroker.broker.server.clients.ClientPort;
-import dev.natsbroker.broker.server.clients.ConsolePort;
-import dev.natsbroker.broker.server.clients.MqttPort;
 import dev.natsbroker.broker.server.clients.WebSocketPort;
+import dev.natsbroker.broker.server.service.Part;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.Service;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -38,12 +40,11 @@ final class BrokerState implements BrokerView, Service {
     private final UnaryOperator<String> accountTokens;
     private final Moment startedAt;
     private final FindingHistory findingHistory = new FindingHistory();
+    private final Map<String, PartView> parts = new ConcurrentHashMap<>();
     private volatile BrokerOptions options;
     private volatile Moment optionsLoadedAt;
     private volatile @Nullable InetSocketAddress clientAddress;
     private volatile @Nullable InetSocketAddress webSocketAddress;
-    private volatile @Nullable InetSocketAddress mqttAddress;
-    private volatile @Nullable InetSocketAddress consoleAddress;
     private volatile @Nullable MonitoringServer monitoring;
     private volatile @Nullable JetStreamView jetStream;
     private volatile @Nullable ServersView servers;
@@ -75,16 +76,12 @@ final class BrokerState implements BrokerView, Service {
         clientAddress = port.listener().address();
     }
 
-    void show(MqttPort port) {
-        mqttAddress = port.listener().address();
-    }
-
     void show(WebSocketPort port) {
         webSocketAddress = port.listener().address();
     }
 
-    void show(ConsolePort port) {
-        consoleAddress = port.address();
+    void show(Part part, PartView opened) {
+        parts.put(part.name(), opened);
     }
 
     void show(MonitoringPort port) {
@@ -175,13 +172,8 @@ final class BrokerState implements BrokerView, Service {
     }
 
     @Override
-    public @Nullable InetSocketAddress mqttAddress() {
-        return mqttAddress;
-    }
-
-    @Override
-    public @Nullable InetSocketAddress consoleAddress() {
-        return consoleAddress;
+    public Map<String, PartView> parts() {
+        return parts;
     }
 
     @Override

@@ -18,9 +18,12 @@ import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.accounts.AccountService;
 import dev.natsbroker.broker.server.auth.LoginServices;
 import dev.natsbroker.broker.server.service.Environment;
+import dev.natsbroker.broker.server.service.Part;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.transport.EventLoops;
 import dev.natsbroker.broker.transport.TlsSetup;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +63,6 @@ final class ConfigurationCheck {
         TlsOptions tls = options.tls();
         TlsOptions webSocketTls =
                 options.webSocket().enabled() ? options.webSocket().tls() : null;
-        TlsOptions mqttTls = options.mqtt().enabled() ? options.mqtt().tls() : null;
-        TlsOptions consoleTls = options.consoleTls();
         return new ServerConfiguration(
                 options,
                 new ConnectionAdmission(
@@ -73,8 +74,18 @@ final class ConfigurationCheck {
                 byJwt,
                 tls == null ? null : new TlsSetup(tls, options.allowNonTls(), clock, log),
                 webSocketTls == null ? null : TlsSetup.withoutInfo(webSocketTls, clock, log),
-                mqttTls == null ? null : TlsSetup.withoutInfo(mqttTls, clock, log),
-                consoleTls == null ? null : TlsSetup.withoutInfo(consoleTls, clock, log));
+                tlsOfParts(options, clock, log));
+    }
+
+    private static Map<String, TlsSetup> tlsOfParts(BrokerOptions options, BrokerClock clock, ServerLog log) {
+        Map<String, TlsSetup> setups = new HashMap<>();
+        for (Part part : Services.PARTS) {
+            TlsOptions tls = part.isEnabled(options) ? part.tlsIn(options) : null;
+            if (tls != null) {
+                setups.put(part.name(), TlsSetup.withoutInfo(tls, clock, log));
+            }
+        }
+        return setups;
     }
 
     private static Authenticator withOperator(

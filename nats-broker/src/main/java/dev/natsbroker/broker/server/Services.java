@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.server;
 
+import dev.natsbroker.broker.console.ConsolePart;
+import dev.natsbroker.broker.mqtt.port.MqttPart;
+import dev.natsbroker.broker.server.service.Part;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.Service;
 import java.util.ArrayList;
@@ -8,6 +11,9 @@ import java.util.List;
 
 /** The open services of a broker, which go through each step of {@link Service} together. Guarded by the life cycle lock of the broker. */
 final class Services {
+    /** The optional parts. Nothing else in the engine depends on their packages. */
+    static final List<Part> PARTS = List.of(new MqttPart(), new ConsolePart());
+
     private final List<Service> inOrder = new ArrayList<>();
 
     /** Adds a service that was just opened, and returns it. */

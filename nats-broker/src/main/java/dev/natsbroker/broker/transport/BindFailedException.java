@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class BindFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private BindFailedException(String message, @Nullable Throwable cause) {
+    public BindFailedException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 
@@ -18,26 +18,9 @@ public final class BindFailedException extends RuntimeException {
                 "Error listening on port: " + address + ", \"" + reason(address, failure) + "\"", failure);
     }
 
-    /** The port for WebSocket clients could not be opened. */
-    public static BindFailedException ofWebSocket(String host, int port, Throwable failure) {
-        return new BindFailedException(
-                "Unable to listen for websocket connections: " + reason(host + ":" + port, failure), failure);
-    }
-
-    /** The port for MQTT clients could not be opened. */
-    public static BindFailedException ofMqtt(String host, int port, Throwable failure) {
-        return new BindFailedException(
-                "Unable to listen for MQTT connections: " + reason(host + ":" + port, failure), failure);
-    }
-
-    /** The port of the console could not be opened. */
-    public static BindFailedException ofConsole(String host, int port, Throwable failure) {
-        return ofConsole(reason(host + ":" + port, failure), failure);
-    }
-
-    /** The console could not start for another reason. */
-    public static BindFailedException ofConsole(String reason, Throwable failure) {
-        return new BindFailedException("Can't start the console: " + reason, failure);
+    /** @param what the beginning of the message, which names the port */
+    public static BindFailedException of(String what, String host, int port, Throwable failure) {
+        return new BindFailedException(what + ": " + reason(host + ":" + port, failure), failure);
     }
 
     /** The monitoring port could not be opened. */

@@ -41,7 +41,7 @@ public final class WebSocketListener implements AutoCloseable {
         try {
             return new WebSocketListener(SocketListener.bind(options.host(), port, network, acceptor), acceptor);
         } catch (RuntimeException e) {
-            throw BindFailedException.ofWebSocket(options.host(), port, e);
+            throw BindFailedException.of("Unable to listen for websocket connections", options.host(), port, e);
         }
     }
 

@@ -14,6 +14,8 @@ import dev.natsbroker.broker.config.reader.OptionsReader;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds the engine's packages to {@link PackageTable} and keeps libraries where they belong. */
 class PackageDependenciesTest {
@@ -107,6 +109,22 @@ class PackageDependenciesTest {
                 .as("classes that depend on each other; pass a part its collaborators instead of its parent")
                 .isNotEmpty()
                 .allSatisfy(cycle -> assertThat(cycle).hasSizeLessThanOrEqualTo(CLASS_CYCLE_MAX));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"mqtt", "console"})
+    void shouldNameAnOptionalPartOnlyInTheListOfServices(String part) {
+        String packages = PackageTable.BASE + '.' + part + "..";
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(packages)
+                .and()
+                .doNotHaveFullyQualifiedName(PackageTable.BASE + ".server.Services")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(packages)
+                .because("a part registers its port, its lines of /varz and its meters itself")
+                .check(ENGINE);
     }
 
     @Test

@@ -66,7 +66,6 @@ final class PackageTable {
                 "runtime");
         row("transport", "connection", "link", "auth", "protocol", "config", "runtime");
         row("websocket", "transport", "connection", "link", "protocol", "config", "runtime");
-        row("console", "websocket", "config", "config.conf", "json", "runtime");
         row("mqtt.packet");
         row("mqtt.message", "mqtt.packet", "message", "subject", "jetstream.model");
         mqttRow("mqtt.store");
@@ -192,6 +191,7 @@ final class PackageTable {
                 "jetstream.peer",
                 "jetstream.store.file",
                 "jetstream.store.file.format",
+                "jetstream.store.file.segment",
                 "jetstream.store.file.metadata",
                 "jetstream.stream.core");
         streamRow("jetstream.move", "jetstream.engine");
@@ -230,10 +230,12 @@ final class PackageTable {
                 "monitoring.meters", "monitoring.findings", "monitoring.pages", "monitoring.jetstream", "monitoring");
         monitoringRow("monitoring.pages", "monitoring.findings", "monitoring.jetstream", "monitoring");
         monitoringRow("system", "jwt", "trace", "monitoring.pages", "monitoring.jetstream", "monitoring");
-        serviceRow("server.service", "jetstream.engine");
+        serviceRow("server.service", "jetstream.engine", "websocket");
         serviceRow("server.accounts", "cluster", "routing", "jetstream.model");
         serviceRow("server.auth", "system");
-        serviceRow("server.clients", "mqtt", "connection", "protocol", "websocket", "console");
+        serviceRow("server.clients", "connection", "protocol", "websocket");
+        serviceRow("mqtt.port", "mqtt", "mqtt.store", "connection", "websocket", "json");
+        serviceRow("console", "connection", "websocket", "config.conf", "json");
         serviceRow(
                 "server.cluster",
                 "server.clients",

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.LoopQueues;
+import dev.natsbroker.broker.monitoring.PartView;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.monitoring.Traffic;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -40,9 +41,7 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
         FindingMeters findings = new FindingMeters(view, registry);
         ofFindings.add(findings);
         findings.bind();
-        if (view.options().mqtt().enabled()) {
-            new MqttMeters(view, registry).bind();
-        }
+        view.parts().forEach((name, part) -> part.figures().forEach(figure -> bindFigure(registry, name, figure)));
         view.loops().forEach(loop -> bindLoop(registry, loop));
         ServersView servers = view.servers();
         if (servers != null) {
@@ -152,6 +151,23 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
                 .description(description)
                 .tag("direction", direction)
                 .register(registry);
+    }
+
+    private static void bindFigure(MeterRegistry registry, String part, PartView.Figure figure) {
+        String name = "nats.broker." + part + '.' + figure.name();
+        String[] tags = figure.tags().toArray(String[]::new);
+        ToDoubleFunction<PartView.Figure> value = each -> each.value().getAsDouble();
+        if (figure.isCounter()) {
+            FunctionCounter.builder(name, figure, value)
+                    .description(figure.description())
+                    .tags(tags)
+                    .register(registry);
+        } else {
+            Gauge.builder(name, figure, value)
+                    .description(figure.description())
+                    .tags(tags)
+                    .register(registry);
+        }
     }
 
     private static void bindLoop(MeterRegistry registry, LoopContext loop) {

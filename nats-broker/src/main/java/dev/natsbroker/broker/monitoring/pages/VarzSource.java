@@ -13,6 +13,7 @@ import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.CertificateExpiry;
 import dev.natsbroker.broker.monitoring.LostConnections;
+import dev.natsbroker.broker.monitoring.PartView;
 import dev.natsbroker.broker.monitoring.ProcessStats;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.monitoring.Traffic;
@@ -21,6 +22,7 @@ import dev.natsbroker.broker.runtime.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +40,6 @@ public final class VarzSource {
     private final CertificateExpiry gatewayCertificate = new CertificateExpiry();
     private final CertificateExpiry leafCertificate = new CertificateExpiry();
     private final CertificateExpiry webSocketCertificate = new CertificateExpiry();
-    private final CertificateExpiry mqttCertificate = new CertificateExpiry();
     private final CertificateExpiry consoleCertificate = new CertificateExpiry();
 
     public VarzSource(BrokerView view, RequestCounts requests, ProcessStats process) {
@@ -63,7 +64,7 @@ public final class VarzSource {
                         ClusterVarz.of(view, clusterCertificate),
                         LinksVarz.gateway(view, gatewayCertificate),
                         LinksVarz.leaf(view, leafCertificate),
-                        MqttVarz.of(view, mqttCertificate),
+                        ofPart("mqtt"),
                         WebSocketVarz.of(view, webSocketCertificate)),
                 writeOptions(options),
                 time(),
@@ -86,6 +87,11 @@ public final class VarzSource {
                 certificate.of(options.tls()),
                 consoleCertificate.of(options.console().tls()),
                 view.productVersion());
+    }
+
+    private Object ofPart(String name) {
+        PartView part = view.parts().get(name);
+        return part == null ? Map.of() : part.varz();
     }
 
     /** The number of other servers in the cluster. */

@@ -2,9 +2,9 @@ package dev.natsbroker.broker.mqtt.session;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.BrokerOptions;
-import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.InternalClient;
+import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreDomain;

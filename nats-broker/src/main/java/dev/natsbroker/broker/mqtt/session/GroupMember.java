@@ -1,10 +1,10 @@
 package dev.natsbroker.broker.mqtt.session;
 
-import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.message.TopicFilter;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.ConsumedMessage;
+import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.runtime.Timers;
 import java.time.Duration;

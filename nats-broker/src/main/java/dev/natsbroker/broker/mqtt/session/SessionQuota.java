@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.mqtt.session;
 
 import dev.natsbroker.broker.config.MqttOptions;
-import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.mqtt.packet.PacketException;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
+import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import dev.natsbroker.broker.mqtt.store.RecordStore;
 import dev.natsbroker.broker.mqtt.store.Stages;

@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.mqtt.session;
 
-import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.message.Sparkplug;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
+import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreException;
 import dev.natsbroker.broker.subject.Subjects;

@@ -2,7 +2,6 @@ package dev.natsbroker.broker.mqtt.store;
 
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.connection.Clients;
-import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.message.BatchedOutput;
@@ -41,6 +40,7 @@ public final class MqttLoop {
     private final LoopContext context;
     private final Clients clients;
     private final Supplier<BrokerOptions> options;
+    private final MqttCounters counters;
     private final long bytesMax;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isAwake = new AtomicBoolean();
@@ -52,8 +52,14 @@ public final class MqttLoop {
     private long heldBytes;
 
     /** Wraps one of {@code loopCount} event loops. */
-    public MqttLoop(LoopContext context, int loopCount, Clients clients, Supplier<BrokerOptions> options) {
+    public MqttLoop(
+            LoopContext context,
+            int loopCount,
+            Clients clients,
+            Supplier<BrokerOptions> options,
+            MqttCounters counters) {
         this.context = context;
+        this.counters = counters;
         this.clients = clients;
         this.options = options;
         this.bytesMax = Runtime.getRuntime().maxMemory() / HEAP_SHARE / loopCount;
@@ -179,7 +185,12 @@ public final class MqttLoop {
 
     /** Counts an event. */
     public void count(MqttCounters.Event event) {
-        clients.mqttCounters().count(event);
+        count(event, 1);
+    }
+
+    /** Counts several events. */
+    public void count(MqttCounters.Event event, int count) {
+        counters.add(event, count);
     }
 
     /** The server's log. */

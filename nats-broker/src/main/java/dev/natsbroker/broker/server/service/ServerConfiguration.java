@@ -4,6 +4,7 @@ import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.jwt.TokenAuthenticator;
 import dev.natsbroker.broker.transport.TlsSetup;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param operator knows the accounts of operator mode; null outside of it
  * @param tls the TLS of the client port; null for plaintext
  * @param webSocketTls the same for the WebSocket port
- * @param mqttTls the same for the MQTT port
- * @param consoleTls the same for the port of the console
+ * @param partsTls the same for the enabled {@linkplain Part parts} that have TLS, by their names
  */
 public record ServerConfiguration(
         BrokerOptions options,
@@ -23,5 +23,4 @@ public record ServerConfiguration(
         @Nullable TokenAuthenticator operator,
         @Nullable TlsSetup tls,
         @Nullable TlsSetup webSocketTls,
-        @Nullable TlsSetup mqttTls,
-        @Nullable TlsSetup consoleTls) {}
+        Map<String, TlsSetup> partsTls) {}

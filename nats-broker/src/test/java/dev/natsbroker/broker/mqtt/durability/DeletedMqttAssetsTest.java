@@ -6,8 +6,8 @@ import static dev.natsbroker.broker.mqtt.TestPublish.message;
 import static dev.natsbroker.broker.mqtt.durability.PacketFlows.take;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
+import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.runtime.Await;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -41,7 +41,7 @@ class DeletedMqttAssetsTest {
 
         server.advanceUntil(
                 "the missed heartbeats",
-                () -> server.broker().view().clients().mqttCounters().get(MqttCounters.Event.STORE_FAILURE) > 0);
+                () -> MqttFigures.count(server.broker(), MqttCounters.Event.STORE_FAILURE) > 0);
         device.awaitClose();
         device = server.resumeSession("device");
         device.ping(); // the consumer is created after the CONNACK

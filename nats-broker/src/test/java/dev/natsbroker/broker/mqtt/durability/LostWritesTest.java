@@ -11,11 +11,11 @@ import static dev.natsbroker.broker.mqtt.TestPublish.message;
 import static dev.natsbroker.broker.mqtt.durability.PacketFlows.take;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.connection.MqttCounters;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.TestBytes;
 import dev.natsbroker.broker.mqtt.TestPacket;
+import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.runtime.Await;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
@@ -102,8 +102,7 @@ class LostWritesTest {
 
         publisher.send(message("lost", "1").qos(1), 1);
         server.advanceUntil(
-                "the failure",
-                () -> server.broker().view().clients().mqttCounters().get(MqttCounters.Event.STORE_FAILURE) > 0);
+                "the failure", () -> MqttFigures.count(server.broker(), MqttCounters.Event.STORE_FAILURE) > 0);
 
         assertThat(publisher.awaitClose()).isEmpty();
     }

@@ -6,10 +6,10 @@ import static dev.natsbroker.broker.mqtt.TestConnect.clean;
 import static dev.natsbroker.broker.mqtt.TestConnect.kept;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.natsbroker.broker.connection.MqttCounters.Event;
 import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.TestBytes;
 import dev.natsbroker.broker.mqtt.durability.RestartableServer.Ending;
+import dev.natsbroker.broker.mqtt.store.MqttCounters.Event;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -108,6 +108,6 @@ class SessionLimitsTest {
     }
 
     private long count(Event event) {
-        return server.broker().view().clients().mqttCounters().get(event);
+        return MqttFigures.count(server.broker(), event);
     }
 }

@@ -1,15 +1,12 @@
-package dev.natsbroker.broker.monitoring.pages;
+package dev.natsbroker.broker.mqtt.port;
 
 import dev.natsbroker.broker.config.MqttOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.json.OmitEmpty;
-import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.CertificateExpiry;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -35,17 +32,11 @@ record MqttVarz(
         @OmitEmpty @Nullable Instant tlsCertNotAfter) {
     private static final double NANOS_PER_SECOND = 1e9;
 
-    /** The port of a broker; an empty object without one. */
-    static Object of(BrokerView view, CertificateExpiry certificate) {
-        InetSocketAddress address = view.mqttAddress();
-        if (address == null) {
-            return Map.of();
-        }
-        MqttOptions options = view.options().mqtt();
+    static MqttVarz of(MqttOptions options, int port, CertificateExpiry certificate) {
         TlsOptions tls = Objects.requireNonNullElse(options.tls(), TlsOptions.defaults());
         return new MqttVarz(
                 options.host(),
-                address.getPort(),
+                port,
                 options.authorization().noAuthUser(),
                 seconds(options.authorization().timeout()),
                 tls.verifyAndMap(),

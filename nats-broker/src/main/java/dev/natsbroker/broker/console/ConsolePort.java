@@ -1,16 +1,13 @@
-package dev.natsbroker.broker.server.clients;
+package dev.natsbroker.broker.console;
 
-import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConsoleOptions;
 import dev.natsbroker.broker.config.WebSocketOptions;
-import dev.natsbroker.broker.console.ConsoleFiles;
-import dev.natsbroker.broker.console.ConsoleSite;
 import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.server.service.ClientAddresses;
+import dev.natsbroker.broker.server.service.Part;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
-import dev.natsbroker.broker.server.service.Service;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.TlsSetup;
 import dev.natsbroker.broker.websocket.WebSocketListener;
@@ -18,51 +15,41 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The port of the web console: its page, and a WebSocket for NATS clients only. */
-public final class ConsolePort implements Service {
+final class ConsolePort implements Part.Running {
     /** Includes the download of a file over a slow link. */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final String FAILURE = "Can't start the console";
 
     private final ConsoleFiles files;
     private final WebSocketListener listener;
     private final BooleanSupplier requiresSecret;
     private final ServerLog log;
 
-    private ConsolePort(ServerContext server, @Nullable TlsSetup tls, BooleanSupplier requiresSecret) {
-        this.files = readFiles();
-        this.listener = bind(server, tls);
-        this.requiresSecret = requiresSecret;
-        this.log = server.log();
-    }
-
-    /** @param tls null for plaintext */
-    public static ConsolePort open(
-            ServerContext server, @Nullable TlsSetup tls, Supplier<ConnectionAdmission> admission) {
-        BrokerOptions options = server.options();
-        ConsolePort port = new ConsolePort(server, tls, () -> admission.get().consoleRequiresSecret());
-        port.listener.serveConsole(port.siteOf(options));
-        server.log()
-                .info("Serving the console on " + (tls == null ? "http" : "https") + "://"
-                        + ClientAddresses.withPort(
-                                options.consoleHost(), port.address().getPort()));
-        if (tls == null
-                && !options.console().noTls()
-                && !port.address().getAddress().isLoopbackAddress()) {
-            server.log()
-                    .warn(
-                            "The console has no TLS, so passwords cross the network in plaintext: set its tls, or no_tls behind a proxy");
+    ConsolePort(Part.Setup setup) {
+        BrokerOptions options = setup.server().options();
+        boolean isPlain = setup.tls() == null;
+        files = readFiles();
+        listener = bind(setup.server(), setup.tls());
+        requiresSecret = () -> setup.admission().get().consoleRequiresSecret();
+        log = setup.server().log();
+        listener.serveConsole(siteOf(options));
+        log.info("Serving the console on " + (isPlain ? "http" : "https") + "://"
+                + ClientAddresses.withPort(options.consoleHost(), address().getPort()));
+        if (isPlain && !options.console().noTls() && !address().getAddress().isLoopbackAddress()) {
+            log.warn(
+                    "The console has no TLS, so passwords cross the network in plaintext: set its tls, or no_tls behind a proxy");
         }
-        return port;
     }
 
     private static ConsoleFiles readFiles() {
         try {
             return new ConsoleFiles(ConsoleFiles.class.getClassLoader());
         } catch (IOException e) {
-            throw BindFailedException.ofConsole(String.valueOf(e.getMessage()), e);
+            throw new BindFailedException(FAILURE + ": " + e.getMessage(), e);
         }
     }
 
@@ -82,7 +69,7 @@ public final class ConsolePort implements Service {
                     tls,
                     server.environment().interceptors().channels());
         } catch (BindFailedException e) {
-            throw BindFailedException.ofConsole(socket.host(), Math.max(0, socket.port()), e);
+            throw BindFailedException.of(FAILURE, socket.host(), Math.max(0, socket.port()), e);
         }
     }
 
@@ -90,7 +77,7 @@ public final class ConsolePort implements Service {
         return new ConsoleSite(files, options, requiresSecret, log);
     }
 
-    /** The listen address. */
+    @Override
     public InetSocketAddress address() {
         return listener.address();
     }
@@ -104,7 +91,7 @@ public final class ConsolePort implements Service {
     public Runnable prepareReload(ServerConfiguration next) {
         ConsoleSite site = siteOf(next.options());
         return () -> {
-            listener.useTls(next.consoleTls());
+            listener.useTls(next.partsTls().get(ConsolePart.NAME));
             listener.serveConsole(site);
         };
     }

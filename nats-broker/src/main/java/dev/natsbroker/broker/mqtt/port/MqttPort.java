@@ -1,0 +1,101 @@
+package dev.natsbroker.broker.mqtt.port;
+
+import dev.natsbroker.broker.config.MqttOptions;
+import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.CertificateExpiry;
+import dev.natsbroker.broker.mqtt.MqttServer;
+import dev.natsbroker.broker.mqtt.store.MqttCounters;
+import dev.natsbroker.broker.server.service.ClientAddresses;
+import dev.natsbroker.broker.server.service.Part;
+import dev.natsbroker.broker.server.service.ServerConfiguration;
+import dev.natsbroker.broker.server.service.ServerContext;
+import dev.natsbroker.broker.transport.BindFailedException;
+import dev.natsbroker.broker.transport.ClientListener;
+import dev.natsbroker.broker.transport.TlsSetup;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The port for MQTT clients, and the server of their sessions. */
+final class MqttPort implements Part.Running {
+    private final BrokerView view;
+    private final MqttServer mqtt;
+    private final ClientListener listener;
+    private final List<Figure> figures = new ArrayList<>();
+    private final CertificateExpiry certificate = new CertificateExpiry();
+
+    MqttPort(Part.Setup setup) {
+        MqttCounters counters = new MqttCounters();
+        view = setup.server().view();
+        mqtt = new MqttServer(view.clients(), view.loops(), view::options, view.serverId(), counters);
+        listener = bind(setup.server(), mqtt, setup.tls());
+        if (setup.webSocket() != null) {
+            setup.webSocket().acceptMqtt(mqtt::newConnection);
+        }
+        figures.add(new Figure("connections", "Open connections of MQTT clients", false, mqtt::connections, List.of()));
+        for (MqttCounters.Event event : MqttCounters.Event.values()) {
+            figures.add(
+                    new Figure(event.meter, event.description, true, () -> (double) counters.get(event), event.tags()));
+        }
+        setup.server()
+                .log()
+                .info("Listening for MQTT clients on " + (setup.tls() == null ? "mqtt" : "tls") + "://"
+                        + ClientAddresses.withPort(
+                                view.options().mqtt().host(), listener.address().getPort()));
+    }
+
+    private static ClientListener bind(ServerContext server, MqttServer mqtt, @Nullable TlsSetup tls) {
+        MqttOptions options = server.options().mqtt();
+        int port = Math.max(0, options.port());
+        try {
+            return ClientListener.bind(
+                    options.host(),
+                    port,
+                    server.network(),
+                    mqtt::newConnection,
+                    tls,
+                    false,
+                    server.environment().interceptors().channels());
+        } catch (BindFailedException e) {
+            throw BindFailedException.of("Unable to listen for MQTT connections", options.host(), port, e);
+        }
+    }
+
+    @Override
+    public InetSocketAddress address() {
+        return listener.address();
+    }
+
+    @Override
+    public Object varz() {
+        return MqttVarz.of(view.options().mqtt(), address().getPort(), certificate);
+    }
+
+    @Override
+    public List<Figure> figures() {
+        return figures;
+    }
+
+    @Override
+    public void start() {
+        mqtt.start();
+        listener.accept();
+    }
+
+    @Override
+    public Runnable prepareReload(ServerConfiguration next) {
+        return () -> listener.useTls(next.partsTls().get(MqttPart.NAME));
+    }
+
+    @Override
+    public void stopAccepting() {
+        listener.close();
+    }
+
+    /** Sessions are stored through JetStream, possibly that of another server. */
+    @Override
+    public void prepareStop() {
+        mqtt.stop();
+    }
+}
