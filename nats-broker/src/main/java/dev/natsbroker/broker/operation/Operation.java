@@ -65,7 +65,8 @@ public abstract class Operation<S extends Enum<S> & OperationState<S>> {
         operations.remove(this);
     }
 
-    protected final void moveTo(S successor) {
+    /** Makes a transition that the table has. */
+    public final void moveTo(S successor) {
         enter(state.to(successor));
     }
 

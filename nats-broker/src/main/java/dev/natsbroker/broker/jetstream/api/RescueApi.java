@@ -76,7 +76,6 @@ record RescueApi(StreamAdmin admin) {
                 ? new Wanted()
                 : GoJsonReader.read(request.body(), GoJsonReader.Unknown.REJECT, Wanted.OF_STREAM, new Wanted());
         return admin.member()
-                .streamRescue()
                 .rescue(new StreamKey(request.token(4), request.token(5)), wanted.server, wanted.isDryRun)
                 .thenApply(report -> ApiResponse.of(STREAM_TYPE)
                         .member("rescued", !wanted.isDryRun)

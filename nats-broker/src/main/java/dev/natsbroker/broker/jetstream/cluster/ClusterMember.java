@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import dev.natsbroker.broker.jetstream.meta.RescueDecisions;
 import java.util.concurrent.CompletableFuture;
 
 /** A server that has joined its cluster: wires the components and dispatches events to them. Owned by the control lane. */
@@ -41,7 +42,6 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final MetaRescue metaRescue;
     private final MetaLeaderWatch metaWatch;
     private final PairRecovery pairs;
-    private final StreamRescue streamRescue;
     private final StoreIdentity identity;
     private final MetaMaintenance maintenance;
     private final StreamOwners streamOwners;
@@ -87,7 +87,6 @@ public final class ClusterMember implements MetaGroup.Listener {
         this.elections = new Elections(cluster);
         this.awaited = new AwaitedStreams(cluster, elections);
         this.handovers = new Handovers(cluster, streamOwners, elections);
-        this.streamRescue = new StreamRescue(cluster, meta, groups);
         this.clients = new RequestClients(cluster);
         this.monitor = new ClusterMonitor(cluster, metaRescue, groups, streamOwners, reconciler);
     }
@@ -102,7 +101,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         queries.start();
         handovers.start();
         clients.start();
-        streamRescue.start();
+        cluster.answer(RescueInventory.CALL, id -> RescueInventory.of(cluster, groups.require(id)));
         metaRescue.start();
         cluster.answer(ReplicaRank.CALL, this::rankIn);
         metaMembership.open();
@@ -144,9 +143,17 @@ public final class ClusterMember implements MetaGroup.Listener {
         return metaRescue;
     }
 
-    /** Continues the group of a stream without a majority. */
-    public StreamRescue streamRescue() {
-        return streamRescue;
+    /**
+     * Continues the group of a stream without a majority; called on the meta leader.
+     *
+     * @param server whose replica is to continue; empty for the best one
+     * @param isDryRun whether only to report what would happen
+     * @return fails with 10224 if the stream needs no rescue, or none is possible
+     */
+    public CompletableFuture<RescueReport> rescue(StreamKey key, String server, boolean isDryRun) {
+        StreamRescue rescue = new StreamRescue(cluster, new RescueDecisions(meta), key, server, isDryRun);
+        rescue.start();
+        return rescue.result().thenApply(done -> rescue.report());
     }
 
     /** The servers of this cluster as far as this one knows. */

@@ -77,7 +77,7 @@ public final class ClusterNode {
         this.self = setup.server().name();
         this.identity = StoreIdentity.open(setup.disk(), hosting.directory(), self, setup.random());
         this.livePeers = new LivePeers(parts.clusterClock());
-        this.takeover = new ClusterTakeover(foreignFiles, livePeers);
+        this.takeover = new ClusterTakeover(setup.control().operations(), parts.clusterClock(), foreignFiles, livePeers);
         this.bootstrap = new Bootstrap(self, parts.clusterClock(), setup.random());
         this.others = new OtherClusters(parts.clusterClock());
         this.clocks = new PeerClocks(setup.clock(), parts.clusterClock(), setup.log());
@@ -86,6 +86,7 @@ public final class ClusterNode {
     /** Starts discovering the other servers. */
     public void start() {
         setup.log().info("Starting JetStream cluster");
+        takeover.start();
         listening =
                 parts.network().listen(TOPIC, (from, message) -> setup.control().execute(() -> hear(from, message)));
         BootstrapRecord bootstrapRecord = identity.bootstrapRecord();
@@ -365,7 +366,7 @@ public final class ClusterNode {
         ClusterContext cluster =
                 new ClusterContext(engine, hosting, parts, bootstrapRecord, replicas, new Catalog(), livePeers);
         member = new ClusterMember(cluster, identity, this::beatSoon);
-        takeover.start(cluster);
+        takeover.joined(cluster);
         member.start();
     }
 

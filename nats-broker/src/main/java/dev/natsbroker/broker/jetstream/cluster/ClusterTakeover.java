@@ -20,18 +20,53 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import dev.natsbroker.broker.jetstream.peer.ClusterClock;
+import dev.natsbroker.broker.operation.Operation;
+import dev.natsbroker.broker.operation.OperationState;
+import dev.natsbroker.broker.operation.Operations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes this server through the {@link TakeoverPhase}s. The members exchange reports of their copies, one makes the plan, and each hands the streams
+ * Takes this server through the takeover of a nats-server cluster. The members exchange reports of their copies, one makes the plan, and each hands the streams
  * that it converts to the cluster, which replicates them like restored ones. Meanwhile the API rejects requests: a stream that a client created would
- * displace the stored one. Owned by the control lane.
+ * displace the stored one. A step that fails stays the state until a restart, which continues with the plan if that is stored. Owned by the control lane.
  */
-final class ClusterTakeover {
+final class ClusterTakeover extends Operation<ClusterTakeover.Step> {
+    enum Step implements OperationState<Step> {
+        /** The servers form their cluster. */
+        JOINING,
+        /** This server reads its copies. */
+        CHECKING,
+        /** The members exchange their reports, until there is a plan. */
+        COMPARING,
+        /** This server stores the plan, and converts its part of the streams. */
+        CONVERTING,
+        /** These enter the catalog. */
+        ADOPTING,
+        /** So do the streams of the other members. */
+        WAITING,
+        /** The end is stored. */
+        COMPLETING,
+        /** Also the state of a server that has nothing to take over. */
+        DONE;
+
+        @Override
+        public Set<Step> successors() {
+            return switch (this) {
+                case JOINING -> Set.of(CHECKING, CONVERTING);
+                case CHECKING -> Set.of(COMPARING);
+                case COMPARING -> Set.of(CONVERTING);
+                case CONVERTING -> Set.of(ADOPTING);
+                case ADOPTING -> Set.of(WAITING);
+                case WAITING -> Set.of(COMPLETING);
+                case COMPLETING -> Set.of(DONE);
+                case DONE -> Set.of();
+            };
+        }
+    }
+
     /**
      * A server's report, or its plan once it has one.
      *
@@ -64,7 +99,6 @@ final class ClusterTakeover {
     /** A server that has this one's report may make a plan, so this one makes none without it. */
     private final Set<String> askers = new HashSet<>();
 
-    private TakeoverPhase phase;
     private @Nullable TakeoverPlan plan;
     private @Nullable String failure;
     private CompletableFuture<?> step = CompletableFuture.completedFuture(true);
@@ -73,24 +107,39 @@ final class ClusterTakeover {
     private boolean isStopped;
 
     /** @param files null if this server has no files of nats-server */
-    ClusterTakeover(@Nullable MemberTakeover files, LivePeers livePeers) {
+    ClusterTakeover(Operations operations, ClusterClock clock, @Nullable MemberTakeover files, LivePeers livePeers) {
+        super(operations, clock::nanoTime, "takeover", "", "", files == null || files.isComplete() ? Step.DONE : Step.JOINING);
         this.files = files;
         this.livePeers = livePeers;
         this.plan = files == null ? null : files.storedPlan();
-        this.phase = files == null || plan != null && plan.isComplete() ? TakeoverPhase.NONE : TakeoverPhase.COMPARING;
     }
 
+    /** What the other servers are told. */
     TakeoverPhase phase() {
-        return phase;
+        return switch (state()) {
+            case JOINING, CHECKING, COMPARING -> TakeoverPhase.COMPARING;
+            case CONVERTING, ADOPTING -> TakeoverPhase.CONVERTING;
+            case WAITING, COMPLETING -> TakeoverPhase.WAITING;
+            case DONE -> TakeoverPhase.NONE;
+        };
+    }
+
+    @Override
+    protected String awaited(Step present) {
+        return switch (present) {
+            case JOINING, COMPARING, WAITING, DONE -> "the other servers";
+            case CHECKING, CONVERTING, COMPLETING -> "this server's disk";
+            case ADOPTING -> "the meta leader";
+        };
     }
 
     /** Whether the log needs no warning: it reads or converts files, and logs its progress itself, or has only just started. */
     boolean isWorking() {
-        return !step.isDone() || phase == TakeoverPhase.CONVERTING || reviews < QUIET_REVIEWS;
+        return !step.isDone() || phase() == TakeoverPhase.CONVERTING || reviews < QUIET_REVIEWS;
     }
 
     /** Called when the server has joined its cluster. */
-    void start(ClusterContext cluster) {
+    void joined(ClusterContext cluster) {
         Set<String> givenUp = files == null ? Set.of() : files.skipped();
         skipped.addAll(givenUp);
         cluster.answer(REPORT, asker -> {
@@ -110,11 +159,31 @@ final class ClusterTakeover {
     /** Begins the next step, if one is due. Called about twice a second. */
     void review(ClusterContext cluster, Reconciler reconciler) {
         reviews = Math.min(reviews + 1, QUIET_REVIEWS);
-        if (files == null || phase == TakeoverPhase.NONE || !step.isDone() || failure != null || isStopped) {
+        if (files == null || hasEnded() || !step.isDone() || failure != null || isStopped) {
             return;
         }
-        step = nextStep(files, cluster, reconciler).whenComplete((done, cause) -> {
-            if (cause != null && !isStopped) {
+        MemberTakeover own = files;
+        TakeoverPlan agreed = plan;
+        if (agreed == null && state() == Step.JOINING) {
+            CompletableFuture<?> checked = cluster.replicas().read(cluster.control(), own::report).thenAccept(report -> reports.put(cluster.self(), report));
+ run(cluster, Step.CHECKING, checked, Step.COMPARING);
+        } else if (agreed == null) {
+            compare(cluster);
+        } else if (phase() == TakeoverPhase.COMPARING) {
+            convert(own, agreed, cluster, reconciler);
+        } else if (agreed.streamsOf(cluster.self()).stream().noneMatch(each -> reconciler.isOffered(keyOf(each)))) {
+            completeIfDone(own, agreed, cluster);
+        }
+    }
+
+    /** Is in {@code during} until the work has ended. */
+    private void run(ClusterContext cluster, Step during, CompletableFuture<?> work, Step next) {
+        moveTo(during);
+        step = work.whenComplete((done, cause) -> {
+            if (cause == null) {
+                moveTo(next);
+            } else if (!isStopped) {
+                noteError(Retries.causeOf(cause));
                 failure = "JetStream cannot take over the store of nats-server until it is restarted: "
                         + Retries.causeOf(cause).getMessage();
                 cluster.log().error(failure);
@@ -122,27 +191,8 @@ final class ClusterTakeover {
         });
     }
 
-    private CompletableFuture<?> nextStep(MemberTakeover own, ClusterContext cluster, Reconciler reconciler) {
-        TakeoverPlan agreed = plan;
-        if (agreed == null && !reports.containsKey(cluster.self())) {
-            return inBackground(cluster, own::report).thenAccept(report -> reports.put(cluster.self(), report));
-        }
-        if (agreed == null) {
-            compare(cluster);
-        } else if (phase == TakeoverPhase.COMPARING) {
-            phase = TakeoverPhase.CONVERTING;
-            return inBackground(cluster, () -> own.convert(agreed))
-                    .thenAccept(copies -> copies.forEach(reconciler::offer))
-                    .thenCompose(offered -> createMemoryStreams(own, agreed, cluster, reconciler));
-        } else if (agreed.streamsOf(cluster.self()).stream().noneMatch(stream -> reconciler.isOffered(keyOf(stream)))) {
-            phase = TakeoverPhase.WAITING;
-            return completeIfDone(own, agreed, cluster);
-        }
-        return CompletableFuture.completedFuture(true);
-    }
-
     private void compare(ClusterContext cluster) {
-        if (awaited().isEmpty() && TakeoverPlan.authorFor(reports).equals(cluster.self())) {
+        if (awaitedMembers().isEmpty() && TakeoverPlan.authorFor(reports).equals(cluster.self())) {
             plan = TakeoverPlan.of(reports);
             return;
         }
@@ -154,7 +204,7 @@ final class ClusterTakeover {
     }
 
     /** The members that are needed, and all servers that are known to run. */
-    private List<AwaitedMember> awaited() {
+    private List<AwaitedMember> awaitedMembers() {
         Map<String, AwaitedMember> byId = new TreeMap<>();
         Stream.concat(
                         livePeers.online().keySet().stream(),
@@ -186,6 +236,13 @@ final class ClusterTakeover {
         plan = answer.plan;
     }
 
+    private void convert(MemberTakeover own, TakeoverPlan agreed, ClusterContext cluster, Reconciler reconciler) {
+        CompletableFuture<?> converted = cluster.replicas().read(cluster.control(), () -> own.convert(agreed))
+                .thenAccept(copies -> copies.forEach(reconciler::offer))
+                .thenCompose(offered -> createMemoryStreams(own, agreed, cluster, reconciler));
+        run(cluster, Step.CONVERTING, converted, Step.ADOPTING);
+    }
+
     private static CompletableFuture<?> createMemoryStreams(
             MemberTakeover own, TakeoverPlan agreed, ClusterContext cluster, Reconciler reconciler) {
         return CompletableFuture.allOf(agreed.streamsOf(cluster.self()).stream()
@@ -195,9 +252,12 @@ final class ClusterTakeover {
                 .toArray(CompletableFuture[]::new));
     }
 
-    private CompletableFuture<?> completeIfDone(MemberTakeover own, TakeoverPlan agreed, ClusterContext cluster) {
+    private void completeIfDone(MemberTakeover own, TakeoverPlan agreed, ClusterContext cluster) {
+        if (state() == Step.ADOPTING) {
+ moveTo(Step.WAITING);
+ }
         if (!agreed.streams().keySet().stream().allMatch(server -> hasConverted(server, agreed, cluster.catalog()))) {
-            return CompletableFuture.completedFuture(true);
+            return;
         }
         // A member may have lost its files after the plan was made.
         List<String> notArrived = agreed.streams().values().stream()
@@ -206,13 +266,15 @@ final class ClusterTakeover {
                 .map(AssignedStream::label)
                 .toList();
         if (!notArrived.isEmpty() && ++reviewsWithoutAll < CATALOG_LAG_REVIEWS) {
-            return CompletableFuture.completedFuture(true);
+            return;
         }
-        return inBackground(cluster, () -> own.complete(agreed, notArrived)).thenAccept(rest -> {
-            plan = rest;
-            phase = TakeoverPhase.NONE;
-            reports.clear();
-        });
+        CompletableFuture<?> stored = cluster.replicas().read(cluster.control(), () -> own.complete(agreed, notArrived)).thenAccept(rest -> plan = rest);
+        run(cluster, Step.COMPLETING, stored, Step.DONE);
+    }
+
+    @Override
+    protected void cleanUp() {
+        reports.clear();
     }
 
     private boolean hasConverted(String server, TakeoverPlan agreed, Catalog catalog) {
@@ -226,20 +288,20 @@ final class ClusterTakeover {
     /** Why this server rejects requests; null if no takeover is in progress. */
     @Nullable
     String obstacle() {
-        if (files == null || phase == TakeoverPhase.NONE) {
+        if (files == null || hasEnded()) {
             return files == null && livePeers.isAnyTakingOver() ? OTHERS : null;
         }
         if (failure != null) {
             return failure;
         }
-        if (plan == null && step.isDone() && !reports.isEmpty()) {
-            List<AwaitedMember> awaited = awaited();
+        if (plan == null && state() == Step.COMPARING) {
+            List<AwaitedMember> awaited = awaitedMembers();
             return awaited.isEmpty()
                     ? "JetStream waits for '" + TakeoverPlan.authorFor(reports)
                             + "' to plan the takeover of the nats-server cluster: see its log"
                     : files.describe(awaited, reports.keySet());
         }
-        return phase == TakeoverPhase.WAITING ? OTHERS : files.progress();
+        return phase() == TakeoverPhase.WAITING ? OTHERS : files.progress();
     }
 
     /** Cancels the current step; the next start continues it. */
@@ -255,15 +317,4 @@ final class ClusterTakeover {
         return new StreamKey(stream.account(), stream.config().name());
     }
 
-    private static <T> CompletableFuture<T> inBackground(ClusterContext cluster, Callable<T> work) {
-        return cluster.onControl(CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return work.call();
-                    } catch (Exception e) {
-                        throw new CompletionException(e);
-                    }
-                },
-                cluster.hosting().setup().storage().background()));
-    }
 }

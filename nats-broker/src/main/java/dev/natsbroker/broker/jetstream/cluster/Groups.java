@@ -195,9 +195,9 @@ final class Groups {
         return joined;
     }
 
-    /** The group of an assignment; fails with 10008 if this server has not joined it. */
-    Joined require(Assignment assignment) {
-        Joined group = joined.get(assignment.group());
+    /** The group with an id; fails with 10008 if this server has not joined it. */
+    Joined require(long id) {
+        Joined group = joined.get(id);
         if (group == null) {
             throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
         }

@@ -142,7 +142,7 @@ public final class LeadershipTransfer {
     /** Transfers every leadership for which there is a successor. Never fails. */
     CompletableFuture<?> resignAll(Departure departure) {
         if (resigning.isDone()) {
-            List<CompletableFuture<Void>> all = new ArrayList<>();
+            List<CompletableFuture<?>> all = new ArrayList<>();
             for (ReplicatedStreamOwner streamOwner :
                     List.copyOf(streamOwners.led().values())) {
                 List<String> successors = streamOwner.membership().successors();
@@ -206,14 +206,14 @@ public final class LeadershipTransfer {
         return heard != null && heard.isExtension();
     }
 
-    private CompletableFuture<Void> transferLeadership(
+    private CompletableFuture<?> transferLeadership(
             ReplicatedStreamOwner streamOwner, String server, String reason) {
-        CompletableFuture<Void> transfer = streamOwner.transferLeadership(server, reason, onChange);
+        CompletableFuture<?> transfer = streamOwner.transferLeadership(server, reason, onChange);
         streamOwners.trackTransfer(streamOwner.membership().group().id(), transfer);
         return refused(transfer);
     }
 
-    private static CompletableFuture<Void> refused(CompletableFuture<Void> transfer) {
+    private static CompletableFuture<?> refused(CompletableFuture<?> transfer) {
         return transfer.exceptionally(failure -> {
             throw JetStreamError.RAFT_GENERAL.toException("the other server did not take over: "
                     + Retries.causeOf(failure).getMessage());

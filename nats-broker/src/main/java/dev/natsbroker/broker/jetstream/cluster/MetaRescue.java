@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import dev.natsbroker.broker.operation.Operation;
+import dev.natsbroker.broker.operation.OperationState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,43 @@ import org.jspecify.annotations.Nullable;
  * and otherwise when an operator has lowered the quorum. Owned by the control lane.
  */
 public final class MetaRescue {
+    /** The states of an operator's rescue. A restart forgets it, but not an epoch that it has begun. */
+    enum Step implements OperationState<Step> {
+        /** The quorum is lowered, until that many servers are connected. */
+        LOWERED,
+        /** A new epoch has begun, and the survivor's replica is opened as its only member. */
+        CONTINUING,
+        /** The group has a leader, or the time is over. */
+        ENDED;
+
+        @Override
+        public Set<Step> successors() {
+            return switch (this) {
+                case LOWERED -> Set.of(CONTINUING, ENDED);
+                case CONTINUING -> Set.of(ENDED);
+                case ENDED -> Set.of();
+            };
+        }
+    }
+
+    private final class Request extends Operation<Step> {
+        private final int quorum;
+
+        Request(int quorum) {
+            super(cluster.control().operations(), cluster.clusterClock()::nanoTime, "meta rescue", "", "", Step.LOWERED);
+            this.quorum = quorum;
+        }
+
+        boolean hasExpired() {
+            return age().compareTo(LOWERED_FOR) >= 0;
+        }
+
+        @Override
+        protected String awaited(Step step) {
+            return step == Step.LOWERED ? quorum + " servers with a replica" : "the election of the survivor";
+        }
+    }
+
 
     /** As in nats-server. */
     private static final Duration LOWERED_FOR = Duration.ofMinutes(5);
@@ -38,10 +77,7 @@ public final class MetaRescue {
     private final MetaGroup state;
     private final GroupMembership membership;
     private final Runnable heartbeat;
-    /** 0 unless the quorum is lowered. */
-    private int loweredQuorum;
-
-    private long loweredAt;
+    private @Nullable Request request;
     private boolean isExamining;
     private boolean isFetching;
     private boolean isClosed;
@@ -102,20 +138,21 @@ public final class MetaRescue {
         int voters = own.voters().isEmpty()
                 ? cluster.bootstrapRecord().initialMembers().size()
                 : own.voters().size();
-        int before = isLowered() ? loweredQuorum : voters / 2 + 1;
+        int before = isLowered() ? loweredQuorum() : voters / 2 + 1;
         String denial = quorum < 1 || quorum > before
                 ? "raft: rescue quorum must be between 1 and current quorum"
                 : denial(own);
         if (denial != null) {
             throw JetStreamError.CLUSTER_RESCUE.toException(denial);
         }
-        loweredQuorum = (int) quorum;
-        loweredAt = cluster.clusterClock().nanoTime();
+        advanceTo(Step.ENDED);
+        request = new Request((int) quorum);
+        request.start();
         cluster.log()
                 .warn("JetStream: unsafe quorum rescue applied, quorum lowered " + before + " -> " + quorum + " for "
                         + LOWERED_FOR.toMinutes() + " minutes");
         cluster.advisories()
-                .publish(null, ClusterAdvisory.metaRescue(cluster.server(), before, loweredQuorum, cluster.name()));
+                .publish(null, ClusterAdvisory.metaRescue(cluster.server(), before, (int) quorum, cluster.name()));
         return before;
     }
 
@@ -144,17 +181,25 @@ public final class MetaRescue {
 
     /** The quorum that an operator has allowed; 0 if there is none, or the group has continued. */
     int loweredQuorum() {
-        return isLowered() ? loweredQuorum : 0;
+        return request != null && request.state() == Step.LOWERED && !request.hasExpired() ? request.quorum : 0;
     }
 
     private boolean isLowered() {
-        return loweredQuorum > 0 && !cluster.clusterClock().hasPassed(LOWERED_FOR, loweredAt);
+        return loweredQuorum() > 0;
+    }
+
+    /** Other servers, and a group of two, continue without a request. */
+    private void advanceTo(Step next) {
+        if (request != null && request.state().successors().contains(next)) {
+            request.moveTo(next);
+        }
     }
 
     /** Called about once a second. */
     void review() {
-        if (cluster.livePeers().leaderOf(MetaGroup.ID) != null) {
-            loweredQuorum = 0;
+        if (cluster.livePeers().leaderOf(MetaGroup.ID) != null || request != null && request.hasExpired()) {
+            advanceTo(Step.ENDED);
+            request = null;
         } else if (!isExamining
                 && membership.isOpen()
                 && (isLowered() || membership.status().log().voters().size() == 2)) {
@@ -190,7 +235,7 @@ public final class MetaRescue {
         List<ReplicaRank> members = others.stream()
                 .filter(each -> !best.isVoter() || best.voters().contains(each.server()))
                 .toList();
-        if (isLowered() && members.size() + 1 >= loweredQuorum
+        if (isLowered() && members.size() + 1 >= loweredQuorum()
                 || isLossless && members.stream().anyMatch(ReplicaRank::hasLostLog)) {
             long id = cluster.hosting().setup().random().nextLong(1, Long.MAX_VALUE);
             follow(epoch.next(
@@ -222,7 +267,7 @@ public final class MetaRescue {
                                 + (how.isLossless()
                                         ? ", which has all committed changes"
                                         : ". Changes of streams that it has missed are lost: check the streams, and remove the servers that are gone"));
-        loweredQuorum = 0;
+        advanceTo(Step.CONTINUING);
         membership.replace(groupOf(epoch), () -> replicaOf(epoch));
         heartbeat.run();
     }

@@ -69,8 +69,8 @@ final class MoveCalls {
         cluster.answer(FREEZE, this::freeze);
         cluster.answer(SURVEY, this::survey);
         cluster.answer(EXPORT, this::export);
-        cluster.answer(DESCRIPTION, target -> groups.require(target).streams().describeExport(target.copy()));
-        cluster.answer(COMPLETENESS, target -> groups.require(target).streams().completenessOf(target.copy()));
+        cluster.answer(DESCRIPTION, target -> groups.require(target.group()).streams().describeExport(target.copy()));
+        cluster.answer(COMPLETENESS, target -> groups.require(target.group()).streams().completenessOf(target.copy()));
         cluster.answer(ADVANCE, decisions::advance);
         cluster.answer(BEGIN_EXPORT, decisions::beginExport);
         cluster.answer(RESTART, decisions::restart);
@@ -90,7 +90,7 @@ final class MoveCalls {
 
     private CompletableFuture<StoreExports.Survey> survey(MoveDecisions.Stage stage) {
         Assignment source = cluster.requireAt(stage).assignment();
-        StoreExports exports = groups.require(source).streams().exports();
+        StoreExports exports = groups.require(source.group()).streams().exports();
         return read(stage, copy -> exports.survey(source.copy()));
     }
 
@@ -116,7 +116,7 @@ final class MoveCalls {
     private CompletableFuture<Boolean> export(MoveDecisions.Export request) {
         StreamRecord stream = cluster.requireAt(request.stage());
         Assignment target = Objects.requireNonNull(stream.move()).target();
-        Groups.Joined to = groups.require(target);
+        Groups.Joined to = groups.require(target.group());
         if (!to.membership().isOpen()) {
             return Retries.unavailable(); // it may be about to take over its predecessor's directory
         }
@@ -130,7 +130,7 @@ final class MoveCalls {
                 target.copy(),
                 cluster.assignment(target),
                 cluster.catalog().formerCopiesOf(target));
-        return groups.require(stream.assignment())
+        return groups.require(stream.assignment().group())
                 .streams()
                 .exports()
                 .export(order, to.streams())

@@ -21,8 +21,7 @@ final class ReplicatedStreamOwner extends StreamOwner {
     private final GroupLeader lead;
     private final Instant since;
     private final Set<StreamKey> started = new HashSet<>();
-    private CompletableFuture<Void> handingOver = CompletableFuture.completedFuture(null);
-    private boolean isResting;
+    private @Nullable GroupTransfer transfer;
     private boolean isOnHold;
 
     /** Shared by all callers that arrive before it starts. */
@@ -51,31 +50,16 @@ final class ReplicatedStreamOwner extends StreamOwner {
     }
 
     boolean isResting() {
-        return isResting;
+        return transfer != null && transfer.isResting();
     }
 
-    /**
-     * Drains the streams' in-flight requests, stops the streams, and transfers the leadership once all their changes are committed. Joins a
-     * transfer that is already in progress.
-     *
-     * @param onChange is notified when the streams are not served any more, and if they have to be served again
-     */
-    CompletableFuture<Void> transferLeadership(String server, String reason, Runnable onChange) {
-        if (!isHandingOver()) {
-            handingOver = cluster.onControl(lead.withdraw())
-                    .thenCompose(withdrawn -> new RequestDrain(cluster).await())
-                    .thenCompose(drained -> {
-                        isResting = true;
-                        onChange.run();
-                        return cluster.onControl(lead.rest());
-                    })
-                    .thenCompose(rested -> membership.transferLeadership(server, reason))
-                    .whenComplete((done, failure) -> {
-                        isResting = failure == null; // the notification that the term has ended may come later
-                        onChange.run();
-                    });
+    /** Starts a {@link GroupTransfer}, or joins the one that is in progress. */
+    CompletableFuture<Boolean> transferLeadership(String server, String reason, Runnable onChange) {
+        if (transfer == null || !isHandingOver()) {
+            transfer = new GroupTransfer(cluster, membership, lead, server, reason, onChange);
+            transfer.start();
         }
-        return handingOver;
+        return transfer.result();
     }
 
     /** What a sole member acknowledged would be on one disk only. */
@@ -92,7 +76,7 @@ final class ReplicatedStreamOwner extends StreamOwner {
     }
 
     boolean isHandingOver() {
-        return isResting || !handingOver.isDone();
+        return transfer != null && transfer.state() != GroupTransfer.Step.FAILED;
     }
 
     /** See {@link GroupLeader#importStore}. */
@@ -113,7 +97,7 @@ final class ReplicatedStreamOwner extends StreamOwner {
 
     @Override
     boolean accepts(long revision) {
-        return revision >= lead.fence() && !isResting;
+        return revision >= lead.fence() && !isResting();
     }
 
     @Override

@@ -73,8 +73,8 @@ public final class MemberTakeover {
         if (storedPlan != null && !store.foreign.isEmpty()) {
             store.rollback.start();
         }
-        if (storedPlan != null && storedPlan.isComplete()) {
-            end(storedPlan);
+        if (isComplete()) {
+            end(Objects.requireNonNull(storedPlan));
             return;
         }
         Set<String> planned =
@@ -105,6 +105,11 @@ public final class MemberTakeover {
     /** The plan that an earlier run has accepted. Thread-safe. */
     public @Nullable TakeoverPlan storedPlan() {
         return storedPlan;
+    }
+
+    /** Whether an earlier run has completed the takeover. Thread-safe. */
+    public boolean isComplete() {
+        return storedPlan != null && storedPlan.isComplete();
     }
 
     /** Reads all copies that this member has. */

@@ -172,7 +172,7 @@ class LostMajorityTest {
     private RescueReport rescue(String stream, String server, boolean isDryRun) {
         SimulatedServer leader = metaLeader();
         world.runFor(Duration.ofSeconds(2));
-        return leader.ask(node -> node.member().streamRescue().rescue(new StreamKey("A", stream), server, isDryRun));
+        return leader.ask(node -> node.member().rescue(new StreamKey("A", stream), server, isDryRun));
     }
 
     @ParameterizedTest
@@ -369,7 +369,7 @@ class LostMajorityTest {
             rescueMeta("S1", 1);
         }
         metaLeader().ask(node -> {
-            node.member().streamRescue().rescue(new StreamKey("A", "s"), "", false);
+            node.member().rescue(new StreamKey("A", "s"), "", false);
             return CompletableFuture.completedFuture(true);
         });
         losePowerAfter("S1", operations);
