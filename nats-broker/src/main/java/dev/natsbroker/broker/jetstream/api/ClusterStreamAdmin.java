@@ -16,7 +16,6 @@ import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.Usage;
@@ -59,8 +58,7 @@ record ClusterStreamAdmin(ApiContext context, ClusterNode node) implements Strea
     }
 
     private static boolean isUnavailable(Throwable failure) {
-        return Retries.causeOf(failure) instanceof JetStreamException rejection
-                && rejection.error().is(JetStreamError.CLUSTER_NOT_AVAILABLE);
+        return Retries.is(failure, JetStreamError.CLUSTER_NOT_AVAILABLE);
     }
 
     /** The next meta leader may commit what this one has proposed. Fails if it does not, or if a different stream has got the name. */

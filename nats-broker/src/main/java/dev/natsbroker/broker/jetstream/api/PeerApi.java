@@ -7,7 +7,6 @@ import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.util.List;
 import java.util.Objects;
@@ -124,8 +123,7 @@ final class PeerApi {
         String server = wanted.serverAmong(stream.assignment().servers(), JetStreamError.CLUSTER_PEER_NOT_MEMBER);
         return moves().withinCluster(stream.key(), Set.of(server))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        Retries.causeOf(failure) instanceof JetStreamException rejection
-                                        && rejection.error().is(JetStreamError.CLUSTER_NO_PEERS)
+                        Retries.is(failure, JetStreamError.CLUSTER_NO_PEERS)
                                 ? JetStreamError.PEER_REMAP.toException()
                                 : failure));
     }

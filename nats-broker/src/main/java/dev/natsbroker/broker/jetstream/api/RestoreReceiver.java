@@ -2,12 +2,15 @@ package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.events.StreamTransfer;
+import dev.natsbroker.broker.jetstream.api.archive.ArchiveEntry;
 import dev.natsbroker.broker.jetstream.api.archive.ArchiveReader;
 import dev.natsbroker.broker.jetstream.engine.ConsumerEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
 import dev.natsbroker.broker.jetstream.engine.StreamRestore;
+import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
+import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
@@ -19,11 +22,14 @@ import dev.natsbroker.broker.operation.OperationState;
 import dev.natsbroker.broker.operation.SteppedOperation;
 import dev.natsbroker.broker.runtime.Timers;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +78,7 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
     }
 
     private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int BATCH_BYTES = 1 << 20;
     private static final byte[] NOTHING = {};
     private static final String TYPE = "stream_create_response";
 
@@ -86,7 +93,6 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
     private final Instant start;
     private final RestoreMemory.Share memory;
     private final ArchiveReader archive;
-    private final MessageArchiveRestore messages;
 
     /** Completes when all chunks so far are acknowledged. */
     private CompletableFuture<Boolean> chunks = CompletableFuture.completedFuture(true);
@@ -123,7 +129,6 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
         this.restore = restore;
         this.memory = memory;
         this.archive = new ArchiveReader(memory::reserve);
-        this.messages = new MessageArchiveRestore(context.lane(), restore, archive, memory);
         this.lastSequence = lastSequence;
         this.name = admitted.config().name();
         this.subject = "$JS.SNAPSHOT.RESTORE." + name + '.' + context.ids().get();
@@ -143,7 +148,8 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
     protected CompletableFuture<Step> work(Step step) {
         return switch (step) {
             case RECEIVING -> new CompletableFuture<>(); // ended by a message, or by the timer
-            case WRITING -> chunks.thenApply(written -> storeFiles == null ? Step.ADMITTING : Step.CONVERTING);
+            case WRITING ->
+                chunks.thenApply(written -> storeFiles == null || problem != null ? Step.ADMITTING : Step.CONVERTING);
             case CONVERTING -> then(Objects.requireNonNull(storeFiles).finish(), Step.ADMITTING);
             case ADMITTING -> admit();
             case STARTING -> then(startStream().thenAccept(started -> entry = started), Step.ANNOUNCING);
@@ -278,7 +284,66 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
             return storeFiles.add(chunk);
         }
         archive.add(chunk, 0, chunk.length);
-        return messages.unpack().thenComposeAsync(done -> beginStoreFiles(), context.lane());
+        return unpack().thenComposeAsync(done -> beginStoreFiles(), context.lane());
+    }
+
+    /** A small chunk can decompress to any size, so it is unpacked in batches, each of which is written, and thereby checked against the limits, before the next. */
+    private CompletableFuture<Void> unpack() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        unpackBatch(done);
+        return done;
+    }
+
+    private void unpackBatch(CompletableFuture<Void> done) {
+        List<ArchiveEntry> messages = new ArrayList<>();
+        boolean hasMore;
+        try {
+            hasMore = readBatch(messages);
+        } catch (RuntimeException e) {
+            done.completeExceptionally(e);
+            return;
+        }
+        Consumer<Stream> write = stream -> messages.forEach(entry -> StreamRestore.append(stream, entry.toMessage()));
+        CompletableFuture<Void> written = hasMore ? restore.runDurably(write) : restore.run(write);
+        written.whenCompleteAsync(
+                (nothing, failure) -> {
+                    messages.forEach(entry -> memory.release(entry.memoryBytes()));
+                    if (failure != null) {
+                        done.completeExceptionally(failure);
+                    } else if (hasMore) {
+                        context.lane().executeNext(() -> unpackBatch(done));
+                    } else {
+                        done.complete(null);
+                    }
+                },
+                context.lane());
+    }
+
+    /** Returns whether the batch is full. */
+    private boolean readBatch(List<ArchiveEntry> messages) {
+        long bytes = 0;
+        while (bytes < BATCH_BYTES) {
+            ArchiveEntry entry = archive.next();
+            if (entry == null) {
+                return false;
+            }
+            bytes += entry.memoryBytes();
+            if (entry.isMessage()) {
+                messages.add(entry);
+            } else {
+                takeFile(entry);
+            }
+        }
+        return true;
+    }
+
+    private void takeFile(ArchiveEntry file) {
+        String path = file.text();
+        if (path.equals(ArchiveEntry.STATE)) {
+            restore.requireSpaceFor(StreamState.read(file.payload()).bytes());
+        } else if (path.startsWith(ArchiveEntry.CONSUMERS)) {
+            restore.add(path.substring(ArchiveEntry.CONSUMERS.length()), ConsumerArchive.fromBytes(file.payload()));
+        }
     }
 
     private CompletableFuture<Void> beginStoreFiles() {

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 
 /**
  * Restores the archive of a nats-server before 2.15, which holds the files of its store. Their index comes last, so they are unpacked first, and then
- * read as in a takeover. Called on the control lane; the steps run one at a time, those that use the disk in the background.
+ * read as in a takeover. Called on the control lane; each call follows the end of the one before, and uses the disk in the background.
  */
 final class StoreArchiveRestore {
     private static final int BATCH_BYTES = 1 << 20;
@@ -42,7 +42,6 @@ final class StoreArchiveRestore {
     private final RestoreMemory.Share memory;
     private final ForeignFolder folder;
     private final TarUnpacker unpacker;
-    private CompletableFuture<Void> steps = CompletableFuture.completedFuture(null);
 
     /** A step that blocks on disk I/O. */
     private interface DiskStep<T> {
@@ -74,13 +73,11 @@ final class StoreArchiveRestore {
 
     /** Completes when the chunk is unpacked. */
     CompletableFuture<Void> add(byte[] chunk) {
-        return then(() -> {
-            if (unpacker.isComplete()) {
-                return CompletableFuture.completedFuture(null);
-            }
-            archive.add(chunk, 0, chunk.length);
-            return unpack();
-        });
+        if (unpacker.isComplete()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        archive.add(chunk, 0, chunk.length);
+        return unpack();
     }
 
     /** A small chunk can decompress to any size, so the limits are checked after each part. */
@@ -100,9 +97,9 @@ final class StoreArchiveRestore {
 
     /** Completes when the stream has the archive's messages, and the restore its consumers. */
     CompletableFuture<Void> finish() {
-        return then(() -> inBackground(this::open)
+        return inBackground(this::open)
                 .thenCompose(this::copyMessages)
-                .thenComposeAsync(copied -> copyConsumers(), context.lane()));
+                .thenComposeAsync(copied -> copyConsumers(), context.lane());
     }
 
     private ForeignMessages open() throws IOException {
@@ -167,18 +164,12 @@ final class StoreArchiveRestore {
         return text.replace(folder.path().toString(), "archive");
     }
 
-    /** Deletes the unpacked files after the last step. If that fails, the next start does it. */
+    /** Deletes the unpacked files. If that fails, the next start does it. */
     void close() {
-        steps.handle((done, failure) -> true)
-                .thenCompose(ended -> inBackground(() -> {
-                    Folders.remove(folder.disk(), folder.path());
-                    return true;
-                }));
-    }
-
-    private CompletableFuture<Void> then(Supplier<CompletableFuture<Void>> step) {
-        steps = steps.thenComposeAsync(before -> step.get(), context.lane());
-        return steps;
+        inBackground(() -> {
+            Folders.remove(folder.disk(), folder.path());
+            return true;
+        });
     }
 
     private CompletableFuture<Void> continueIf(

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.meta.MetaContext;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.meta.MetaMaintenance;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
+import dev.natsbroker.broker.jetstream.meta.RescueDecisions;
 import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StepDownDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import dev.natsbroker.broker.jetstream.meta.RescueDecisions;
 import java.util.concurrent.CompletableFuture;
 
 /** A server that has joined its cluster: wires the components and dispatches events to them. Owned by the control lane. */
@@ -40,7 +40,6 @@ public final class ClusterMember implements MetaGroup.Listener {
     private final MetaContext meta;
     private final GroupMembership metaMembership;
     private final MetaRescue metaRescue;
-    private final MetaLeaderWatch metaWatch;
     private final PairRecovery pairs;
     private final StoreIdentity identity;
     private final MetaMaintenance maintenance;
@@ -74,7 +73,6 @@ public final class ClusterMember implements MetaGroup.Listener {
                 cluster.hosting().laneCount());
         this.metaRescue = new MetaRescue(cluster, identity, group, heartbeat);
         this.metaMembership = metaRescue.membership();
-        this.metaWatch = new MetaLeaderWatch(cluster, metaMembership);
         this.pairs = new PairRecovery(cluster, meta);
         this.maintenance = new MetaMaintenance(meta, bootstrapRecord, cluster.clusterClock());
         this.streamOwners = new StreamOwners(cluster);
@@ -265,8 +263,6 @@ public final class ClusterMember implements MetaGroup.Listener {
         maintenance.review();
         pairs.review();
         metaRescue.review();
-        metaWatch.review();
-        metaRescue.fetchMissedRescue();
         groups.review();
         cluster.control().operations().review(cluster.log());
         if (isRemoved) {

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.cluster;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the cluster's state for monitoring. Used on the control lane. */
@@ -145,14 +147,10 @@ record ClusterMonitor(
     /** The streams that this server follows and that match the filter. */
     CompletableFuture<List<FollowedStream>> followed(Predicate<StreamKey> wanted) {
         Queue<FollowedStream> found = new ConcurrentLinkedQueue<>();
-        List<CompletableFuture<?>> asking = new ArrayList<>();
-        for (StreamRecord stream : cluster.catalog().streams()) {
-            CompletableFuture<FollowedStream> replica = wanted.test(stream.key()) ? groups.followed(stream) : null;
-            if (replica != null) {
-                asking.add(replica.thenAccept(found::add));
-            }
-        }
-        return CompletableFuture.allOf(asking.toArray(CompletableFuture[]::new))
-                .handle((done, failure) -> List.copyOf(found));
+        Stream<CompletableFuture<Void>> asking = cluster.catalog().streams().stream()
+                .filter(stream -> wanted.test(stream.key()))
+                .flatMap(stream -> Stream.ofNullable(groups.followed(stream)))
+                .map(replica -> replica.thenAccept(found::add));
+        return Retries.gather(found, asking).thenApply(List::copyOf);
     }
 }

@@ -77,7 +77,8 @@ public final class ClusterNode {
         this.self = setup.server().name();
         this.identity = StoreIdentity.open(setup.disk(), hosting.directory(), self, setup.random());
         this.livePeers = new LivePeers(parts.clusterClock());
-        this.takeover = new ClusterTakeover(setup.control().operations(), parts.clusterClock(), foreignFiles, livePeers);
+        this.takeover =
+                new ClusterTakeover(setup.control().operations(), parts.clusterClock(), foreignFiles, livePeers);
         this.bootstrap = new Bootstrap(self, parts.clusterClock(), setup.random());
         this.others = new OtherClusters(parts.clusterClock());
         this.clocks = new PeerClocks(setup.clock(), parts.clusterClock(), setup.log());
@@ -245,10 +246,7 @@ public final class ClusterNode {
         try {
             heartbeat = Codec.decode(ByteBuffer.wrap(message), Heartbeat.class);
         } catch (RuntimeException e) {
-            warn(
-                    from,
-                    "server '" + from
-                            + "' is ignored because its heartbeat cannot be read: run the same version on all servers");
+            warnIgnored(from, "its heartbeat cannot be read: run the same version on all servers");
             return;
         }
         if (from.equals(self)) {
@@ -258,9 +256,9 @@ public final class ClusterNode {
                     "another server is named '" + self + "', too: stop it, and give each server its own server_name");
         } else if (OtherClusters.isForeign(heartbeat, identity)) {
             others.heard(from, heartbeat);
-            warn(
+            warnIgnored(
                     from,
-                    "server '" + from + "' is ignored because it has the data of JetStream cluster "
+                    "it has the data of JetStream cluster "
                             + OtherClusters.nameOf(
                                     heartbeat.bootstrapRecord(),
                                     heartbeat.recovery().epoch())
@@ -269,13 +267,14 @@ public final class ClusterNode {
                             + ": start the one that does not belong here with an empty store_dir");
         } else if (OtherClusters.isLeftBehind(heartbeat, identity)) {
             others.heard(from, heartbeat);
-            warn(
-                    from,
-                    "server '" + from
-                            + "' is ignored because its version cannot join a meta group that was continued without a majority: upgrade it");
+            warnIgnored(from, "its version cannot join a meta group that was continued without a majority: upgrade it");
         } else {
             welcome(from, heartbeat);
         }
+    }
+
+    private void warnIgnored(String server, String reason) {
+        warn(server, "server '" + server + "' is ignored because " + reason);
     }
 
     private void welcome(String from, Heartbeat heartbeat) {

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.Retries;
@@ -13,6 +14,9 @@ import dev.natsbroker.broker.jetstream.takeover.MemberReport;
 import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
 import dev.natsbroker.broker.jetstream.takeover.TakeoverPlan;
 import dev.natsbroker.broker.jetstream.takeover.format.AssignedStream;
+import dev.natsbroker.broker.operation.Operation;
+import dev.natsbroker.broker.operation.OperationState;
+import dev.natsbroker.broker.operation.Operations;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -22,10 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import dev.natsbroker.broker.jetstream.peer.ClusterClock;
-import dev.natsbroker.broker.operation.Operation;
-import dev.natsbroker.broker.operation.OperationState;
-import dev.natsbroker.broker.operation.Operations;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +108,13 @@ final class ClusterTakeover extends Operation<ClusterTakeover.Step> {
 
     /** @param files null if this server has no files of nats-server */
     ClusterTakeover(Operations operations, ClusterClock clock, @Nullable MemberTakeover files, LivePeers livePeers) {
-        super(operations, clock::nanoTime, "takeover", "", "", files == null || files.isComplete() ? Step.DONE : Step.JOINING);
+        super(
+                operations,
+                clock::nanoTime,
+                "takeover",
+                "",
+                "",
+                files == null || files.isComplete() ? Step.DONE : Step.JOINING);
         this.files = files;
         this.livePeers = livePeers;
         this.plan = files == null ? null : files.storedPlan();
@@ -165,8 +171,10 @@ final class ClusterTakeover extends Operation<ClusterTakeover.Step> {
         MemberTakeover own = files;
         TakeoverPlan agreed = plan;
         if (agreed == null && state() == Step.JOINING) {
-            CompletableFuture<?> checked = cluster.replicas().read(cluster.control(), own::report).thenAccept(report -> reports.put(cluster.self(), report));
- run(cluster, Step.CHECKING, checked, Step.COMPARING);
+            CompletableFuture<?> checked = cluster.replicas()
+                    .read(cluster.control(), own::report)
+                    .thenAccept(report -> reports.put(cluster.self(), report));
+            run(cluster, Step.CHECKING, checked, Step.COMPARING);
         } else if (agreed == null) {
             compare(cluster);
         } else if (phase() == TakeoverPhase.COMPARING) {
@@ -237,7 +245,8 @@ final class ClusterTakeover extends Operation<ClusterTakeover.Step> {
     }
 
     private void convert(MemberTakeover own, TakeoverPlan agreed, ClusterContext cluster, Reconciler reconciler) {
-        CompletableFuture<?> converted = cluster.replicas().read(cluster.control(), () -> own.convert(agreed))
+        CompletableFuture<?> converted = cluster.replicas()
+                .read(cluster.control(), () -> own.convert(agreed))
                 .thenAccept(copies -> copies.forEach(reconciler::offer))
                 .thenCompose(offered -> createMemoryStreams(own, agreed, cluster, reconciler));
         run(cluster, Step.CONVERTING, converted, Step.ADOPTING);
@@ -254,8 +263,8 @@ final class ClusterTakeover extends Operation<ClusterTakeover.Step> {
 
     private void completeIfDone(MemberTakeover own, TakeoverPlan agreed, ClusterContext cluster) {
         if (state() == Step.ADOPTING) {
- moveTo(Step.WAITING);
- }
+            moveTo(Step.WAITING);
+        }
         if (!agreed.streams().keySet().stream().allMatch(server -> hasConverted(server, agreed, cluster.catalog()))) {
             return;
         }
@@ -268,7 +277,9 @@ final class ClusterTakeover extends Operation<ClusterTakeover.Step> {
         if (!notArrived.isEmpty() && ++reviewsWithoutAll < CATALOG_LAG_REVIEWS) {
             return;
         }
-        CompletableFuture<?> stored = cluster.replicas().read(cluster.control(), () -> own.complete(agreed, notArrived)).thenAccept(rest -> plan = rest);
+        CompletableFuture<?> stored = cluster.replicas()
+                .read(cluster.control(), () -> own.complete(agreed, notArrived))
+                .thenAccept(rest -> plan = rest);
         run(cluster, Step.COMPLETING, stored, Step.DONE);
     }
 
@@ -316,5 +327,4 @@ final class ClusterTakeover extends Operation<ClusterTakeover.Step> {
     private static StreamKey keyOf(AssignedStream stream) {
         return new StreamKey(stream.account(), stream.config().name());
     }
-
 }

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
+import dev.natsbroker.broker.jetstream.group.Completeness;
 import dev.natsbroker.broker.jetstream.group.StoreExports;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.move.MessagePage;
@@ -10,6 +11,10 @@ import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.operation.OperationState;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -67,18 +72,25 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     private static final Duration REPAIR_POLL = Duration.ofMillis(100);
 
     private final MoveTurns turns;
-    private final TargetReplicas replicas;
+    private final List<String> newServers;
 
     /** The page of messages that is fetched while the one before it is committed. */
     private @Nullable CompletableFuture<byte[]> nextPage;
 
+    /** The servers that were not complete when they were last asked. */
+    private List<String> incomplete;
+
+    private long missingMessages = Long.MAX_VALUE;
     private long nextGap;
     private Step failed = Step.QUEUED;
 
     CopyStage(ClusterContext cluster, Place place, MoveTurns turns, Runnable onEnd) {
         super(cluster, place, Step.QUEUED, Step.ENDED, onEnd);
         this.turns = turns;
-        this.replicas = new TargetReplicas(cluster, stream.assignment(), move.target());
+        this.incomplete = move.target().servers();
+        this.newServers = incomplete.stream()
+                .filter(server -> !stream.assignment().servers().contains(server))
+                .toList();
     }
 
     @Override
@@ -89,7 +101,7 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
                 survey().thenApply(
                                 source -> source.hasSealedSegments() ? Step.REQUESTING_EXPORT : Step.COPYING_MESSAGES);
             case REQUESTING_EXPORT -> await(cluster.askMetaLeader(MoveCalls.BEGIN_EXPORT, stage));
-            case REPAIRING -> replicas.ask().thenCompose(this::judgeRepair);
+            case REPAIRING -> askReplicas().thenCompose(this::judgeRepair);
             case VERIFYING ->
                 survey().thenApply(source -> source.erasedAt() > move.exportedAt()
                         ? restart("messages were erased meanwhile")
@@ -118,7 +130,7 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     protected String awaited(Step step) {
         return switch (step) {
             case QUEUED -> "the moves of other streams";
-            case REPAIRING -> "complete replicas on " + replicas.incomplete();
+            case REPAIRING -> "complete replicas on " + incomplete;
             case SURVEYING, VERIFYING -> "the leader of the stream";
             case COPYING_MESSAGES, COPYING_DELETIONS, COPYING_CONSUMERS ->
                 "the leader of the stream, and a quorum of " + move.target().servers();
@@ -153,7 +165,7 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
                 && stream.assignment().isReplicated()
                 && move.target().isReplicated()
                 && !stayingServers().isEmpty()
-                && replicas.areNewOnesOnline()
+                && areNewServersOnline()
                 && cluster.olderServer() == null;
     }
 
@@ -161,18 +173,44 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
         return insist(RETRY, () -> askSource(MoveCalls.SURVEY, stage));
     }
 
-    private CompletableFuture<Step> judgeRepair(TargetReplicas.Verdict verdict) {
-        if (verdict == TargetReplicas.Verdict.PROGRESSING) {
-            progressed();
+    private boolean areNewServersOnline() {
+        return newServers.stream().allMatch(cluster.livePeers()::isOnline);
+    }
+
+    /** The answers of the target's servers that are online; never fails. */
+    private CompletableFuture<Map<String, Completeness>> askReplicas() {
+        Map<String, Completeness> answers = new HashMap<>();
+        return Retries.gather(
+                answers,
+                move.target().servers().stream()
+                        .filter(cluster.livePeers()::isOnline)
+                        .map(server -> cluster.ask(server, MoveCalls.COMPLETENESS, move.target())
+                                .thenAccept(answer -> answers.put(server, answer))));
+    }
+
+    /** A majority has to be complete, and so has each new server. */
+    private CompletableFuture<Step> judgeRepair(Map<String, Completeness> answers) {
+        List<String> servers = move.target().servers();
+        long missingBefore = missingMessages;
+        missingMessages = answers.values().stream()
+                .mapToLong(Completeness::missingMessages)
+                .sum();
+        incomplete = servers.stream()
+                .filter(server -> Optional.ofNullable(answers.get(server))
+                        .filter(Completeness::isComplete)
+                        .isEmpty())
+                .toList();
+        if (answers.values().stream().anyMatch(Completeness::hasLost)) { // the old servers may still have them
+            return next(restart("the exports lack messages"));
         }
-        return switch (verdict) {
-            case COMPLETE -> next(Step.COPYING_MESSAGES);
-            case PROGRESSING, WAITING -> after(REPAIR_POLL, Step.REPAIRING);
-            case OFFLINE ->
-                CompletableFuture.failedFuture(
-                        new IOException("a new server is offline: start it, remove it, or cancel the move"));
-            case LOSSY -> next(restart("the exports lack messages"));
-        };
+        if (2 * incomplete.size() < servers.size() && newServers.stream().noneMatch(incomplete::contains)) {
+            return next(Step.COPYING_MESSAGES);
+        }
+        if (!areNewServersOnline()) {
+            return CompletableFuture.failedFuture(
+                    new IOException("a new server is offline: start it, remove it, or cancel the move"));
+        }
+        return after(REPAIR_POLL, missingMessages < missingBefore ? again(Step.REPAIRING) : Step.REPAIRING);
     }
 
     private Step restart(String reason) {

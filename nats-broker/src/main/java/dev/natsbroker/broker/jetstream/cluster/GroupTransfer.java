@@ -1,11 +1,10 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.group.GroupLeader;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.operation.OperationState;
 import java.util.Set;
-import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import java.util.concurrent.CompletableFuture;
-
 
 /**
  * The transfer of a group's leadership, on its leader. The streams stop first, so that all their changes are committed. If this server fails,
@@ -44,7 +43,13 @@ final class GroupTransfer extends ClusterOperation<GroupTransfer.Step> {
     private final Runnable onChange;
 
     /** @param onChange is notified when the streams are not served any more, and if they have to be served again */
-    GroupTransfer(ClusterContext cluster, GroupMembership membership, GroupLeader lead, String successor, String reason, Runnable onChange) {
+    GroupTransfer(
+            ClusterContext cluster,
+            GroupMembership membership,
+            GroupLeader lead,
+            String successor,
+            String reason,
+            Runnable onChange) {
         super(cluster, "leadership transfer", new StreamKey("", ""), Step.WITHDRAWING, Step.FAILED);
         this.membership = membership;
         this.lead = lead;

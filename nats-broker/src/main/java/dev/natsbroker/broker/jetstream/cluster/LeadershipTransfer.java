@@ -206,8 +206,7 @@ public final class LeadershipTransfer {
         return heard != null && heard.isExtension();
     }
 
-    private CompletableFuture<?> transferLeadership(
-            ReplicatedStreamOwner streamOwner, String server, String reason) {
+    private CompletableFuture<?> transferLeadership(ReplicatedStreamOwner streamOwner, String server, String reason) {
         CompletableFuture<?> transfer = streamOwner.transferLeadership(server, reason, onChange);
         streamOwners.trackTransfer(streamOwner.membership().group().id(), transfer);
         return refused(transfer);

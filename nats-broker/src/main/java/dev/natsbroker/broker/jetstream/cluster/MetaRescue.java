@@ -13,14 +13,15 @@ import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.replica.Replica;
+import dev.natsbroker.broker.operation.Operation;
+import dev.natsbroker.broker.operation.OperationState;
 import dev.natsbroker.broker.replication.GroupStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import dev.natsbroker.broker.operation.Operation;
-import dev.natsbroker.broker.operation.OperationState;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +52,13 @@ public final class MetaRescue {
         private final int quorum;
 
         Request(int quorum) {
-            super(cluster.control().operations(), cluster.clusterClock()::nanoTime, "meta rescue", "", "", Step.LOWERED);
+            super(
+                    cluster.control().operations(),
+                    cluster.clusterClock()::nanoTime,
+                    "meta rescue",
+                    "",
+                    "",
+                    Step.LOWERED);
             this.quorum = quorum;
         }
 
@@ -65,12 +72,14 @@ public final class MetaRescue {
         }
     }
 
-
     /** As in nats-server. */
     private static final Duration LOWERED_FOR = Duration.ofMinutes(5);
 
     /** Requests the catalog of the epoch with the given id. */
     private static final Call<Long, CatalogChange> CATALOG = new Call<>("catalog", Long.class, CatalogChange.class);
+
+    private static final Duration REPORT_AFTER = Duration.ofSeconds(10);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(30);
 
     private final ClusterContext cluster;
     private final StoreIdentity identity;
@@ -78,6 +87,8 @@ public final class MetaRescue {
     private final GroupMembership membership;
     private final Runnable heartbeat;
     private @Nullable Request request;
+    private Duration pause = REPORT_AFTER;
+    private long since;
     private boolean isExamining;
     private boolean isFetching;
     private boolean isClosed;
@@ -88,6 +99,7 @@ public final class MetaRescue {
         this.identity = identity;
         this.state = state;
         this.heartbeat = heartbeat;
+        this.since = cluster.clusterClock().nanoTime();
         this.membership =
                 new GroupMembership(cluster, identity, groupOf(identity.epoch()), replicaOf(identity.epoch()));
     }
@@ -197,6 +209,12 @@ public final class MetaRescue {
 
     /** Called about once a second. */
     void review() {
+        examine();
+        advise();
+        fetchMissedRescue();
+    }
+
+    private void examine() {
         if (cluster.livePeers().leaderOf(MetaGroup.ID) != null || request != null && request.hasExpired()) {
             advanceTo(Step.ENDED);
             request = null;
@@ -274,9 +292,9 @@ public final class MetaRescue {
 
     /**
      * Fetches the catalog from another server when this server has missed a rescue and does not follow the meta group, usually because it was
-     * removed. Otherwise it would keep serving replicas that the cluster has abandoned. Called about once a second.
+     * removed. Otherwise it would keep serving replicas that the cluster has abandoned.
      */
-    void fetchMissedRescue() {
+    private void fetchMissedRescue() {
         GroupStatus log = membership.status().log();
         if (isFetching || log.leader() != null && log.voters().contains(cluster.self())) {
             return;
@@ -301,6 +319,40 @@ public final class MetaRescue {
                 state.learn(snapshot);
             }
         });
+    }
+
+    /** Logs advice for the operator while the meta group has no leader. */
+    private void advise() {
+        GroupStatus log = membership.status().log();
+        if (log.leader() != null || cluster.livePeers().leaderOf(MetaGroup.ID) != null) {
+            pause = REPORT_AFTER;
+            since = cluster.clusterClock().nanoTime();
+        } else if (cluster.clusterClock().hasPassed(cluster.clusterClock().scaled(pause), since)) {
+            pause = REPORT_INTERVAL;
+            since = cluster.clusterClock().nanoTime();
+            String voters =
+                    log.voters().contains(cluster.self()) ? new TreeSet<>(log.voters()).toString() : "its servers";
+            cluster.log()
+                    .warn("JetStream: the meta group has no leader: a majority of " + voters
+                            + " has to run with its data and be connected, and "
+                            + cluster.livePeers().online().keySet()
+                            + " are online" + adviceOnLoss()
+                            + adviceOnDistance(log));
+        }
+    }
+
+    /** The members of a takeover are just being started, and have nothing to rescue. */
+    private String adviceOnLoss() {
+        return cluster.livePeers().isAnyTakingOver() ? "" : ". If that majority is permanently lost, send META.RESCUE";
+    }
+
+    /** Votes that arrive after an election has timed out do not count. */
+    private String adviceOnDistance(GroupStatus log) {
+        long online =
+                log.voters().stream().filter(cluster.livePeers()::isOnline).count();
+        return online > log.voters().size() / 2
+                ? ". If the servers are far apart, raise jetstream.election_timeout to three times their round trip"
+                : "";
     }
 
     void close() {

@@ -69,8 +69,10 @@ final class MoveCalls {
         cluster.answer(FREEZE, this::freeze);
         cluster.answer(SURVEY, this::survey);
         cluster.answer(EXPORT, this::export);
-        cluster.answer(DESCRIPTION, target -> groups.require(target.group()).streams().describeExport(target.copy()));
-        cluster.answer(COMPLETENESS, target -> groups.require(target.group()).streams().completenessOf(target.copy()));
+        cluster.answer(
+                DESCRIPTION, target -> groups.require(target.group()).streams().describeExport(target.copy()));
+        cluster.answer(
+                COMPLETENESS, target -> groups.require(target.group()).streams().completenessOf(target.copy()));
         cluster.answer(ADVANCE, decisions::advance);
         cluster.answer(BEGIN_EXPORT, decisions::beginExport);
         cluster.answer(RESTART, decisions::restart);

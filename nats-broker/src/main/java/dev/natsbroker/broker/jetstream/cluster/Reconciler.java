@@ -15,7 +15,6 @@ import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Retries;
@@ -145,9 +144,8 @@ final class Reconciler {
     }
 
     private void failed(StreamKey key, Throwable cause) {
-        boolean isPassing = cause instanceof JetStreamException rejection
-                        && rejection.error().is(JetStreamError.CLUSTER_NOT_AVAILABLE)
-                || cause instanceof JournalFailedException;
+        boolean isPassing =
+                Retries.is(cause, JetStreamError.CLUSTER_NOT_AVAILABLE) || cause instanceof JournalFailedException;
         if (!isPassing) {
             broken.add(key);
         }

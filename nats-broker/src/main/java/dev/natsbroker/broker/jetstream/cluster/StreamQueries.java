@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Queries streams on their leaders, and answers such queries for this server. Owned by the control lane. */
@@ -139,9 +140,10 @@ public final class StreamQueries {
             }
         }
         Map<String, String> all = new HashMap<>();
-        List<CompletableFuture<?>> asking = new ArrayList<>();
-        byLeader.forEach((leader, keys) -> asking.add(ask(leader, keys, "").thenAccept(all::putAll)));
-        return CompletableFuture.allOf(asking.toArray(CompletableFuture[]::new)).handle((done, failure) -> all);
+        return Retries.gather(
+                all,
+                byLeader.entrySet().stream()
+                        .map(led -> ask(led.getKey(), led.getValue(), "").thenAccept(all::putAll)));
     }
 
     /** The infos for a stream list; waits briefly for streams that change leaders, because clients treat a missing stream as deleted. */
@@ -166,16 +168,14 @@ public final class StreamQueries {
     /** The streams that their server cannot set up, by name, with the reason. */
     public CompletableFuture<Map<String, String>> offline(List<StreamRecord> streams) {
         Map<String, String> reasons = new TreeMap<>();
-        List<CompletableFuture<?>> asking = new ArrayList<>();
-        for (StreamRecord stream : streams) {
+        return Retries.gather(reasons, streams.stream().map(stream -> {
             String leader = leaderOf(stream);
-            asking.add(cluster.ask(leader, BROKEN, stream.key()).thenAccept(isBroken -> {
+            return cluster.ask(leader, BROKEN, stream.key()).thenAccept(isBroken -> {
                 if (isBroken) {
                     reasons.put(stream.config().name(), "server " + leader + " cannot set it up, see its log");
                 }
-            }));
-        }
-        return CompletableFuture.allOf(asking.toArray(CompletableFuture[]::new)).handle((done, failure) -> reasons);
+            });
+        }));
     }
 
     private @Nullable String leaderOf(StreamRecord stream) {
@@ -192,22 +192,20 @@ public final class StreamQueries {
         Predicate<StreamKey> isSettled = key -> catalog.revision() >= request.revision && reconciler.isSettled(key);
         return cluster.attempts()
                 .await(SHORT_TIMEOUT, () -> request.streams.stream().allMatch(isSettled))
-                .thenCompose(areAll -> {
-                    Map<String, String> byName = new HashMap<>();
-                    List<CompletableFuture<?>> asking = new ArrayList<>();
-                    for (StreamKey key : request.streams) {
-                        StreamEntry entry = streamOwners.running(key);
-                        if (entry != null && isSettled.test(key)) {
-                            asking.add(entry.submit(
-                                            consumers -> consumers.whenShown(StreamInfos.of(consumers, false, "")))
-                                    .thenAcceptAsync(
-                                            info -> byName.put(key.name(), json(info, request.version)),
-                                            cluster.control()));
-                        }
-                    }
-                    return CompletableFuture.allOf(asking.toArray(CompletableFuture[]::new))
-                            .handle((done, failure) -> new Infos(byName));
-                });
+                .thenCompose(areAll -> infosOf(request.streams.stream().filter(isSettled), request.version));
+    }
+
+    private CompletableFuture<Infos> infosOf(Stream<StreamKey> keys, String version) {
+        Infos infos = new Infos(new HashMap<>());
+        return Retries.gather(
+                infos,
+                keys.map(streamOwners::running)
+                        .filter(Objects::nonNull)
+                        .map(entry -> entry.submit(
+                                        consumers -> consumers.whenShown(StreamInfos.of(consumers, false, "")))
+                                .thenAcceptAsync(
+                                        info -> infos.byName.put(entry.name(), json(info, version)),
+                                        cluster.control())));
     }
 
     /** An info as JSON, with the metadata of a server of this version; empty for none. */

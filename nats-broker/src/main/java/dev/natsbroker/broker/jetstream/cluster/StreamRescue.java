@@ -6,14 +6,14 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
+import dev.natsbroker.broker.operation.OperationState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import dev.natsbroker.broker.operation.OperationState;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Continues the group of a stream from its best replica, when an operator says that the majority is permanently lost. It runs on the meta leader,
@@ -58,7 +58,9 @@ final class StreamRescue extends ClusterOperation<StreamRescue.Step> {
     /** See {@link ClusterMember#rescue}. */
     StreamRescue(ClusterContext cluster, RescueDecisions decisions, StreamKey key, String wanted, boolean isDryRun) {
         super(cluster, "rescue", key, Step.RANKING, Step.FAILED);
-        GroupRecord found = cluster.catalog().groups().get(cluster.catalog().require(key).assignment().group());
+        GroupRecord found = cluster.catalog()
+                .groups()
+                .get(cluster.catalog().require(key).assignment().group());
         if (found == null) {
             throw rejection("the stream has one replica: start its server, or restore it from a backup");
         }
@@ -72,10 +74,17 @@ final class StreamRescue extends ClusterOperation<StreamRescue.Step> {
     @Override
     protected CompletableFuture<Step> work(Step step) {
         return switch (step) {
-            case RANKING -> then(ReplicaRank.gather(cluster, group.id(), group.servers()).exceptionally(failure -> null).thenAccept(this::choose), Step.SURVEYING);
+            case RANKING ->
+                then(
+                        ReplicaRank.gather(cluster, group.id(), group.servers())
+                                .exceptionally(failure -> null)
+                                .thenAccept(this::choose),
+                        Step.SURVEYING);
             case SURVEYING -> then(survey(survivor().server(), group.id()), isDryRun ? Step.DONE : Step.CONTINUING);
             case CONTINUING -> then(continueGroup(), Step.ELECTING);
-            case ELECTING -> insist(TIMEOUT, () -> survey(cluster.livePeers().leaderOf(nextGroup), nextGroup)).handle((surveyed, failure) -> Step.DONE);
+            case ELECTING ->
+                insist(TIMEOUT, () -> survey(cluster.livePeers().leaderOf(nextGroup), nextGroup))
+                        .handle((surveyed, failure) -> Step.DONE);
             case DONE, FAILED -> throw new IllegalStateException(step + " is final");
         };
     }
@@ -130,8 +139,7 @@ final class StreamRescue extends ClusterOperation<StreamRescue.Step> {
                 .orElseThrow(() -> rejection(
                         "server '" + wanted + "' is not online with data of the stream: name one of " + names));
         if (!chosen.isLoaded()) {
-            throw rejection(
-                    "server '" + chosen.server() + "' has not loaded its replica: see its log, and try again");
+            throw rejection("server '" + chosen.server() + "' has not loaded its replica: see its log, and try again");
         }
         return chosen;
     }
@@ -141,7 +149,8 @@ final class StreamRescue extends ClusterOperation<StreamRescue.Step> {
     }
 
     private CompletableFuture<Void> survey(@Nullable String server, long groupId) {
-        return cluster.ask(server, RescueInventory.CALL, groupId).thenAccept(found -> inventory = state() == Step.ELECTING ? found.lacking(inventory) : found);
+        return cluster.ask(server, RescueInventory.CALL, groupId)
+                .thenAccept(found -> inventory = state() == Step.ELECTING ? found.lacking(inventory) : found);
     }
 
     private CompletableFuture<Void> continueGroup() {
@@ -151,10 +160,14 @@ final class StreamRescue extends ClusterOperation<StreamRescue.Step> {
         servers.removeIf(server -> !cluster.livePeers().isOnline(server));
         servers.add(from.server());
         Continuation how = new Continuation(group.id(), group.initialMembers(), from.server(), from.store(), false);
-        List<Long> kept = inventory.leftOver().stream().map(RescueInventory.LeftOver::copy).toList();
+        List<Long> kept = inventory.leftOver().stream()
+                .map(RescueInventory.LeftOver::copy)
+                .toList();
         return decisions.continueGroup(how, servers, kept).thenAccept(id -> {
             nextGroup = id;
-            cluster.log().warn("JetStream: group " + from.group() + " is rescued, and continues as " + cluster.bootstrapRecord().id() + '-' + id + ". " + report().warning());
+            cluster.log()
+                    .warn("JetStream: group " + from.group() + " is rescued, and continues as "
+                            + cluster.bootstrapRecord().id() + '-' + id + ". " + report().warning());
         });
     }
 

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.peer;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -8,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Retries operations that fail while the cluster is changing. Used on the owner's thread, where all futures complete. Timeouts are
@@ -62,6 +64,18 @@ public record Retries(ClusterClock clusterClock, Executor owner) {
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Completes with {@code answers}, which the requests fill, once each has ended; never fails. */
+    public static <T> CompletableFuture<T> gather(T answers, Stream<? extends CompletableFuture<?>> requests) {
+        return CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new))
+                .handle((done, failure) -> answers);
+    }
+
+    /** Whether a future has failed with this error. */
+    public static boolean is(Throwable failure, JetStreamError error) {
+        return causeOf(failure) instanceof JetStreamException rejection
+                && rejection.error().is(error);
     }
 
     /** The cause of a future's failure, without the wrappers of its stages. */

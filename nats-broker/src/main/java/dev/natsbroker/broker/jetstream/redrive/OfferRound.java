@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.redrive;
 import dev.natsbroker.broker.jetstream.consumer.RedriveOffer;
 import dev.natsbroker.broker.jetstream.consumer.RedriveOutcome;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.Collections;
 import java.util.List;
@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -50,11 +49,9 @@ record OfferRound(DeadLetterOrigins origins, Executor lane) {
     }
 
     private static RedriveOutcome outcomeOf(String origin, Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return cause instanceof JetStreamException rejection
-                        && rejection.error().is(JetStreamError.STREAM_NOT_FOUND)
+        return Retries.is(failure, JetStreamError.STREAM_NOT_FOUND)
                 ? RedriveOutcome.skipped("there is no stream " + Subjects.quote(origin))
-                : RedriveOutcome.waiting("stream " + origin + " is unavailable: " + cause.getMessage());
+                : RedriveOutcome.waiting("stream " + origin + " is unavailable: "
+                        + Retries.causeOf(failure).getMessage());
     }
 }

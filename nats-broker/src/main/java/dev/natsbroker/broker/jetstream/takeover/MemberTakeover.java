@@ -71,7 +71,7 @@ public final class MemberTakeover {
 
     private void checkFiles() throws IOException {
         if (storedPlan != null && !store.foreign.isEmpty()) {
-            store.rollback.start();
+            store.files.detectRollback();
         }
         if (isComplete()) {
             end(Objects.requireNonNull(storedPlan));
@@ -152,7 +152,7 @@ public final class MemberTakeover {
         for (ForeignFolder stream : store.foreign.streams()) {
             store.files.prepare(stream);
         }
-        store.rollback.start();
+        store.files.detectRollback();
         store.files.writePlan(plan);
         plan.remarks().forEach(remark -> takeover.setup.log().info("JetStream: " + remark));
         Map<String, AssignedStream> own = byLabel(plan.streamsOf(self));

@@ -43,7 +43,7 @@ public final class StandaloneTakeover {
     public void run() throws IOException {
         if (!survey.streams().isEmpty() || store.foreign.streams().stream().anyMatch(store.files::isTaken)) {
             store.files.begin(false);
-            store.rollback.start();
+            store.files.detectRollback();
         }
         if (!survey.streams().isEmpty() || !takeover.converted().isEmpty()) {
             convertAll();

@@ -26,7 +26,6 @@ final class StoreInspection {
     final Path home;
     final ForeignStore foreign;
     final TakeoverFiles files;
-    final RollbackMarker rollback;
     final SkipList skipped;
 
     private final Disk disk;
@@ -43,8 +42,7 @@ final class StoreInspection {
         this.root = store.dataDirectory();
         this.home = StoreHome.in(disk, root);
         this.foreign = ForeignStore.find(disk, root, options.accounts().keySet(), store.encryption());
-        this.files = new TakeoverFiles(ownDisk, home);
-        this.rollback = new RollbackMarker(disk, root, files);
+        this.files = new TakeoverFiles(ownDisk, home, disk, root);
         this.skipped = SkipList.read(disk, root);
     }
 
@@ -67,7 +65,7 @@ final class StoreInspection {
 
     /** Fails if nats-server has run again: each side may have data that the other lacks. */
     void requireNoRollback() throws TakeoverException {
-        if (!foreign.isEmpty() && rollback.hasHappened()) {
+        if (!foreign.isEmpty() && files.isRolledBack()) {
             throw new TakeoverException(
                     "nats-server has run on this store after this server took it over. " + howToChoose());
         }
@@ -101,11 +99,16 @@ final class StoreInspection {
         for (ForeignStream stream : survey.streams()) {
             stagedBytes += files.stagedBytes(stream.folder());
         }
-        return survey.less(stagedBytes);
+        return new Survey(survey.streams(), survey.unreadable(), survey.neededBytes() - stagedBytes);
     }
 
     void requireSpace(Survey survey) throws IOException {
-        survey.requireSpace(root, disk.usableBytes(root));
+        long usableBytes = disk.usableBytes(root);
+        if (survey.neededBytes() > usableBytes) {
+            throw new TakeoverException("the streams of nats-server need about " + Survey.size(survey.neededBytes())
+                    + " beside its own files, but " + root + " has " + Survey.size(usableBytes)
+                    + " free: enlarge the volume, or copy the streams to another one with 'nats-server migrate'");
+        }
     }
 
     /** A client may have created a stream in the place of one that was left out. */

@@ -6,7 +6,6 @@ import dev.natsbroker.broker.jetstream.takeover.format.ForeignFolder;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignStream;
 import dev.natsbroker.broker.jetstream.takeover.format.TakeoverException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -46,19 +45,6 @@ record Survey(List<ForeignStream> streams, SortedMap<String, String> unreadable,
         }
         // A converted stream stays until its replicas are complete.
         return new Survey(streams, unreadable, total + largestReplicated);
-    }
-
-    /** The survey of a conversion that has already written this much. */
-    Survey less(long writtenBytes) {
-        return new Survey(streams, unreadable, neededBytes - writtenBytes);
-    }
-
-    void requireSpace(Path root, long usableBytes) throws TakeoverException {
-        if (neededBytes > usableBytes) {
-            throw new TakeoverException("the streams of nats-server need about " + size(neededBytes)
-                    + " beside its own files, but " + root + " has " + size(usableBytes)
-                    + " free: enlarge the volume, or copy the streams to another one with 'nats-server migrate'");
-        }
     }
 
     static String size(long bytes) {

@@ -61,12 +61,12 @@ public final class Takeover {
     }
 
     private void stopDetectingRollback() throws IOException {
-        if (store.rollback.hasHappened()) {
+        if (store.files.isRolledBack()) {
             setup.log()
                     .warn("JetStream: nats-server has run on this store after the takeover, and none of its streams"
                             + " is left. This server continues with its own data");
         }
-        store.rollback.stop();
+        store.files.stopDetectingRollback();
     }
 
     boolean applies() {

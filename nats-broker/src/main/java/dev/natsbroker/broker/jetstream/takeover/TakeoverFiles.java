@@ -25,16 +25,21 @@ import org.jspecify.annotations.Nullable;
  *                                  taken         the conversion is complete, and is never repeated
  *                                  damaged       some of the stream was unreadable
  *           cluster/plan                         which member converts which stream
- *           detects-rollback                     the {@link RollbackMarker} was written
+ *           detects-rollback                     the marker in .snap-staging was written
  * </pre>
  */
 final class TakeoverFiles {
     private final Disk disk;
     private final Path directory;
+    private final Disk plainDisk;
+    private final Path staging;
 
-    TakeoverFiles(Disk disk, Path root) {
+    /** @param plainDisk the file layer without this server's encryption, for nats-server's {@code dataDirectory} */
+    TakeoverFiles(Disk disk, Path root, Disk plainDisk, Path dataDirectory) {
         this.disk = disk;
         this.directory = root.resolve(".takeover");
+        this.plainDisk = plainDisk;
+        this.staging = dataDirectory.resolve(".snap-staging");
     }
 
     boolean hasBegun(boolean inCluster) {
@@ -100,18 +105,32 @@ final class TakeoverFiles {
         write(folderOf(stream).resolve("damaged"), ByteBuffer.allocate(0));
     }
 
-    boolean detectsRollback() {
-        return disk.exists(directory.resolve("detects-rollback"));
+    /**
+     * Whether nats-server has run since the takeover, whatever it has changed: it deletes {@code .snap-staging} at each start. Its streams cannot
+     * tell, because one that it has deleted looks like one that the operator has.
+     */
+    boolean isRolledBack() {
+        return disk.exists(detectsRollback()) && !plainDisk.exists(staging.resolve("taken-over"));
     }
 
-    void detectRollback(boolean detects) throws IOException {
-        Path file = directory.resolve("detects-rollback");
-        if (detects) {
-            write(file, ByteBuffer.allocate(0));
-        } else {
-            disk.delete(file);
-            disk.syncDirectory(directory);
+    void detectRollback() throws IOException {
+        if (!disk.exists(detectsRollback())) {
+            Folders.make(plainDisk, staging);
+            SmallFiles.replaceDurably(plainDisk, staging.resolve("taken-over"), ".tmp", ByteBuffer.allocate(0));
+            write(detectsRollback(), ByteBuffer.allocate(0));
         }
+    }
+
+    void stopDetectingRollback() throws IOException {
+        if (disk.exists(detectsRollback())) {
+            disk.delete(detectsRollback());
+            disk.syncDirectory(directory);
+            Folders.remove(plainDisk, staging);
+        }
+    }
+
+    private Path detectsRollback() {
+        return directory.resolve("detects-rollback");
     }
 
     /** Syncs what a killed process may have left unsynced, before anything is built on it. */
