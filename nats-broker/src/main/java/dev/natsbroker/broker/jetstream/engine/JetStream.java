@@ -17,6 +17,7 @@ import dev.natsbroker.broker.jetstream.engine.encryption.StoreEncryption;
 import dev.natsbroker.broker.jetstream.engine.limits.StorageUsage;
 import dev.natsbroker.broker.jetstream.engine.log.LaneLog;
 import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.LocalJournals;
 import dev.natsbroker.broker.jetstream.journal.LogSource;
@@ -227,7 +228,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
             throw e;
         }
         unreadable = List.copyOf(recovery.unreadable());
-        recovery.recovered().forEach(unused::add);
+        recovery.recovered().forEach(this::keepIfComplete);
         for (LaneResources lane : lanes) {
             LaneLog local = lane.local();
             SharedLog opened = logs.open(lane.number(), recovery.startPosition(), lane, local);
@@ -235,6 +236,16 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         }
         reserve.restore(); // before a lane opens it
         lanes.forEach(maintenance::start); // which would take the missing reserve for a full disk
+    }
+
+    private void keepIfComplete(JetStreamRecovery.Recovered stream) {
+        if (stream.definition().assignment().equals(StreamDefinition.RESTORING)) {
+            stream.store().delete();
+            stream.lane().streams().decrementAndGet();
+            setup.log().warn("JetStream: deleted " + stream.directory() + ", whose restore was interrupted");
+        } else {
+            unused.add(stream);
+        }
     }
 
     /** The directories of all stored streams, with their lanes. */

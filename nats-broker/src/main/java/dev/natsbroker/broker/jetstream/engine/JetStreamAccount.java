@@ -7,6 +7,7 @@ import dev.natsbroker.broker.jetstream.consumer.RedriveOffer;
 import dev.natsbroker.broker.jetstream.consumer.RedriveOutcome;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountResources;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -241,17 +242,18 @@ public final class JetStreamAccount {
 
     private CompletableFuture<StreamEntry> open(StreamEntry entry) {
         CompletableFuture<StreamEntry> done = new CompletableFuture<>();
-        make(entry.config(), entry.created())
+        make(entry.config(), entry.created(), "")
                 .thenCompose(this::started)
                 .whenCompleteAsync((stream, failure) -> opened(entry, stream, failure, done), runner());
         return changes.add(done);
     }
 
     /** Creates a stream without starting it, once an older stream of that name is deleted. */
-    CompletableFuture<Stream> make(StreamConfig config, Instant created) {
+    CompletableFuture<Stream> make(StreamConfig config, Instant created, String assignment) {
+        StreamDefinition definition = new StreamDefinition(name(), created, config, assignment);
         return changes.add(deletions
                 .ended(config.name())
-                .handleAsync((nothing, failure) -> context.stores().open(this, config, created), runner())
+                .handleAsync((nothing, failure) -> context.stores().open(this, definition), runner())
                 .thenCompose(opening -> opening));
     }
 

@@ -32,7 +32,6 @@ import dev.natsbroker.broker.jetstream.stream.PublishHandover;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.batch.BatchQuota;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -141,9 +140,14 @@ final class LaneStores implements StreamStores {
     }
 
     @Override
-    public CompletableFuture<Stream> open(JetStreamAccount account, StreamConfig config, Instant created) {
-        StreamDefinition definition = new StreamDefinition(account.name(), created, config, "");
-        return create(definition, made -> place(made, account, definition, NO_CLUSTER));
+    public CompletableFuture<Stream> open(JetStreamAccount account, StreamDefinition definition) {
+        return create(definition, made -> place(made, account, definition.unassigned(), NO_CLUSTER));
+    }
+
+    @Override
+    public void endRestore(Stream stream) {
+        StreamStorage storage = storageOf(stream);
+        storage.save(storage.definition().unassigned());
     }
 
     /** Creates the store of a new stream; {@code use} gets it on its lane. */

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -35,7 +36,8 @@ public final class StreamRestores {
         }
         abort(config.name());
         Instant created = account.context().clock().now();
-        StreamRestore restore = new StreamRestore(config, created, account.make(config, created));
+        StreamRestore restore =
+                new StreamRestore(config, created, account.make(config, created, StreamDefinition.RESTORING));
         running.put(config.name(), restore);
         return restore;
     }
@@ -68,6 +70,7 @@ public final class StreamRestores {
                             RestoreChecks.requireAllowed(restore.consumers(), config, account);
                             StreamConsumers consumers = new StreamConsumers(entry, stream);
                             restore.consumers().forEach(consumers::restore);
+                            account.context().stores().endRestore(stream);
                             stream.start();
                             return consumers;
                         }))

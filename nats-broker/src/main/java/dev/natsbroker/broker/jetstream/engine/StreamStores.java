@@ -2,11 +2,11 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.engine.disk.ScratchSpace;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
 import dev.natsbroker.broker.jetstream.stream.Stream;
-import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -19,7 +19,10 @@ public interface StreamStores {
      * durable. If the creation fails, fails with a {@link dev.natsbroker.broker.jetstream.model.JetStreamException} or any other exception,
      * and leaves nothing behind.
      */
-    CompletableFuture<Stream> open(JetStreamAccount account, StreamConfig config, Instant created);
+    CompletableFuture<Stream> open(JetStreamAccount account, StreamDefinition definition);
+
+    /** Lets a stream that was opened as {@link StreamDefinition#RESTORING} survive a restart. Called on its lane. */
+    void endRestore(Stream stream);
 
     /** Saves a stream's new configuration; durable when the store's position is. Called on the stream's lane. */
     void saveConfig(JetStreamAccount account, Stream stream, StreamConfig config);

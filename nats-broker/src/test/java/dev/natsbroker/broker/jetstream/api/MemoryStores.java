@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamStores;
 import dev.natsbroker.broker.jetstream.engine.disk.ScratchSpace;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
+import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.store.DurableState;
@@ -32,7 +33,9 @@ final class MemoryStores implements StreamStores {
     }
 
     @Override
-    public CompletableFuture<Stream> open(JetStreamAccount account, StreamConfig config, Instant created) {
+    public CompletableFuture<Stream> open(JetStreamAccount account, StreamDefinition definition) {
+        StreamConfig config = definition.config();
+        Instant created = definition.created();
         StreamServices services = lanes.get(next++ % lanes.size());
         return services.lane()
                 .ask(() -> new Stream(
@@ -43,6 +46,9 @@ final class MemoryStores implements StreamStores {
                         new MemoryStreamStore(next),
                         new BatchQuota(JetStreamBatchOptions.defaults())));
     }
+
+    @Override
+    public void endRestore(Stream stream) {}
 
     @Override
     public void saveConfig(JetStreamAccount account, Stream stream, StreamConfig config) {}

@@ -20,6 +20,9 @@ import tools.jackson.core.JsonGenerator;
  */
 public record StreamDefinition(String account, Instant created, StreamConfig config, String assignment)
         implements JsonWritable {
+    /** The assignment of a store until its restore is complete. A start deletes such a store. */
+    public static final String RESTORING = "restoring";
+
     private static final JsonFields<StreamDefinition, Draft> FIELDS = JsonFields.<StreamDefinition, Draft>of()
             .field("account", JsonType.TEXT, StreamDefinition::account, (draft, value) -> draft.account = value)
             .field("created", JsonType.TIME, StreamDefinition::created, (draft, value) -> draft.created = value)
@@ -44,6 +47,11 @@ public record StreamDefinition(String account, Instant created, StreamConfig con
     /** The same stream with another configuration. */
     public StreamDefinition with(StreamConfig changed) {
         return new StreamDefinition(account, created, changed, assignment);
+    }
+
+    /** The same stream, unknown to any cluster. */
+    public StreamDefinition unassigned() {
+        return new StreamDefinition(account, created, config, "");
     }
 
     /** The bytes to store. */
