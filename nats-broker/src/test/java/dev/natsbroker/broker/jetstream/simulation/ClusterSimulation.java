@@ -96,6 +96,17 @@ final class ClusterSimulation {
                 .isEmpty();
     }
 
+    /** No operation is left, nor files of one. */
+    void assertSettles() {
+        world.runFor(Duration.ofSeconds(25));
+        assertThat(world.servers.values())
+                .filteredOn(SimulatedServer::isAlive)
+                .flatMap(SimulatedServer::operations)
+                .isEmpty();
+        assertThat(filesOfStreams()).noneMatch(file -> file.contains("waiting") || file.contains("former"));
+        assertThat(world.faults).isEmpty();
+    }
+
     int followerAnswers() {
         return ledgers.stream().mapToInt(Ledger::followerAnswers).sum();
     }

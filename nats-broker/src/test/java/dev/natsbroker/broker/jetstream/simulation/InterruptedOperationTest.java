@@ -2,45 +2,48 @@ package dev.natsbroker.broker.jetstream.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The server that drives a step-down or a move loses power in each of its states. */
+/** The server that drives a step-down, a move or a leadership transfer loses power in each of its states. */
 @Tag("full")
 class InterruptedOperationTest {
-
     private static final int MESSAGES = 12;
     private static final int PAYLOAD_BYTES = 400;
 
-    private static void crashIn(String state, ClusterSimulation cluster) {
-        World world = cluster.world;
-        Supplier<Optional<SimulatedServer>> driver = () -> world.servers.values().stream()
-                .filter(server -> server.isIn(state))
-                .findAny();
-        assertThat(world.runUntil(Duration.ofSeconds(30), () -> driver.get().isPresent()))
-                .as("%s in %s", state, world.story)
-                .isTrue();
-        SimulatedServer server = driver.get().orElseThrow();
-        server.kill();
-        world.runFor(Duration.ofSeconds(2));
-        cluster.start(server.name, server.disk.image(true));
+    static List<String> stepDownStates() throws ClassNotFoundException {
+        return PowerCut.statesOf("cluster.StepDown$Step");
     }
 
-    private static void assertSettles(ClusterSimulation cluster) {
-        cluster.world.runFor(Duration.ofSeconds(25));
-        assertThat(cluster.world.servers.values())
-                .allMatch(server -> server.figures().operations().isEmpty());
-        assertThat(cluster.filesOfStreams()).noneMatch(file -> file.contains("waiting") || file.contains("former"));
-        assertThat(cluster.world.faults).isEmpty();
+    static List<String> exportStates() throws ClassNotFoundException {
+        return PowerCut.statesOf("cluster.ExportStage$Step");
+    }
+
+    static List<String> copyStates() throws ClassNotFoundException {
+        return PowerCut.statesOf("cluster.CopyStage$Step");
+    }
+
+    static List<String> transferStates() throws ClassNotFoundException {
+        return PowerCut.statesOf("cluster.GroupTransfer$Step");
+    }
+
+    private static SharedGroup filledGroup() {
+        SharedGroup group = new SharedGroup(1, 3, 2_000);
+        group.fill("s", 1, MESSAGES, PAYLOAD_BYTES);
+        return group;
+    }
+
+    private static void failExports(SimulatedServer server, boolean fails) {
+        server.disk.failWrites(file -> fails && file.toString().contains("waiting"));
     }
 
     private static void assertWhole(SharedGroup group) {
         group.fill("s", MESSAGES, MESSAGES + 1, PAYLOAD_BYTES);
-        assertSettles(group.cluster);
+        group.cluster.assertSettles();
         group.world
                 .servers
                 .keySet()
@@ -48,81 +51,101 @@ class InterruptedOperationTest {
                         assertThat(group.client.sequencesAt(server, "s")).hasSize(MESSAGES + 1));
     }
 
+    private static void assertArrives(MovingStream stream) {
+        stream.publish(2);
+        stream.awaitServers(stream.target);
+        stream.cluster.assertSettles();
+        stream.assertWholeOn(stream.target);
+    }
+
+    private static void awaitMoveIn(String state, World world) {
+        assertThat(world.runUntil(
+                        Duration.ofSeconds(30),
+                        () -> world.servers.values().stream().anyMatch(server -> PowerCut.isIn(server, "move", state))))
+                .isTrue();
+    }
+
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "draining",
-                "freezing",
-                "moving",
-                "starting",
-                "stopping",
-                "exporting",
-                "importing",
-                "committing",
-                "advancing",
-                "abandoning"
-            })
-    void shouldKeepAStreamThatStepsDown(String state) {
-        SharedGroup group = new SharedGroup(1, 3, 2_000);
-        group.fill("s", 1, MESSAGES, PAYLOAD_BYTES);
+    @MethodSource("stepDownStates")
+    void shouldKeepAStreamWhoseOldLeaderFails(String state) {
+        SharedGroup group = filledGroup();
         String successor = group.followersOf("s").get(0);
-        if (state.equals("abandoning")) {
-            group.world
-                    .servers
-                    .get(successor)
-                    .disk
-                    .failWrites(file -> file.toString().contains("waiting"));
+        if (state.endsWith("_group")) { // the successor leads no group after its restart
+            group.world.servers.get(successor).kill();
+            group.world.runFor(Duration.ofSeconds(5));
+            group.restart(successor, false);
+            group.cluster.awaitHealth();
+            group.world.runFor(Duration.ofSeconds(2));
         }
 
         group.orderStepDown("s", successor);
-        crashIn(state, group.cluster);
+        new PowerCut(group.cluster, "step-down", state).restart();
 
         assertWhole(group);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"adding_group", "transferring_group"})
-    void shouldKeepAStreamWhoseSuccessorLeadsNoGroup(String state) {
-        SharedGroup group = new SharedGroup(1, 3, 2_000);
-        group.fill("s", 1, MESSAGES, PAYLOAD_BYTES);
+    @MethodSource("exportStates")
+    void shouldKeepAStreamWhoseSuccessorFails(String state) {
+        SharedGroup group = filledGroup();
         String successor = group.followersOf("s").get(0);
-        group.world.servers.get(successor).kill();
-        group.world.runFor(Duration.ofSeconds(5));
-        group.restart(successor, false);
-        group.cluster.awaitHealth();
-        group.world.runFor(Duration.ofSeconds(2));
+        failExports(group.world.servers.get(successor), state.equals("abandoning"));
 
         group.orderStepDown("s", successor);
-        crashIn(state, group.cluster);
+        new PowerCut(group.cluster, "move in place", state).restart();
 
         assertWhole(group);
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "surveying",
-                "requesting_export",
-                "stopping",
-                "exporting",
-                "importing",
-                "committing",
-                "advancing",
-                "repairing",
-                "copying_messages",
-                "copying_deletions",
-                "verifying",
-                "copying_consumers"
-            })
-    void shouldCompleteAMove(String state) {
+    @MethodSource("transferStates")
+    void shouldKeepTheStreamsOfAGroupWhoseLeaderFailsWhileItLeaves(String state) {
+        SharedGroup group = filledGroup();
+
+        group.world.servers.get(group.leaderOf("s")).order(ClusterNode::leave);
+        new PowerCut(group.cluster, "leadership transfer", state).restart();
+
+        assertWhole(group);
+    }
+
+    @ParameterizedTest
+    @MethodSource("exportStates")
+    void shouldCompleteAMoveThatIsInterruptedWhileItExports(String state) {
         MovingStream stream = new MovingStream(2, MESSAGES, PAYLOAD_BYTES);
+        stream.world.servers.values().forEach(server -> failExports(server, state.equals("abandoning")));
 
         stream.orderReplacement();
-        crashIn(state, stream.cluster);
-        stream.publish(2);
+        new PowerCut(stream.cluster, "move", state).restart();
+        stream.world.servers.values().forEach(server -> failExports(server, false));
 
-        stream.awaitServers(stream.target);
-        assertSettles(stream.cluster);
-        stream.assertWholeOn(stream.target);
+        assertArrives(stream);
+    }
+
+    @ParameterizedTest
+    @MethodSource("copyStates")
+    void shouldCompleteAMoveThatIsInterruptedWhileItCopies(String state) {
+        MovingStream stream = new MovingStream(2, MESSAGES, PAYLOAD_BYTES);
+        World world = stream.world;
+        SimulatedServer newServer = world.servers.get(stream.newServer);
+
+        stream.orderReplacement();
+        switch (state) {
+            case "advancing" -> awaitMoveIn("copying_deletions", world); // the export has such a state, too
+            case "restarting" -> {
+                newServer.losesRepairs = true;
+                awaitMoveIn("repairing", world);
+                stream.erase(5);
+                newServer.losesRepairs = false;
+            }
+            case "retrying" -> {
+                awaitMoveIn("copying_deletions", world);
+                world.servers.values().forEach(server -> server.losesCalls = true);
+            }
+            default -> {}
+        }
+        new PowerCut(stream.cluster, "move", state).restart();
+        world.servers.values().forEach(server -> server.losesCalls = false);
+
+        assertArrives(stream);
     }
 }

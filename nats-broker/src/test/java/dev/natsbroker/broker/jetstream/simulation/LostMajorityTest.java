@@ -381,6 +381,58 @@ class LostMajorityTest {
         expectMessages("s", 4);
     }
 
+    static List<String> metaRescueStates() throws ClassNotFoundException {
+        return PowerCut.statesOf("cluster.MetaRescue$Step");
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @MethodSource("metaRescueStates")
+    void shouldForgetALoweredQuorumButNotANewEpochAtAPowerCut(String state) {
+        found(1, 3);
+        fill("s", 3);
+        kill("S2", "S3");
+
+        rescueMeta("S1", 1);
+        new PowerCut(cluster, "meta rescue", state).restart();
+        world.runFor(Duration.ofSeconds(10));
+
+        if (state.equals("lowered")) {
+            assertThat(world.servers.get("S1").figures().metaProblem()).isNotNull();
+            assertThat(rescueMeta("S1", 1)).isEqualTo(2);
+        }
+        rescueStream(false);
+        publish("s", 4);
+        expectMessages("s", 4);
+        assertThat(world.servers.get("S1").operations()).isEmpty();
+    }
+
+    static List<String> rescueStates() throws ClassNotFoundException {
+        return PowerCut.statesOf("cluster.StreamRescue$Step");
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @MethodSource("rescueStates")
+    void shouldRescueAStreamOrLeaveItAsItWasIfTheMetaLeaderLosesPower(String state) {
+        found(1, 5);
+        List<String> servers = fill("s", 3);
+        long group = assignmentOf("s").group();
+        world.runFor(Duration.ofSeconds(2));
+        kill(servers.get(1), servers.get(2));
+
+        metaLeader().order(node -> node.member().rescue(new StreamKey("A", "s"), "", false));
+        new PowerCut(cluster, "rescue", state).restart();
+        world.runFor(Duration.ofSeconds(10));
+
+        if (assignmentOf("s").group() == group) {
+            assertThat(state).isNotEqualTo("electing");
+            rescueStream(false);
+        }
+        publish("s", 4);
+        expectMessages("s", 4);
+    }
+
     private void losePowerAfter(String server, int operations) {
         SimulatedDisk disk = world.servers.get(server).disk;
         disk.takeImageAfter(operations, true);

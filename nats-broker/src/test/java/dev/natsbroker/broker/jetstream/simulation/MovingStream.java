@@ -20,6 +20,7 @@ final class MovingStream {
     final String newServer;
     private final int payloadBytes;
     private int messages;
+    private int erased;
 
     MovingStream(long seed, int messages, int payloadBytes) {
         this.cluster = new ClusterSimulation(seed, List.of(4));
@@ -72,6 +73,11 @@ final class MovingStream {
         return acks.get(acks.size() - 1).json();
     }
 
+    void erase(int sequence) {
+        client.insist("STREAM.MSG.DELETE.s", "{'seq':" + sequence + "}", any -> true);
+        erased++;
+    }
+
     /** Does not wait. */
     void orderReplacement() {
         client.order("STREAM.PEER.REMOVE.s", "{'peer':'" + origin.get(0) + "'}");
@@ -106,7 +112,7 @@ final class MovingStream {
 
     void assertWholeOn(List<String> servers) {
         servers.forEach(
-                server -> assertThat(client.sequencesAt(server, "s")).as(server).hasSize(messages));
+                server -> assertThat(client.sequencesAt(server, "s")).as(server).hasSize(messages - erased));
         assertThat(send(1).path("duplicate").asBoolean()).isTrue();
         assertThat(client.insist("CONSUMER.INFO.s.c", "", any -> true)
                         .at("/ack_floor/stream_seq")

@@ -87,6 +87,12 @@ final class SimulatedClient {
         server.publish(request(subject, List.of(), body, answer -> {}));
     }
 
+    /** Sends bytes to all servers. */
+    void send(String subject, byte[] payload, Consumer<Heard> answers) {
+        OutboundMessage message = request(subject, List.of(), "", answers).body(new byte[0], payload);
+        world.servers.values().stream().filter(SimulatedServer::isAlive).forEach(server -> server.publish(message));
+    }
+
     /** Sends a direct get to one server. */
     void get(SimulatedServer server, String what, String body, Consumer<Heard> answers) {
         server.publish(request(DIRECT_GET + what, List.of(), body, answers));

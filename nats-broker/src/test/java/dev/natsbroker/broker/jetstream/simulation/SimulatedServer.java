@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.EncryptionOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.config.LimitOptions;
@@ -26,6 +27,8 @@ import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
+import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
+import dev.natsbroker.broker.jetstream.takeover.Takeover;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneIntake;
 import dev.natsbroker.broker.message.DeliveryBatch;
@@ -166,6 +169,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 disk,
                 storage(),
                 () -> null));
+        BrokerOptions takeover = world.takingOver.get(name);
         node = new ClusterNode(
                 engine,
                 new ClusterParts(
@@ -177,7 +181,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                         List::of,
                         unknown -> {},
                         (in, advisory) -> {}),
-                null);
+                takeover == null ? null : MemberTakeover.check(new Takeover(engine, disk, takeover)));
         control.execute(() -> {
             RouterPublishers publishers = new RouterPublishers(router(2));
             ApiContext context = new ApiContext(
@@ -256,8 +260,8 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
             }
         };
         Executor background = task -> {
-            if (node == null) {
-                task.run(); // a start waits for its helpers
+            if (node == null || thread.isCurrent() && world.takingOver.containsKey(name)) {
+                task.run(); // a start waits for its helpers, and so does a conversion
             } else {
                 world.at(world.soon(5), () -> thread.execute(task));
             }
@@ -319,14 +323,16 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
 
     /** The operations that it drives now. */
     List<OperationStatus> operations() {
-        return engine.lanes().stream()
-                .flatMap(lane -> lane.operations().list().stream())
-                .toList();
+        return engine == null
+                ? List.of()
+                : engine.lanes().stream()
+                        .flatMap(lane -> lane.operations().list().stream())
+                        .toList();
     }
 
-    /** Whether it drives an operation in this state now. */
-    boolean isIn(String state) {
-        return operations().stream().anyMatch(operation -> operation.state().equals(state));
+    /** Does something on the control lane, and does not wait. */
+    void order(Consumer<ClusterNode> work) {
+        control.execute(() -> work.accept(node));
     }
 
     /** Does something on the control lane, and waits for its result. */

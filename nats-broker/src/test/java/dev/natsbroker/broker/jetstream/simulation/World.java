@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.simulation;
 
+import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -47,6 +49,12 @@ final class World implements ClusterClock {
     /** What the log of a leader reports. */
     Duration roundTripBeyondLease = Duration.ZERO;
 
+    /** Runs in the middle of a server's work, for instance at each transition of an operation. */
+    Runnable onClockReading = () -> {};
+
+    /** The options of the servers that look for the files of nats-server when they start. */
+    final Map<String, BrokerOptions> takingOver = new HashMap<>();
+
     private final Queue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::number));
     private long now;
@@ -65,6 +73,7 @@ final class World implements ClusterClock {
 
     @Override
     public long nanoTime() {
+        onClockReading.run();
         return now;
     }
 

@@ -23,12 +23,12 @@ import java.util.zip.ZipOutputStream;
  *
  * @param files by their path below the store directory, which also has an archive of {@code ORDERS}
  */
-record KeptStore(Map<String, byte[]> files, Map<String, String> served) {
-    static final String ARCHIVE = "orders.archive";
+public record KeptStore(Map<String, byte[]> files, Map<String, String> served) {
+    public static final String ARCHIVE = "orders.archive";
 
     private static final String SERVED = "served.json";
 
-    static KeptStore named(String name) throws IOException {
+    public static KeptStore named(String name) throws IOException {
         Map<String, byte[]> files = new TreeMap<>();
         try (ZipInputStream zip =
                 new ZipInputStream(Objects.requireNonNull(KeptStore.class.getResourceAsStream(name + ".zip")))) {
@@ -41,7 +41,14 @@ record KeptStore(Map<String, byte[]> files, Map<String, String> served) {
         return new KeptStore(files, served);
     }
 
-    void writeTo(Disk disk, Path store) throws IOException {
+    /** How many messages nats-server served of a stream. */
+    public long messagesOf(String stream) {
+        return served.keySet().stream()
+                .filter(asset -> asset.matches(stream + " \\d+"))
+                .count();
+    }
+
+    public void writeTo(Disk disk, Path store) throws IOException {
         for (Map.Entry<String, byte[]> file : files.entrySet()) {
             Path path = store.resolve(file.getKey());
             Folders.make(disk, path.getParent());
