@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.api;
 
+import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.events.StreamTransfer;
 import dev.natsbroker.broker.jetstream.api.archive.ArchiveEntry;
@@ -16,6 +17,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.stream.Stream;
+import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.operation.OperationState;
@@ -35,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Receives one archive in chunks, each acknowledged once its messages are written. An empty chunk ends the transfer and is answered like a
- * create request; errors in the archive are reported then. A server that fails before the stream is started keeps none of
- * it. Owned by the control lane.
+ * create request; errors in the archive are reported then. A server that fails before the stream has started keeps none of it. Owned by the
+ * control lane.
  */
 final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
     enum Step implements OperationState<Step> {
@@ -155,12 +157,7 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
             case STARTING -> then(startStream().thenAccept(started -> entry = started), Step.ANNOUNCING);
             case ANNOUNCING -> then(announce().thenAccept(durable -> localInfo = durable), Step.ADOPTING);
             case ADOPTING -> then(admitted.adoption().apply(Objects.requireNonNull(entry)), Step.PLACING);
-            case PLACING ->
-                then(
-                        admitted.placement()
-                                .apply(Objects.requireNonNull(localInfo))
-                                .thenAccept(json -> info = json),
-                        Step.DONE);
+            case PLACING -> then(place(Objects.requireNonNull(localInfo)), Step.DONE);
             case DONE, FAILED, ABANDONED -> throw new IllegalStateException(step + " is final");
         };
     }
@@ -284,54 +281,36 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
             return storeFiles.add(chunk);
         }
         archive.add(chunk, 0, chunk.length);
-        return unpack().thenComposeAsync(done -> beginStoreFiles(), context.lane());
+        return unpack();
     }
 
-    /** A small chunk can decompress to any size, so it is unpacked in batches, each of which is written, and thereby checked against the limits, before the next. */
+    /**
+     * A small chunk can decompress to any size, so it is unpacked in batches, each of which is written, and thereby checked against the limits,
+     * before the next.
+     */
     private CompletableFuture<Void> unpack() {
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        unpackBatch(done);
-        return done;
-    }
-
-    private void unpackBatch(CompletableFuture<Void> done) {
-        List<ArchiveEntry> messages = new ArrayList<>();
-        boolean hasMore;
-        try {
-            hasMore = readBatch(messages);
-        } catch (RuntimeException e) {
-            done.completeExceptionally(e);
-            return;
-        }
-        Consumer<Stream> write = stream -> messages.forEach(entry -> StreamRestore.append(stream, entry.toMessage()));
-        CompletableFuture<Void> written = hasMore ? restore.runDurably(write) : restore.run(write);
-        written.whenCompleteAsync(
-                (nothing, failure) -> {
-                    messages.forEach(entry -> memory.release(entry.memoryBytes()));
-                    if (failure != null) {
-                        done.completeExceptionally(failure);
-                    } else if (hasMore) {
-                        context.lane().executeNext(() -> unpackBatch(done));
-                    } else {
-                        done.complete(null);
-                    }
-                },
-                context.lane());
+        List<ArchiveEntry> batch = new ArrayList<>();
+        boolean hasMore = readBatch(batch);
+        Consumer<Stream> write = stream -> batch.forEach(each -> StreamRestore.append(stream, each.toMessage()));
+        Lane lane = context.lane();
+        return (hasMore ? restore.runDurably(write) : restore.run(write))
+                .whenCompleteAsync((done, failure) -> batch.forEach(each -> memory.release(each.memoryBytes())), lane)
+                .thenComposeAsync(done -> hasMore ? unpack() : beginStoreFiles(), lane::executeNext);
     }
 
     /** Returns whether the batch is full. */
     private boolean readBatch(List<ArchiveEntry> messages) {
-        long bytes = 0;
-        while (bytes < BATCH_BYTES) {
-            ArchiveEntry entry = archive.next();
-            if (entry == null) {
+        long size = 0;
+        while (size < BATCH_BYTES) {
+            ArchiveEntry next = archive.next();
+            if (next == null) {
                 return false;
             }
-            bytes += entry.memoryBytes();
-            if (entry.isMessage()) {
-                messages.add(entry);
+            size += next.memoryBytes();
+            if (next.isMessage()) {
+                messages.add(next);
             } else {
-                takeFile(entry);
+                takeFile(next);
             }
         }
         return true;
@@ -368,16 +347,19 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
 
     private CompletableFuture<StreamInfo> announce() {
         return Objects.requireNonNull(entry).submit(consumers -> {
-            consumers.advisories().publish(AssetAction.ofStream(name, AssetAction.Action.CREATE));
+            AdvisoryPublisher advisories = consumers.advisories();
+            advisories.publish(AssetAction.ofStream(name, AssetAction.Action.CREATE));
             if (request.account().context().isClustered()) { // a single nats-server does not announce them
                 for (ConsumerEntry consumer : consumers.all()) {
-                    consumers
-                            .advisories()
-                            .publish(AssetAction.ofConsumer(name, consumer.name(), AssetAction.Action.CREATE));
+                    advisories.publish(AssetAction.ofConsumer(name, consumer.name(), AssetAction.Action.CREATE));
                 }
             }
             return consumers.whenAllDurable(StreamInfos.of(consumers, false, ""));
         });
+    }
+
+    private CompletableFuture<Void> place(StreamInfo local) {
+        return admitted.placement().apply(local).thenAccept(json -> info = json);
     }
 
     /** Messages at the end may have been deleted: their sequences are not reused. */

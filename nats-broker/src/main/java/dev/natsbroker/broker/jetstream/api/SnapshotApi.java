@@ -1,23 +1,13 @@
 package dev.natsbroker.broker.jetstream.api;
 
-import dev.natsbroker.broker.jetstream.api.archive.ArchiveEntry;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
-import dev.natsbroker.broker.jetstream.engine.StreamInfos;
-import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
-import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.json.JsonType;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,21 +42,21 @@ final class SnapshotApi {
         if (!Subjects.isValid(wanted.deliverSubject) || !Subjects.isLiteral(wanted.deliverSubject)) {
             throw JetStreamError.SNAPSHOT_DELIVER_SUBJECT_INVALID.toException();
         }
-        return turn().thenCompose(mine -> entry.ask(consumers -> contents(consumers, !wanted.noConsumers)))
+        return turn().thenCompose(mine -> entry.ask(consumers -> new SnapshotSource(consumers, !wanted.noConsumers)))
                 .whenCompleteAsync(
-                        (contents, failure) -> {
+                        (source, failure) -> {
                             if (failure != null) {
                                 ended();
                             }
                         },
                         context.lane())
-                .thenApply(contents -> {
-                    SnapshotSender sender = new SnapshotSender(context, request, entry, wanted, contents, this::ended);
+                .thenApply(source -> {
+                    SnapshotSender sender = new SnapshotSender(context, request, entry, wanted, source, this::ended);
                     // The second hop orders the start after the response.
                     context.lane().execute(() -> context.lane().execute(sender::begin));
                     return ApiResponse.of("stream_snapshot_response")
-                            .member("config", contents.config)
-                            .member("state", contents.state)
+                            .member("config", source.config)
+                            .member("state", source.state)
                             .build();
                 });
     }
@@ -91,43 +81,6 @@ final class SnapshotApi {
         while (running < RUNNING_MAX && !waiting.isEmpty()) {
             running++;
             waiting.remove().complete(true);
-        }
-    }
-
-    /** Captures the snapshot's metadata. Called on the stream's lane. */
-    private static Contents contents(StreamConsumers consumers, boolean withConsumers) {
-        Map<String, ConsumerArchive> archives = new LinkedHashMap<>();
-        if (withConsumers) {
-            // Mirrors and sources recreate their direct consumers, and no server restores one.
-            consumers.all().stream()
-                    .filter(consumer -> !consumer.config().direct())
-                    .forEach(consumer -> archives.put(consumer.name(), consumer.archive()));
-        }
-        return new Contents(
-                consumers.stream().config(),
-                StreamInfos.state(consumers, false, ""),
-                archives,
-                consumers.stream().services().clock().epochNanos());
-    }
-
-    /**
-     * The metadata at the start of a snapshot.
-     *
-     * @param config the configuration of the stream
-     * @param state its state
-     * @param consumers its consumers with their state
-     * @param epochNanos when this was captured
-     */
-    record Contents(StreamConfig config, StreamState state, Map<String, ConsumerArchive> consumers, long epochNanos) {
-        /** The first entries of the archive. They are expensive to serialize, so do not call this on the stream's lane. */
-        List<ArchiveEntry> files() {
-            List<ArchiveEntry> files = new ArrayList<>();
-            // nats-server reads as many consumers as the state counts.
-            files.add(ArchiveEntry.file(
-                    ArchiveEntry.STATE, epochNanos, GoJson.compact(state.withConsumers(consumers.size()))));
-            consumers.forEach((name, archive) ->
-                    files.add(ArchiveEntry.file(ArchiveEntry.CONSUMERS + name, epochNanos, archive.toBytes())));
-            return files;
         }
     }
 

@@ -53,7 +53,6 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
     private final ApiContext context;
     private final ApiRequest request;
     private final StreamEntry entry;
-    private final SnapshotApi.Contents contents;
     private final Runnable onEnd;
     private final byte[] target;
     private final int chunkSize;
@@ -75,7 +74,7 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
             ApiRequest request,
             StreamEntry entry,
             SnapshotApi.SnapshotRequest wanted,
-            SnapshotApi.Contents contents,
+            SnapshotSource source,
             Runnable onEnd) {
         super(
                 context.lane().operations(),
@@ -87,7 +86,7 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
         this.context = context;
         this.request = request;
         this.entry = entry;
-        this.contents = contents;
+        this.source = source;
         this.onEnd = onEnd;
         this.target = wanted.deliverSubject().getBytes(StandardCharsets.UTF_8);
         this.chunkSize = wanted.chunkSize();
@@ -95,16 +94,14 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
         this.ackPrefix =
                 "$JS.SNAPSHOT.ACK." + entry.name() + '.' + context.ids().get();
         this.start = context.clock().now();
-        this.source =
-                new SnapshotSource(contents.state().firstSeq(), contents.state().lastSeq());
     }
 
     /** Starts sending; called after the response to the request. */
     void begin() {
         start();
-        request.advise(client -> StreamTransfer.snapshotBegins(entry.name(), contents.state(), client));
+        request.advise(client -> StreamTransfer.snapshotBegins(entry.name(), source.state, client));
         acks = request.served().subscribe(ackPrefix + ".*.*", this::acknowledged);
-        contents.files().forEach(archive::add);
+        source.files().forEach(archive::add);
         watch = request.served().watchInterest(target, this::interestChanged);
         timer = context.lane().timers().after(INTEREST_NANOS, this::stopWaiting);
         interestChanged();

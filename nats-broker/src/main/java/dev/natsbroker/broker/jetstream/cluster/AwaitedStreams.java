@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.jetstream.meta.CatalogChange;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.MigrationMark;
@@ -36,17 +35,12 @@ final class AwaitedStreams {
         this.elections = elections;
     }
 
-    void follow(CatalogChange change) {
-        change.removedStreams().forEach(this::update);
-        change.streams().forEach(stream -> update(stream.key()));
-    }
-
     /** Called when accounts may have been added, removed or replaced. */
     void review() {
         cluster.catalog().streams().forEach(stream -> update(stream.key()));
     }
 
-    private void update(StreamKey key) {
+    void update(StreamKey key) {
         StreamRecord stream = cluster.catalog().find(key);
         Account account = stream == null ? null : accountOf(stream);
         AwaitedStream known = streams.get(key);

@@ -172,6 +172,10 @@ record ClusterContext(
         return catalog.streams().stream().flatMap(stream -> stream.assignments().stream());
     }
 
+    <T> CompletableFuture<T> inBackground(ReplicaContext.Reading<T> work) {
+        return replicas.read(control(), work);
+    }
+
     <T> CompletableFuture<T> onControl(CompletableFuture<T> work) {
         return work.whenCompleteAsync((result, failure) -> {}, control());
     }

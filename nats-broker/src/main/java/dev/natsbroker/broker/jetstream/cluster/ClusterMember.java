@@ -280,11 +280,11 @@ public final class ClusterMember implements MetaGroup.Listener {
         if (!change.servers().isEmpty()) {
             serversChanged();
         }
-        groups.follow(change);
-        awaited.follow(change);
-        handovers.review(change.removedStreams());
         List<StreamKey> keys = new ArrayList<>(change.removedStreams());
         change.streams().forEach(stream -> keys.add(stream.key()));
+        groups.follow(change, keys);
+        keys.forEach(awaited::update);
+        handovers.review(change.removedStreams());
         reconciler.review(keys);
         if (!change.rescues().isEmpty()) {
             reviewStreams();
@@ -326,9 +326,8 @@ public final class ClusterMember implements MetaGroup.Listener {
             cluster.log().info("Self is new JetStream cluster metadata leader");
             serversChanged();
             maintenance.enterServers();
-            ClusterInfos infos = new ClusterInfos(cluster);
             GroupStatus status = metaMembership.status().log();
-            List<PeerInfo> others = infos.replicas(status.voters(), cluster.self(), status);
+            List<PeerInfo> others = infos().replicas(status.voters(), cluster.self(), status);
             cluster.advisories()
                     .publish(null, ClusterAdvisory.metaLeaderElected(cluster.self(), others, cluster.name()));
         }

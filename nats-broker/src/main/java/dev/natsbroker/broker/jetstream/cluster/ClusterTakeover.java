@@ -29,9 +29,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes this server through the takeover of a nats-server cluster. The members exchange reports of their copies, one makes the plan, and each hands the streams
- * that it converts to the cluster, which replicates them like restored ones. Meanwhile the API rejects requests: a stream that a client created would
- * displace the stored one. A step that fails stays the state until a restart, which continues with the plan if that is stored. Owned by the control lane.
+ * Takes this server through the takeover of a nats-server cluster. The members exchange reports of their copies, one makes the plan, and each
+ * hands the streams that it converts to the cluster, which replicates them like restored ones. Meanwhile the API rejects requests: a stream that
+ * a client created would displace the stored one. After a failure it stays in its state until a restart, which continues with the plan if that is
+ * stored. Owned by the control lane.
  */
 final class ClusterTakeover extends Operation<ClusterTakeover.Step> {
     enum Step implements OperationState<Step> {
@@ -171,9 +172,8 @@ final class ClusterTakeover extends Operation<ClusterTakeover.Step> {
         MemberTakeover own = files;
         TakeoverPlan agreed = plan;
         if (agreed == null && state() == Step.JOINING) {
-            CompletableFuture<?> checked = cluster.replicas()
-                    .read(cluster.control(), own::report)
-                    .thenAccept(report -> reports.put(cluster.self(), report));
+            CompletableFuture<?> checked =
+                    cluster.inBackground(own::report).thenAccept(report -> reports.put(cluster.self(), report));
             run(cluster, Step.CHECKING, checked, Step.COMPARING);
         } else if (agreed == null) {
             compare(cluster);
@@ -245,8 +245,7 @@ final class ClusterTakeover extends Operation<ClusterTakeover.Step> {
     }
 
     private void convert(MemberTakeover own, TakeoverPlan agreed, ClusterContext cluster, Reconciler reconciler) {
-        CompletableFuture<?> converted = cluster.replicas()
-                .read(cluster.control(), () -> own.convert(agreed))
+        CompletableFuture<?> converted = cluster.inBackground(() -> own.convert(agreed))
                 .thenAccept(copies -> copies.forEach(reconciler::offer))
                 .thenCompose(offered -> createMemoryStreams(own, agreed, cluster, reconciler));
         run(cluster, Step.CONVERTING, converted, Step.ADOPTING);
@@ -277,9 +276,8 @@ final class ClusterTakeover extends Operation<ClusterTakeover.Step> {
         if (!notArrived.isEmpty() && ++reviewsWithoutAll < CATALOG_LAG_REVIEWS) {
             return;
         }
-        CompletableFuture<?> stored = cluster.replicas()
-                .read(cluster.control(), () -> own.complete(agreed, notArrived))
-                .thenAccept(rest -> plan = rest);
+        CompletableFuture<?> stored =
+                cluster.inBackground(() -> own.complete(agreed, notArrived)).thenAccept(rest -> plan = rest);
         run(cluster, Step.COMPLETING, stored, Step.DONE);
     }
 

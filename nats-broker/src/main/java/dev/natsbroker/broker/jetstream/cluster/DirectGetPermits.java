@@ -2,7 +2,6 @@ package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.group.FollowerReads;
-import dev.natsbroker.broker.jetstream.meta.CatalogChange;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import java.util.HashMap;
@@ -24,11 +23,6 @@ final class DirectGetPermits {
         this.groups = groups;
     }
 
-    void follow(CatalogChange change) {
-        change.removedStreams().forEach(this::update);
-        change.streams().forEach(stream -> update(stream.key()));
-    }
-
     /** Called when accounts may have been added, removed or replaced. */
     void review() {
         cluster.catalog().streams().stream()
@@ -36,7 +30,7 @@ final class DirectGetPermits {
                 .forEach(stream -> update(stream.key()));
     }
 
-    private void update(StreamKey key) {
+    void update(StreamKey key) {
         StreamRecord stream = cluster.catalog().find(key);
         Offered now = stream == null ? null : wanted(stream);
         Offered before = offered.remove(key);

@@ -19,7 +19,6 @@ import dev.natsbroker.broker.jetstream.peer.Continuation;
 import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
 import dev.natsbroker.broker.jetstream.replica.EndedReplica;
 import dev.natsbroker.broker.jetstream.replica.ImportedFolders;
-import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -237,7 +236,8 @@ final class Groups {
         return isFull;
     }
 
-    void follow(CatalogChange change) {
+    /** @param streams those that the change is about */
+    void follow(CatalogChange change, List<StreamKey> streams) {
         if (isClosed) {
             return;
         }
@@ -248,7 +248,7 @@ final class Groups {
                 open(made);
             }
         }
-        offers.follow(change);
+        streams.forEach(offers::update);
         change.removedGroups().forEach(this::leave);
     }
 
@@ -302,8 +302,7 @@ final class Groups {
         joined.values().forEach(group -> group.watch.review());
         formerCopies.review(cluster.control());
         if (!joined.isEmpty()) {
-            ReplicaContext replicas = cluster.replicas();
-            replicas.read(cluster.control(), () -> replicas.disk().usableBytes(cluster.directory()) < SPACE_BYTES_MIN)
+            cluster.inBackground(() -> cluster.replicas().disk().usableBytes(cluster.directory()) < SPACE_BYTES_MIN)
                     .thenAccept(this::noteSpace);
         }
     }

@@ -1,11 +1,13 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
+import dev.natsbroker.broker.jetstream.cluster.RescueReport.Kept;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.json.GoTime;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param streams the streams that the catalog has in the group
  * @param leftOver copies of streams that have left the group without this replica noticing, and that may be gone where they went
  */
-record RescueInventory(List<RescueReport.Kept> streams, List<LeftOver> leftOver) {
+record RescueInventory(List<Kept> streams, List<LeftOver> leftOver) {
 
     /** Requests the inventory of the group with the given id. */
     static final Call<Long, RescueInventory> CALL = new Call<>("inventory", Long.class, RescueInventory.class);
@@ -30,7 +32,7 @@ record RescueInventory(List<RescueReport.Kept> streams, List<LeftOver> leftOver)
     /** The inventory of this server's replica. Called on the control lane. */
     static CompletableFuture<RescueInventory> of(ClusterContext cluster, Groups.Joined group) {
         Map<Long, Long> missing = group.streams().progress().incomplete();
-        List<CompletableFuture<RescueReport.Kept>> kept = cluster.catalog().streams().stream()
+        List<CompletableFuture<Kept>> kept = cluster.catalog().streams().stream()
                 .filter(stream -> stream.assignment().group()
                         == group.membership().group().id())
                 .sorted(Comparator.comparing(StreamRecord::account)
@@ -50,13 +52,12 @@ record RescueInventory(List<RescueReport.Kept> streams, List<LeftOver> leftOver)
                         kept.stream().map(CompletableFuture::join).toList(), leftOver));
     }
 
-    private static CompletableFuture<RescueReport.Kept> keptOf(
-            StreamKey key, @Nullable StreamReplica copy, long missing) {
+    private static CompletableFuture<Kept> keptOf(StreamKey key, @Nullable StreamReplica copy, long missing) {
         if (copy == null) { // the replica has missed its creation or its arrival
             return CompletableFuture.completedFuture(
-                    new RescueReport.Kept(key.account(), key.name(), 0, 0, GoTime.ofEpochNanos(0), 0));
+                    new Kept(key.account(), key.name(), 0, 0, GoTime.ofEpochNanos(0), 0));
         }
-        return copy.ask(() -> new RescueReport.Kept(
+        return copy.ask(() -> new Kept(
                 key.account(),
                 key.name(),
                 copy.store().messages(),
@@ -84,21 +85,17 @@ record RescueInventory(List<RescueReport.Kept> streams, List<LeftOver> leftOver)
      * reports none.
      */
     RescueInventory lacking(RescueInventory before) {
-        Map<StreamKey, Long> missing = before.streams.stream()
-                .collect(Collectors.toMap(
-                        stream -> new StreamKey(stream.account(), stream.name()), RescueReport.Kept::missing));
-        return new RescueInventory(
-                streams.stream()
-                        .map(stream -> new RescueReport.Kept(
-                                stream.account(),
-                                stream.name(),
-                                stream.messages(),
-                                stream.lastSeq(),
-                                stream.lastTs(),
-                                Math.max(
-                                        stream.missing(),
-                                        missing.getOrDefault(new StreamKey(stream.account(), stream.name()), 0L))))
-                        .toList(),
-                before.leftOver);
+        Map<StreamKey, Long> missing =
+                before.streams.stream().collect(Collectors.toMap(RescueInventory::keyOf, Kept::missing));
+        List<Kept> kept = new ArrayList<>();
+        for (Kept each : streams) {
+            long most = Math.max(each.missing(), missing.getOrDefault(keyOf(each), 0L));
+            kept.add(new Kept(each.account(), each.name(), each.messages(), each.lastSeq(), each.lastTs(), most));
+        }
+        return new RescueInventory(kept, before.leftOver);
+    }
+
+    private static StreamKey keyOf(Kept stream) {
+        return new StreamKey(stream.account(), stream.name());
     }
 }

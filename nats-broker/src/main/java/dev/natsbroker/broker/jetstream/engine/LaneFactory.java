@@ -46,18 +46,6 @@ public record LaneFactory(
 
     private static final long BUFFERED_LEAST = 16L << 20;
 
-    /** A factory whose lanes only log their failures. */
-    public LaneFactory(
-            JetStreamOptions options,
-            List<? extends LaneHost> hosts,
-            List<? extends AccountPublishers> publishers,
-            BrokerClock clock,
-            RandomGenerator random,
-            ServerLog log,
-            JetStreamInterceptor interceptor) {
-        this(options, hosts, publishers, clock, random, log, interceptor, new MemoryWatch(clock));
-    }
-
     List<LaneResources> lanes() {
         List<LaneResources> lanes = new ArrayList<>();
         for (int i = 0; i < publishers.size(); i++) {

@@ -31,6 +31,7 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.RouterPublishers;
 import dev.natsbroker.broker.runtime.ManualClock;
+import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -141,7 +142,8 @@ final class EngineLife implements AutoCloseable {
                 clock,
                 random,
                 new CollectingLog(),
-                JetStreamInterceptor.NONE);
+                JetStreamInterceptor.NONE,
+                new MemoryWatch(clock));
         this.control = Lane.on(hosts.get(shape.lanes()), "control", clock, failure -> fail(failure));
         this.intake = factory.intake(control);
         this.setup = new JetStream.Setup(

@@ -44,6 +44,7 @@ import dev.natsbroker.broker.replication.PeerNetwork;
 import dev.natsbroker.broker.routing.Router;
 import dev.natsbroker.broker.routing.RouterPublishers;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import dev.natsbroker.broker.runtime.MemoryWatch;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -153,7 +154,8 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 this,
                 world.random,
                 this,
-                JetStreamInterceptor.NONE);
+                JetStreamInterceptor.NONE,
+                new MemoryWatch(this));
         LaneIntake intake = lanes.intake(control);
         engine = JetStream.start(new JetStream.Setup(
                 options,
