@@ -237,7 +237,7 @@ public final class ClusterMember implements MetaGroup.Listener {
     /** Called when stream owners or accounts have changed. */
     void reviewStreams() {
         reconciler.reviewAll();
-        groups.offers().review();
+        groups.reviewReads();
         awaited.review();
         heartbeat.run();
     }

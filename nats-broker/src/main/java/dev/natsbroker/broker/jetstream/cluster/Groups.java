@@ -1,10 +1,12 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.events.OutOfSpace;
+import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.ServerNames;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.group.CommitTimes;
+import dev.natsbroker.broker.jetstream.group.FollowerReads;
 import dev.natsbroker.broker.jetstream.group.FormerCopies;
 import dev.natsbroker.broker.jetstream.group.GroupHost;
 import dev.natsbroker.broker.jetstream.group.GroupLeader;
@@ -21,8 +23,10 @@ import dev.natsbroker.broker.jetstream.replica.EndedReplica;
 import dev.natsbroker.broker.jetstream.replica.ImportedFolders;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +40,8 @@ final class Groups {
 
     /** Below this much free space, streams reject messages, because deleting a stream needs space in the logs. */
     private static final long SPACE_BYTES_MIN = 64L << 20;
+
+    private record Offered(FollowerReads reads, long copy, JetStreamAccount account) {}
 
     /** A group that this server belongs to. */
     final class Joined implements GroupHost {
@@ -147,7 +153,7 @@ final class Groups {
     private final Runnable onRoleChange;
     private final Consumer<StreamKey> onStreamChange;
     private final Map<Long, Joined> joined = new ConcurrentHashMap<>();
-    private final DirectGetPermits offers;
+    private final Map<StreamKey, Offered> offered = new HashMap<>();
     private final FormerCopies formerCopies;
     private final CommitTimes times = new CommitTimes();
     private final LongAdder elections = new LongAdder();
@@ -166,7 +172,6 @@ final class Groups {
         this.streamOwners = streamOwners;
         this.onRoleChange = onRoleChange;
         this.onStreamChange = onStreamChange;
-        this.offers = new DirectGetPermits(cluster, joined);
         this.formerCopies = new FormerCopies(cluster.replicas(), cluster.directory(), this::isNeeded);
     }
 
@@ -220,10 +225,6 @@ final class Groups {
                 .collect(Collectors.toMap(group -> group.streams.replica().group(), group -> group.streams.progress()));
     }
 
-    DirectGetPermits offers() {
-        return offers;
-    }
-
     CommitTimes times() {
         return times;
     }
@@ -248,7 +249,7 @@ final class Groups {
                 open(made);
             }
         }
-        streams.forEach(offers::update);
+        streams.forEach(this::offerReads);
         change.removedGroups().forEach(this::leave);
     }
 
@@ -323,6 +324,38 @@ final class Groups {
     /** Called after each heartbeat of any server. */
     void noteLeaders() {
         joined.values().forEach(group -> group.watch.noteLeader());
+    }
+
+    /** Called when accounts may have been added, removed or replaced. */
+    void reviewReads() {
+        cluster.catalog().streams().stream()
+                .filter(stream -> !Objects.equals(readsOf(stream), offered.get(stream.key())))
+                .forEach(stream -> offerReads(stream.key()));
+    }
+
+    /** Tells the replica of a stream whether the catalog allows direct gets. */
+    private void offerReads(StreamKey key) {
+        StreamRecord stream = cluster.catalog().find(key);
+        Offered now = stream == null ? null : readsOf(stream);
+        Offered before = offered.remove(key);
+        if (before != null && !before.equals(now)) {
+            before.reads.retract(before.copy);
+        }
+        if (stream != null && now != null) {
+            offered.put(key, now);
+            now.reads.offer(now.copy, now.account, stream.config());
+        }
+    }
+
+    private @Nullable Offered readsOf(StreamRecord stream) {
+        Joined group = joined.get(stream.assignment().group());
+        JetStreamAccount account = cluster.engine().account(stream.account());
+        if (group == null
+                || account == null
+                || !(stream.config().allowDirect() || stream.config().mirrorDirect())) {
+            return null;
+        }
+        return new Offered(group.streams.reads(), stream.assignment().copy(), account);
     }
 
     /** Leaves the direct gets to other servers, before this one stops. */

@@ -11,6 +11,7 @@ import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.journal.JournalFailedException;
 import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
+import dev.natsbroker.broker.jetstream.meta.Move;
 import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
@@ -20,6 +21,7 @@ import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,12 +48,13 @@ final class Reconciler {
     private final ClusterContext cluster;
     private final StreamOwners streamOwners;
     private final Catalog catalog;
-    private final MoveTarget arrivals;
     private final Runnable onServing;
     private final Set<StreamKey> due = new LinkedHashSet<>();
     private final Set<StreamKey> stepping = new HashSet<>();
     private final Map<StreamKey, String> failures = new ConcurrentHashMap<>();
     private final Set<StreamKey> broken = new HashSet<>();
+    private final MoveTurns turns = new MoveTurns();
+    private final Map<StreamKey, MoveStage<?>> stages = new HashMap<>();
     private boolean isStopped;
 
     /** @param onServing is notified when a stream owner has begun to serve its streams */
@@ -59,7 +62,6 @@ final class Reconciler {
         this.cluster = cluster;
         this.streamOwners = streamOwners;
         this.catalog = cluster.catalog();
-        this.arrivals = new MoveTarget(cluster, streamOwners, key -> review(List.of(key)));
         this.onServing = onServing;
     }
 
@@ -169,7 +171,7 @@ final class Reconciler {
 
     /** Starts the next step; null if there is nothing to do. */
     private @Nullable CompletableFuture<?> next(StreamKey key) {
-        arrivals.consider(key);
+        reviewMove(key);
         StreamRecord stream = catalog.find(key);
         CompletableFuture<?> step = clearAway(key, stream);
         if (step != null || stream == null) {
@@ -187,6 +189,43 @@ final class Reconciler {
 
         StreamOwners.Held held = streamOwners.find(key, stream.assignment());
         return held == null ? null : run(held, stream);
+    }
+
+    /** Ends the {@linkplain MoveStage stage} of a stream's move if it is over, and starts the next one if the stream moves here. */
+    private void reviewMove(StreamKey key) {
+        MoveStage<?> running = stages.get(key);
+        if (running == null) {
+            startStage(key);
+        } else if (!running.isCurrent()) {
+            running.end();
+        }
+    }
+
+    private void startStage(StreamKey key) {
+        MoveStage<?> next = stageOf(catalog.find(key));
+        if (next == null) {
+            stages.remove(key);
+            turns.release(key);
+        } else {
+            stages.put(key, next);
+            next.start();
+        }
+    }
+
+    private @Nullable MoveStage<?> stageOf(@Nullable StreamRecord stream) {
+        Move move = stream == null ? null : stream.move();
+        StreamOwner owner = move == null ? null : streamOwners.of(move.target());
+        if (stream == null || move == null || owner == null) {
+            return null;
+        }
+        MoveStage.Place place = new MoveStage.Place(streamOwners, stream, owner);
+        Runnable onEnd = () -> startStage(stream.key());
+        if (move.isExporting()) {
+            return new ExportStage(cluster, place, key -> review(List.of(key)), onEnd);
+        }
+        return owner.isOnHold() || streamOwners.find(stream.key(), move.target()) == null
+                ? null
+                : new CopyStage(cluster, place, turns, onEnd);
     }
 
     /** A copy is deleted only if the catalog has placed it once and does not name it any more. */

@@ -93,18 +93,16 @@ public final class FollowerReads {
      * @return completes when the leaving subscribers have forwarded their requests
      */
     public CompletableFuture<Void> review(Mode wanted) {
-        return lane.ask(() -> {
-                    mode = wanted;
-                    members.values()
-                            .forEach(mode == Mode.OFF ? DirectGetSubscriber::leave : DirectGetSubscriber::review);
-                    members.values().removeIf(DirectGetSubscriber::isGone);
-                    GroupStores loaded = stores.get();
-                    if (mode != Mode.OFF && loaded != null) {
-                        offers.values().forEach(offer -> join(loaded, offer));
-                    }
-                    return drained;
-                })
-                .thenCompose(done -> done);
+        return lane.submit(() -> {
+            mode = wanted;
+            members.values().forEach(mode == Mode.OFF ? DirectGetSubscriber::leave : DirectGetSubscriber::review);
+            members.values().removeIf(DirectGetSubscriber::isGone);
+            GroupStores loaded = stores.get();
+            if (mode != Mode.OFF && loaded != null) {
+                offers.values().forEach(offer -> join(loaded, offer));
+            }
+            return drained;
+        });
     }
 
     private void join(GroupStores loaded, Offer offer) {

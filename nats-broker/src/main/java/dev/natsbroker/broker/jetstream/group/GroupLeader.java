@@ -54,16 +54,15 @@ public final class GroupLeader {
 
     /** Runs {@code work} on the lane, on behalf of this catalog revision. */
     public <T> CompletableFuture<T> act(long revision, Supplier<CompletableFuture<T>> work) {
-        return lane.ask(() -> {
-                    if (hasEnded || stores.log().hasFailed()) {
-                        return Retries.<T>unavailable();
-                    }
-                    if (revision > stores.fence()) {
-                        stores.fence(revision);
-                    }
-                    return work.get();
-                })
-                .thenCompose(result -> result);
+        return lane.submit(() -> {
+            if (hasEnded || stores.log().hasFailed()) {
+                return Retries.<T>unavailable();
+            }
+            if (revision > stores.fence()) {
+                stores.fence(revision);
+            }
+            return work.get();
+        });
     }
 
     /** Creates an empty store. */

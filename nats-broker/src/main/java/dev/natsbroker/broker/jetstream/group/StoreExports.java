@@ -66,16 +66,15 @@ public final class StoreExports {
 
     /** Completes when the export is durable; fails with 10008 while this replica is behind, or lacks a part of the stream. */
     public CompletableFuture<Void> export(Order order, StreamGroup target) {
-        return lane.ask(() -> {
-                    CompletableFuture<Void> export = running.get(order.target);
-                    if (export == null) {
-                        export = target.receive(order.target, imports -> begin(order, imports));
-                        running.put(order.target, export);
-                        export.whenCompleteAsync((done, failure) -> running.remove(order.target), lane);
-                    }
-                    return export;
-                })
-                .thenCompose(export -> export);
+        return lane.submit(() -> {
+            CompletableFuture<Void> export = running.get(order.target);
+            if (export == null) {
+                export = target.receive(order.target, imports -> begin(order, imports));
+                running.put(order.target, export);
+                export.whenCompleteAsync((done, failure) -> running.remove(order.target), lane);
+            }
+            return export;
+        });
     }
 
     private CompletableFuture<Void> begin(Order order, StoreImports imports) {

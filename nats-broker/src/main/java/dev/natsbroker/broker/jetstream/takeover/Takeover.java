@@ -5,9 +5,11 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.store.file.FileStreamStore;
 import dev.natsbroker.broker.jetstream.takeover.format.AssignedStream;
+import dev.natsbroker.broker.jetstream.takeover.format.ForeignConsumer;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignFolder;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignMessages;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignStream;
@@ -16,13 +18,15 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the streams that nats-server has left in the store directory, each exactly once. nats-server's files are only read. A server runs it
- * as a {@link StandaloneTakeover} or a {@link MemberTakeover}. Used by one thread at a time, which blocks on disk I/O, except where noted.
+ * Converts the streams that nats-server has left in the store directory, each exactly once. nats-server's files are only read. A standalone
+ * server runs it before it accepts clients, and a member of a cluster as a {@link MemberTakeover}. Used by one thread at a time, which blocks on
+ * disk I/O, except where noted.
  */
 public final class Takeover {
 
@@ -34,6 +38,7 @@ public final class Takeover {
     private final boolean inCluster;
     private final boolean applies;
     private final Set<String> damaged = new HashSet<>();
+    private @Nullable Survey surveyed;
     private volatile @Nullable TakeoverOutcome outcome;
     private volatile boolean isVerified = true;
 
@@ -71,6 +76,57 @@ public final class Takeover {
 
     boolean applies() {
         return applies;
+    }
+
+    /**
+     * Checks nats-server's files on a standalone server, before any account is enabled; returns whether there are any to take over.
+     *
+     * @throws TakeoverException if the server must not start
+     */
+    public boolean checkStandalone() throws IOException {
+        if (applies) {
+            surveyed = store.survey(stream -> true);
+            store.requireSpace(surveyed);
+            store.requireFreeNames(surveyed);
+        }
+        return applies;
+    }
+
+    /** Converts the streams that {@link #checkStandalone} has found. They are served when their accounts are enabled. */
+    public void runStandalone() throws IOException {
+        Survey survey = Objects.requireNonNull(surveyed);
+        if (!survey.streams().isEmpty() || store.foreign.streams().stream().anyMatch(store.files::isTaken)) {
+            store.files.begin(false);
+            store.files.detectRollback();
+        }
+        if (!survey.streams().isEmpty() || !converted().isEmpty()) {
+            convertAll(survey);
+        }
+        end(survey.unreadable());
+    }
+
+    private void convertAll(Survey survey) throws IOException {
+        if (!store.foreign.metaGroups().isEmpty()) {
+            setup.log()
+                    .warn(
+                            "JetStream: nats-server used this store in a cluster, whose other members may have newer copies and other streams");
+        }
+        store.files.sync();
+        progress.begin("converted", survey.streams());
+        for (ForeignStream stream : survey.streams()) {
+            ForeignFolder folder = stream.folder();
+            StreamConfig config = stream.config().toBuilder().numReplicas(1).build();
+            convert(
+                    stream,
+                    new AssignedStream(
+                            folder.account(),
+                            stream.created(),
+                            config,
+                            ForeignConsumer.allOf(folder, damageLog(folder))));
+        }
+        for (ForeignFolder stream : converted()) {
+            engine.imports().install(store.files.staged(stream), stream.account(), stream.name());
+        }
     }
 
     /** Converts the messages of {@code source} into a staged stream with the configuration and consumers of {@code wanted}. */

@@ -20,7 +20,6 @@ import dev.natsbroker.broker.jetstream.info.ApiStats;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.peer.Topology;
 import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
-import dev.natsbroker.broker.jetstream.takeover.StandaloneTakeover;
 import dev.natsbroker.broker.jetstream.takeover.Takeover;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.RelocatableHost;
@@ -57,7 +56,7 @@ public final class JetStreamService implements JetStreamView, Service {
     private final @Nullable Replication replication;
     private final @Nullable ClusterNode node;
     private final Takeover takeover;
-    private final @Nullable StandaloneTakeover conversion;
+    private final boolean converts;
     private final Consumer<String> accountLookup;
 
     private JetStreamService(ServerContext server, Supplier<Topology> topology, Consumer<String> accountLookup)
@@ -81,7 +80,7 @@ public final class JetStreamService implements JetStreamView, Service {
                 : null;
         try {
             this.takeover = new Takeover(engine, environment.disk(), options);
-            this.conversion = replication == null ? StandaloneTakeover.check(takeover) : null;
+            this.converts = replication == null && takeover.checkStandalone();
             this.node = replication == null
                     ? null
                     : new ClusterNode(
@@ -114,7 +113,7 @@ public final class JetStreamService implements JetStreamView, Service {
         }
         long begin = System.nanoTime();
         JetStreamService service = new JetStreamService(server, topology, accountLookup);
-        if (service.conversion == null) {
+        if (!service.converts) {
             service.apply(server.options());
         }
         Path store = service.engine.options().dataDirectory();
@@ -130,8 +129,8 @@ public final class JetStreamService implements JetStreamView, Service {
 
     /** Converts what nats-server has left in the store of a standalone server, and serves the accounts. A separate step, so that health can show its progress. */
     public void takeOver(BrokerOptions options) throws IOException {
-        if (conversion != null) {
-            conversion.run();
+        if (converts) {
+            takeover.runStandalone();
             apply(options);
         }
     }
