@@ -11,7 +11,20 @@ export interface Jsz {
   messages: number;
   disk?: { free_bytes: number };
   problems?: { account?: string; stream?: string; error: string; detail?: string }[];
+  operations?: Operation[];
   account_details?: AccountDetail[];
+}
+
+/** Work that outlives a request. Account and stream are empty unless it is about one stream; ages are in nanoseconds. */
+export interface Operation {
+  kind: string;
+  account: string;
+  stream: string;
+  state: string;
+  age: number;
+  state_age: number;
+  waits_for: string;
+  last_error: string;
 }
 
 export interface AccountDetail {

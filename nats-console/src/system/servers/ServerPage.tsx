@@ -24,6 +24,7 @@ import type { Jsz } from '../assets/jsz';
 import { useLastHour } from '../history';
 import { TrafficCharts } from '../TrafficCharts';
 import { LinksCard, serverLink } from './LinksCard';
+import { OperationsCard } from './OperationsCard';
 import { ServerBadges } from './ServerBadges';
 import { isMetaLeader, type MissingServer, type Server, type System, useSystem } from './system';
 import { certificatesOf } from './varz';
@@ -108,6 +109,7 @@ function Running({ server, loadedAt }: { server: Server; loadedAt: number }) {
     samples.map(({ time, value }) => ({ time, value: [value.cpu, value.mem] })),
     (values) => values.slice(-2),
   );
+  const operations = useJsz(server).data?.answers[0]?.data.operations ?? [];
   return (
     <>
       {server.problem && <Notice tone="bad">{server.problem}</Notice>}
@@ -149,6 +151,7 @@ function Running({ server, loadedAt }: { server: Server; loadedAt: number }) {
         <Details server={server} />
         <JetStreamCard server={server} />
       </div>
+      <OperationsCard operations={operations} />
     </>
   );
 }
@@ -179,12 +182,16 @@ function Details({ server: { id, cluster, varz } }: { server: Server }) {
   );
 }
 
-function JetStreamCard({ server }: { server: Server }) {
-  const { config, stats, meta } = server.varz.jetstream ?? {};
-  const query = useLive(['jsz', server.id], (session) => askAll<Jsz>(session, [server], 'JSZ', { disk: true }), {
-    enabled: Boolean(config),
+function useJsz(server: Server) {
+  return useLive(['jsz', server.id], (session) => askAll<Jsz>(session, [server], 'JSZ', { disk: true }), {
+    enabled: Boolean(server.varz.jetstream?.config),
     refreshMillis: 10_000,
   });
+}
+
+function JetStreamCard({ server }: { server: Server }) {
+  const { config, stats, meta } = server.varz.jetstream ?? {};
+  const query = useJsz(server);
   const jsz = query.data?.answers[0]?.data;
   if (!config || !stats) return null;
   return (
