@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +42,23 @@ class OldArchiveTest {
                 () -> disk.files(file -> file.toString().contains(".restore")).isEmpty());
         client.close();
         deployment.close();
+    }
+
+    @Tag("full")
+    @Test
+    void shouldKeepOnlyCompleteRestoresOverARestart() throws Exception {
+        KeptStore kept = KeptStore.named("2.10.27");
+        byte[] archive = kept.files().get(KeptStore.ARCHIVE);
+        client.restore("ORDERS", CONFIG, archive);
+        JsonNode begun = client.api("STREAM.RESTORE.PART", "{'config':{'name':'PART'}}");
+        client.connection().request(begun.path("deliver_subject").asString(), Arrays.copyOf(archive, 1), Await.LIMIT);
+
+        client.close();
+        deployment.close();
+        start();
+
+        assertThat(client.api("STREAM.NAMES", "").path("streams")).hasToString("[\"ORDERS\"]");
+        assertThat(client.state("ORDERS", "messages")).isEqualTo(kept.messagesOf("ORDERS"));
     }
 
     @ParameterizedTest

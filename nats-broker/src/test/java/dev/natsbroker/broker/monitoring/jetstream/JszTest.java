@@ -60,6 +60,21 @@ class JszTest {
     }
 
     @Test
+    void shouldListTheOperationsOfASingleServer(@TempDir Path store) {
+        try (MonitoredBroker single = MonitoredBroker.startWithJetStream(
+                        store,
+                        options -> options.account(
+                                account("A", JetStreamAccountOptions.builder().build())));
+                WireClient client = single.connect(",\"user\":\"A\",\"pass\":\"A\"")) {
+            client.request("$JS.API.STREAM.RESTORE.R", "{\"config\":{\"storage\":\"memory\"}}");
+
+            assertThat(single.get("/jsz").body()).containsIgnoringWhitespaces("""
+                    "operations": [{"kind": "restore", "account": "A", "stream": "R", "state": "receiving",
+                      "age": 0, "state_age": 0, "waits_for": "the client", "last_error": ""}]""");
+        }
+    }
+
+    @Test
     void shouldShowTheServer() {
         assertThat(broker.get("/jsz").body())
                 .startsWith("""

@@ -1,0 +1,5 @@
+/** The form of long operations, without a broker. */
+@NullMarked
+package dev.natsbroker.broker.operation;
+
+import org.jspecify.annotations.NullMarked;
