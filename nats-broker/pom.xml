@@ -242,6 +242,17 @@
               </parameter>
             </configuration>
           </execution>
+          <execution>
+            <id>api-0.3.0</id>
+            <configuration>
+              <parameter>
+                <excludes>
+                  <!-- It was marked as internal. -->
+                  <exclude>dev.natsbroker.broker.jetstream.info.ApiStats#FIELDS</exclude>
+                </excludes>
+              </parameter>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

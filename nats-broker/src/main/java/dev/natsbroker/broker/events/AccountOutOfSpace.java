@@ -1,7 +1,5 @@
 package dev.natsbroker.broker.events;
 
-import tools.jackson.core.JsonGenerator;
-
 /**
  * An account has reached its storage limit, and a message was refused. nats-server has no such advisory.
  *
@@ -17,12 +15,5 @@ public record AccountOutOfSpace(String server, String account, String storage) i
     @Override
     public String type() {
         return TYPE_PREFIX + "account_out_of_space";
-    }
-
-    @Override
-    public void writeFields(JsonGenerator json) {
-        json.writeStringProperty("server", server);
-        json.writeStringProperty("account", account);
-        json.writeStringProperty("storage", storage);
     }
 }

@@ -1,8 +1,6 @@
 package dev.natsbroker.broker.events;
 
-import tools.jackson.core.JsonGenerator;
-
-/** An event that is published in the account that it concerns. Immutable. */
+/** An event that is published in the account that it concerns. Its components are its members. Immutable. */
 public interface Advisory {
     /** The subject prefix of all JetStream advisories. */
     String PREFIX = "$JS.EVENT.ADVISORY.";
@@ -16,6 +14,8 @@ public interface Advisory {
     /** The full type name. */
     String type();
 
-    /** Writes the fields between the timestamp and the domain. */
-    void writeFields(JsonGenerator json);
+    /** The object with the members between the timestamp and the domain. */
+    default Object members() {
+        return this;
+    }
 }

@@ -1,14 +1,13 @@
 package dev.natsbroker.broker.events;
 
 import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /** Publishes advisories of one account, if they have a subscriber. Owned by the thread of its publisher. */
 public final class AdvisoryPublisher {
@@ -49,20 +48,17 @@ public final class AdvisoryPublisher {
     public void publish(Advisory advisory) {
         byte[] subject = advisory.subject().getBytes(StandardCharsets.UTF_8);
         if (publisher.hasInterest(subject, 0, subject.length)) {
-            outbound.to(subject).body(NO_HEADERS, GoJson.compact((JsonWritable) json -> write(json, advisory)));
+            outbound.to(subject).body(NO_HEADERS, GoJson.compact(documentOf(advisory)));
             publisher.publish(outbound);
         }
     }
 
-    private void write(JsonGenerator json, Advisory advisory) {
-        json.writeStartObject();
-        json.writeStringProperty("type", advisory.type());
-        json.writeStringProperty("id", ids.get());
-        json.writeStringProperty("timestamp", GoJson.text(clock.now()));
-        advisory.writeFields(json);
-        if (domain != null) {
-            json.writeStringProperty("domain", domain);
-        }
-        json.writeEndObject();
+    private JsonObject documentOf(Advisory advisory) {
+        return new JsonObject()
+                .with("type", advisory.type())
+                .with("id", ids.get())
+                .with("timestamp", clock.now())
+                .inline(advisory.members())
+                .withNonNull("domain", domain);
     }
 }

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.events;
 
-import tools.jackson.core.JsonGenerator;
+import dev.natsbroker.broker.json.JsonName;
+import dev.natsbroker.broker.json.OmitEmpty;
 
 /**
  * The audit of a JetStream API request and its response.
@@ -11,7 +12,12 @@ import tools.jackson.core.JsonGenerator;
  * @param request the request body
  * @param response the response body
  */
-public record ApiAudit(String server, ClientInfo client, String requestSubject, String request, String response)
+public record ApiAudit(
+        String server,
+        ClientInfo client,
+        @JsonName("subject") String requestSubject,
+        @OmitEmpty String request,
+        String response)
         implements Advisory {
     /** The subject of API audits. */
     public static final String SUBJECT = PREFIX + "API";
@@ -24,16 +30,5 @@ public record ApiAudit(String server, ClientInfo client, String requestSubject, 
     @Override
     public String type() {
         return TYPE_PREFIX + "api_audit";
-    }
-
-    @Override
-    public void writeFields(JsonGenerator json) {
-        json.writeStringProperty("server", server);
-        client.writeField(json);
-        json.writeStringProperty("subject", requestSubject);
-        if (!request.isEmpty()) {
-            json.writeStringProperty("request", request);
-        }
-        json.writeStringProperty("response", response);
     }
 }

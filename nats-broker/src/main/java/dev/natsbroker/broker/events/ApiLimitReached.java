@@ -1,7 +1,5 @@
 package dev.natsbroker.broker.events;
 
-import tools.jackson.core.JsonGenerator;
-
 /**
  * API requests were dropped because the request queue limit was reached.
  *
@@ -17,11 +15,5 @@ public record ApiLimitReached(String server, long dropped) implements Advisory {
     @Override
     public String type() {
         return TYPE_PREFIX + "api_limit_reached";
-    }
-
-    @Override
-    public void writeFields(JsonGenerator json) {
-        json.writeStringProperty("server", server);
-        json.writeNumberProperty("dropped", dropped);
     }
 }

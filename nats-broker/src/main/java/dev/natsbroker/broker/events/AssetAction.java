@@ -1,8 +1,8 @@
 package dev.natsbroker.broker.events;
 
-import java.util.Locale;
+import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.json.WireName;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * A stream or consumer was created, updated or deleted.
@@ -11,9 +11,10 @@ import tools.jackson.core.JsonGenerator;
  * @param consumer the consumer, or null if it is about the stream
  * @param action the action
  */
-public record AssetAction(String stream, @Nullable String consumer, Action action) implements Advisory {
+public record AssetAction(
+        String stream, @OmitEmpty @Nullable String consumer, Action action) implements Advisory {
     /** The kind of action. */
-    public enum Action {
+    public enum Action implements WireName {
         CREATE("CREATED"),
         MODIFY("UPDATED"),
         DELETE("DELETED");
@@ -45,14 +46,5 @@ public record AssetAction(String stream, @Nullable String consumer, Action actio
     @Override
     public String type() {
         return TYPE_PREFIX + (consumer == null ? "stream_action" : "consumer_action");
-    }
-
-    @Override
-    public void writeFields(JsonGenerator json) {
-        json.writeStringProperty("stream", stream);
-        if (consumer != null) {
-            json.writeStringProperty("consumer", consumer);
-        }
-        json.writeStringProperty("action", action.name().toLowerCase(Locale.ROOT));
     }
 }

@@ -1,8 +1,7 @@
 package dev.natsbroker.broker.events;
 
-import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonName;
 import java.time.Instant;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * A consumer was paused or resumed.
@@ -12,7 +11,11 @@ import tools.jackson.core.JsonGenerator;
  * @param paused whether it is paused now
  * @param until the end of the pause; Go's zero time if the consumer was resumed
  */
-public record ConsumerPaused(String stream, String consumer, boolean paused, Instant until) implements Advisory {
+public record ConsumerPaused(
+        String stream,
+        String consumer,
+        boolean paused,
+        @JsonName("pause_until") Instant until) implements Advisory {
     @Override
     public String subject() {
         return PREFIX + "CONSUMER.PAUSE." + stream + '.' + consumer;
@@ -21,13 +24,5 @@ public record ConsumerPaused(String stream, String consumer, boolean paused, Ins
     @Override
     public String type() {
         return TYPE_PREFIX + "consumer_pause";
-    }
-
-    @Override
-    public void writeFields(JsonGenerator json) {
-        json.writeStringProperty("stream", stream);
-        json.writeStringProperty("consumer", consumer);
-        json.writeBooleanProperty("paused", paused);
-        json.writeStringProperty("pause_until", GoJson.text(until));
     }
 }

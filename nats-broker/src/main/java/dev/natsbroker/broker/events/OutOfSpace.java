@@ -1,7 +1,5 @@
 package dev.natsbroker.broker.events;
 
-import tools.jackson.core.JsonGenerator;
-
 /**
  * The disk that stores a server's streams is full.
  *
@@ -18,12 +16,5 @@ public record OutOfSpace(String server, String serverId, String cluster) impleme
     @Override
     public String type() {
         return TYPE_PREFIX + "server_out_of_space";
-    }
-
-    @Override
-    public void writeFields(JsonGenerator json) {
-        json.writeStringProperty("server", server);
-        json.writeStringProperty("server_id", serverId);
-        json.writeStringProperty("cluster", cluster);
     }
 }

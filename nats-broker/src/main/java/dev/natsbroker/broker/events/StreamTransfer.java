@@ -1,10 +1,9 @@
 package dev.natsbroker.broker.events;
 
-import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.JsonObject;
 import java.time.Instant;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * A snapshot or restore started or completed.
@@ -21,7 +20,7 @@ import tools.jackson.core.JsonGenerator;
 public record StreamTransfer(
         Step step,
         String stream,
-        @Nullable JsonWritable state,
+        @Nullable Object state,
         @Nullable Instant start,
         @Nullable Instant end,
         long bytes,
@@ -30,20 +29,14 @@ public record StreamTransfer(
         implements Advisory {
     /** The kinds of events. */
     public enum Step {
-        SNAPSHOT_CREATE("snapshot_create"),
-        SNAPSHOT_COMPLETE("snapshot_complete"),
-        RESTORE_CREATE("restore_create"),
-        RESTORE_COMPLETE("restore_complete");
-
-        private final String type;
-
-        Step(String type) {
-            this.type = type;
-        }
+        SNAPSHOT_CREATE,
+        SNAPSHOT_COMPLETE,
+        RESTORE_CREATE,
+        RESTORE_COMPLETE
     }
 
     /** A snapshot begins. */
-    public static StreamTransfer snapshotBegins(String stream, JsonWritable state, ClientInfo client) {
+    public static StreamTransfer snapshotBegins(String stream, Object state, ClientInfo client) {
         return new StreamTransfer(Step.SNAPSHOT_CREATE, stream, state, null, null, 0, client, null);
     }
 
@@ -70,30 +63,18 @@ public record StreamTransfer(
 
     @Override
     public String type() {
-        return TYPE_PREFIX + step.type;
+        return TYPE_PREFIX + step.name().toLowerCase(Locale.ROOT);
     }
 
     @Override
-    public void writeFields(JsonGenerator json) {
-        json.writeStringProperty("stream", stream);
-        if (state != null) {
-            json.writeName("state");
-            state.writeTo(json);
-        }
-        writeTime(json, "start", start);
-        writeTime(json, "end", end);
-        if (step == Step.RESTORE_COMPLETE) {
-            json.writeNumberProperty("bytes", bytes);
-        }
-        client.writeField(json);
-        if (error != null) {
-            json.writeStringProperty("error", error);
-        }
-    }
-
-    private static void writeTime(JsonGenerator json, String name, @Nullable Instant time) {
-        if (time != null) {
-            json.writeStringProperty(name, GoJson.text(time));
-        }
+    public Object members() {
+        return new JsonObject()
+                .with("stream", stream)
+                .withNonNull("state", state)
+                .withNonNull("start", start)
+                .withNonNull("end", end)
+                .withNonNull("bytes", step == Step.RESTORE_COMPLETE ? bytes : null)
+                .with("client", client)
+                .withNonNull("error", error);
     }
 }

@@ -10,6 +10,15 @@ final class JsonStrings {
 
     private JsonStrings() {}
 
+    /** The position after the valid string that begins at {@code from}. */
+    static int end(byte[] b, int from) {
+        int at = from + 1;
+        while (b[at] != '"') {
+            at += b[at] == '\\' ? 2 : 1;
+        }
+        return at + 1;
+    }
+
     /** The text between the quotes at {@code from - 1} and {@code to}; its syntax is already validated. */
     static String unquote(byte[] b, int from, int to) {
         String raw = new String(b, from, to - from, StandardCharsets.UTF_8);

@@ -1,9 +1,8 @@
 package dev.natsbroker.broker.json;
 
-import tools.jackson.core.JsonGenerator;
-
-/** A value that writes its own JSON. {@link GoJson} writes it as a whole document or as a part of any other value. */
+/** A value that is written as another one. */
 public interface JsonWritable {
-    /** Writes exactly one JSON value. */
-    void writeTo(JsonGenerator json);
+
+    /** What stands for it in JSON; called once each time that it is written. */
+    Object asJson();
 }

@@ -1,15 +1,11 @@
 package dev.natsbroker.broker.json;
 
-import com.fasterxml.jackson.annotation.JacksonAnnotationsInside;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Marks a field that is omitted from the JSON if it is null, empty, zero or false. */
+/** Omits a member that is null, empty, zero, false or the first constant of a {@link WireName}. A boxed number is omitted only if it is null. */
 @Retention(RetentionPolicy.RUNTIME)
-@Target({ElementType.FIELD, ElementType.METHOD})
-@JacksonAnnotationsInside
-@JsonInclude(JsonInclude.Include.NON_DEFAULT)
+@Target(ElementType.FIELD)
 public @interface OmitEmpty {}

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.json;
 
-/** Decodes single characters from bytes that may not be valid UTF-8. */
+/** Encodes single characters, and decodes them from bytes that may not be valid UTF-8. */
 final class Utf8 {
     /** No valid UTF-8 character begins here. */
     static final int INVALID = -1;
@@ -34,5 +34,15 @@ final class Utf8 {
     /** How many bytes a character takes; 1 for {@link #INVALID}. */
     static int length(int rune) {
         return rune < 0x80 ? 1 : rune < 0x800 ? 2 : rune < 0x10000 ? 3 : 4;
+    }
+
+    /** Writes a character at {@code at}; returns the position after it. */
+    static int put(int rune, byte[] b, int at) {
+        int length = length(rune);
+        b[at] = (byte) (length == 1 ? rune : (0xff00 >> length) | (rune >> (CONTINUATION_BITS * (length - 1))));
+        for (int i = 1; i < length; i++) {
+            b[at + i] = (byte) (0x80 | ((rune >> (CONTINUATION_BITS * (length - 1 - i))) & 0x3f));
+        }
+        return at + length;
     }
 }

@@ -135,7 +135,7 @@ final class Callouts {
                         service.xkey() == null ? null : server.xkey().publicKey()),
                 now,
                 now + Math.max(1, options.authTimeout().toSeconds()));
-        byte[] token = signer.sign(request::write).getBytes(StandardCharsets.UTF_8);
+        byte[] token = signer.sign(request.claims()).getBytes(StandardCharsets.UTF_8);
         String xkey = service.xkey();
         return xkey == null ? token : server.xkey().seal(token, xkey);
     }

@@ -4,13 +4,14 @@ import dev.natsbroker.broker.auth.ClientDetails;
 import dev.natsbroker.broker.auth.Credentials;
 import dev.natsbroker.broker.auth.TlsDetails;
 import dev.natsbroker.broker.auth.UserIdentity;
+import dev.natsbroker.broker.json.JsonObject;
+import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.message.SignedUser;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * An auth callout request.
@@ -43,60 +44,49 @@ record LoginRequest(
             String host,
             String id,
             String version,
-            @Nullable String cluster,
-            List<String> tags,
-            @Nullable String xkey) {}
+            @OmitEmpty @Nullable String cluster,
+            @OmitEmpty List<String> tags,
+            @OmitEmpty @Nullable String xkey) {}
 
     private static final String AUDIENCE = "nats-authorization-request";
     private static final Base64.Encoder PEM = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
-    void write(JsonGenerator json) {
-        json.writeStringProperty("aud", AUDIENCE);
-        json.writeNumberProperty("exp", expires);
-        json.writeNumberProperty("iat", seconds);
-        json.writeStringProperty("sub", subject);
-        json.writeObjectPropertyStart("nats");
-        json.writeObjectPropertyStart("server_id");
-        json.writeStringProperty("name", server.name());
-        json.writeStringProperty("host", server.host());
-        json.writeStringProperty("id", server.id());
-        json.writeStringProperty("version", server.version());
-        writeIfGiven(json, "cluster", server.cluster());
-        writeIfGiven(json, "tags", server.tags());
-        writeIfGiven(json, "xkey", server.xkey());
-        json.writeEndObject();
-        json.writeStringProperty("user_nkey", user);
-        writeClient(json);
-        writeConnect(json);
-        writeTls(json);
-        json.writeStringProperty("type", "authorization_request");
-        json.writeNumberProperty("version", 2);
-        json.writeEndObject();
+    JsonObject claims() {
+        JsonObject nats = new JsonObject()
+                .with("server_id", server)
+                .with("user_nkey", user)
+                .with("client_info", client())
+                .with("connect_opts", connect())
+                .withNonNull("client_tls", tls())
+                .with("type", "authorization_request")
+                .with("version", 2);
+        return new JsonObject()
+                .with("aud", AUDIENCE)
+                .with("exp", expires)
+                .with("iat", seconds)
+                .with("sub", subject)
+                .with("nats", nats);
     }
 
-    private void writeClient(JsonGenerator json) {
+    private JsonObject client() {
         ClientDetails client = credentials.client();
-        json.writeObjectPropertyStart("client_info");
-        json.writeStringProperty("host", client.address());
-        json.writeNumberProperty("id", client.id());
-        writeIfGiven(json, "user", userName());
-        writeIfGiven(json, "name", client.name());
+        JsonObject json = new JsonObject()
+                .with("host", client.address())
+                .with("id", client.id())
+                .withNonEmpty("user", userName())
+                .withNonEmpty("name", client.name());
         SignedUser signed = entry == null ? null : entry.signed();
         if (signed != null) {
-            writeIfGiven(json, "tags", signed.tags());
-            writeIfGiven(json, "name_tag", signed.name());
+            json.withNonEmpty("tags", signed.tags()).withNonEmpty("name_tag", signed.name());
         }
         if (credentials.isOfLeafNode()) {
-            json.writeStringProperty("kind", "Leafnode");
+            json.with("kind", "Leafnode");
         } else {
-            json.writeStringProperty("kind", "Client");
-            json.writeStringProperty("type", credentials.type().clientType());
-            writeIfGiven(json, "mqtt_id", client.mqttClient());
+            json.with("kind", "Client")
+                    .with("type", credentials.type().clientType())
+                    .withNonEmpty("mqtt_id", client.mqttClient());
         }
-        if (credentials.sig() != null) {
-            writeIfGiven(json, "nonce", credentials.nonce());
-        }
-        json.writeEndObject();
+        return json.withNonEmpty("nonce", credentials.sig() == null ? null : credentials.nonce());
     }
 
     private @Nullable String userName() {
@@ -104,23 +94,17 @@ record LoginRequest(
         return isNamed || entry == null ? credentials.displayName() : entry.name();
     }
 
-    private void writeTls(JsonGenerator json) {
+    private @Nullable JsonObject tls() {
         TlsDetails tls = credentials.client().tls();
         if (tls == null) {
-            return;
+            return null;
         }
-        json.writeObjectPropertyStart("client_tls");
-        json.writeStringProperty("version", tls.version().replace("TLSv", ""));
-        json.writeStringProperty("cipher", tls.cipherSuite());
-        List<X509Certificate> chain = tls.verifiedChain().get();
-        if (!chain.isEmpty()) {
-            json.writeArrayPropertyStart("verified_chains");
-            json.writeStartArray();
-            chain.forEach(certificate -> json.writeString(pem(certificate)));
-            json.writeEndArray();
-            json.writeEndArray();
-        }
-        json.writeEndObject();
+        List<String> chain =
+                tls.verifiedChain().get().stream().map(LoginRequest::pem).toList();
+        return new JsonObject()
+                .with("version", tls.version().replace("TLSv", ""))
+                .with("cipher", tls.cipherSuite())
+                .withNonNull("verified_chains", chain.isEmpty() ? null : List.of(chain));
     }
 
     private static String pem(X509Certificate certificate) {
@@ -132,33 +116,18 @@ record LoginRequest(
         }
     }
 
-    private void writeConnect(JsonGenerator json) {
+    private JsonObject connect() {
         ClientDetails client = credentials.client();
-        json.writeObjectPropertyStart("connect_opts");
-        writeIfGiven(json, "jwt", credentials.jwt());
-        writeIfGiven(json, "nkey", credentials.nkey());
-        writeIfGiven(json, "sig", credentials.sig());
-        writeIfGiven(json, "auth_token", credentials.token());
-        writeIfGiven(json, "user", credentials.user());
-        writeIfGiven(json, "pass", credentials.pass());
-        writeIfGiven(json, "name", client.name());
-        writeIfGiven(json, "lang", client.language());
-        writeIfGiven(json, "version", client.version());
-        json.writeNumberProperty("protocol", client.protocol());
-        json.writeEndObject();
-    }
-
-    private static void writeIfGiven(JsonGenerator json, String name, List<String> values) {
-        if (!values.isEmpty()) {
-            json.writeArrayPropertyStart(name);
-            values.forEach(json::writeString);
-            json.writeEndArray();
-        }
-    }
-
-    private static void writeIfGiven(JsonGenerator json, String name, @Nullable String value) {
-        if (value != null && !value.isEmpty()) {
-            json.writeStringProperty(name, value);
-        }
+        return new JsonObject()
+                .withNonEmpty("jwt", credentials.jwt())
+                .withNonEmpty("nkey", credentials.nkey())
+                .withNonEmpty("sig", credentials.sig())
+                .withNonEmpty("auth_token", credentials.token())
+                .withNonEmpty("user", credentials.user())
+                .withNonEmpty("pass", credentials.pass())
+                .withNonEmpty("name", client.name())
+                .withNonEmpty("lang", client.language())
+                .withNonEmpty("version", client.version())
+                .with("protocol", client.protocol());
     }
 }

@@ -2,11 +2,9 @@ package dev.natsbroker.broker.jwt;
 
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.function.Consumer;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * Signs the JWTs that the server issues.
@@ -17,14 +15,10 @@ record TokenSigner(NKey server) {
     private static final String HEADER =
             encode("{\"typ\":\"JWT\",\"alg\":\"ed25519-nkey\"}".getBytes(StandardCharsets.UTF_8));
 
-    /** A JWT with the claims that {@code claims} writes beside {@code iss}. */
-    String sign(Consumer<JsonGenerator> claims) {
-        byte[] json = GoJson.compact((JsonWritable) out -> {
-            out.writeStartObject();
-            out.writeStringProperty("iss", server.publicKey());
-            claims.accept(out);
-            out.writeEndObject();
-        });
+    /** A JWT with these claims beside {@code iss}. */
+    String sign(JsonObject claims) {
+        byte[] json =
+                GoJson.compact(new JsonObject().with("iss", server.publicKey()).inline(claims));
         String signed = HEADER + '.' + encode(json);
         return signed + '.' + encode(server.sign(signed.getBytes(StandardCharsets.US_ASCII)));
     }

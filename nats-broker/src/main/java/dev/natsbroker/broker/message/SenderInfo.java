@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.message;
 
+import dev.natsbroker.broker.json.JsonObject;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -59,5 +60,24 @@ public record SenderInfo(
     /** The display name of the account. */
     public String accountName() {
         return signed == null ? account : signed.accountName();
+    }
+
+    /**
+     * The members with which nats-server begins each description of a client.
+     *
+     * @param shownAccount the account that it is shown in
+     * @param service the account through which its request came, if it is another one
+     */
+    public JsonObject toJson(String shownAccount, @Nullable String service) {
+        return new JsonObject()
+                .with("start", start)
+                .with("host", host)
+                .with("id", id)
+                .with("acc", shownAccount)
+                .withNonEmpty("svc", service)
+                .withNonEmpty("user", user)
+                .withNonEmpty("name", name)
+                .withNonEmpty("lang", language)
+                .withNonEmpty("ver", version);
     }
 }

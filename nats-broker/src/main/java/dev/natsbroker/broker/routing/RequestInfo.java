@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.message.HeaderEdit;
 import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.SenderHeader;
@@ -64,7 +65,7 @@ public final class RequestInfo {
                 || known.roundTripNanos != roundTrip
                 || !known.account.equals(account)
                 || !Objects.equals(known.service, service)) {
-            String value = origin == null ? ofAccount(account, service) : json(origin, service);
+            String value = GoJson.compactText(describe(origin, account, service));
             known = new Written(this, origin, account, roundTrip, service, SenderHeader.naming(value));
             recent.written[slot] = known;
         }
@@ -74,74 +75,37 @@ public final class RequestInfo {
     /** Returns the header including the original reply subject, from which a stream reads the state of a fast batch. */
     HeaderEdit headerWithReply(
             @Nullable MessageSender origin, String firstAccount, @Nullable String service, String reply) {
-        StringBuilder json =
-                new StringBuilder(origin == null ? ofAccount(firstAccount, service) : json(origin, service));
-        json.setLength(json.length() - 1);
-        appendIfGiven(json, "reply", reply);
-        return SenderHeader.naming(json.append('}').toString());
-    }
-
-    private static String ofAccount(String account, @Nullable String service) {
-        StringBuilder json = new StringBuilder("{");
-        appendAccount(json, account, service);
-        return json.append('}').toString();
+        return SenderHeader.naming(
+                GoJson.compactText(describe(origin, firstAccount, service).withNonEmpty("reply", reply)));
     }
 
     /** The value of the header. */
     String json(@Nullable MessageSender origin, @Nullable String service) {
-        StringBuilder json = new StringBuilder("{");
+        return origin == null ? "{}" : GoJson.compactText(describe(origin, origin.account(), service));
+    }
+
+    private JsonObject describe(@Nullable MessageSender origin, String firstAccount, @Nullable String service) {
         if (origin != null && share) {
-            appendAll(json, origin.describe(), service);
-        } else if (origin != null) {
-            appendAccount(json, origin.account(), service);
-            appendRoundTrip(json, origin.roundTripNanos());
+            return describeAll(origin.describe(), service);
         }
-        return json.append('}').toString();
+        return new JsonObject()
+                .with("acc", origin == null ? firstAccount : origin.account())
+                .withNonEmpty("svc", service)
+                .withNonEmpty("rtt", origin == null ? 0 : Math.max(0, origin.roundTripNanos()));
     }
 
-    private void appendAll(StringBuilder json, SenderInfo client, @Nullable String service) {
-        json.append("\"start\":").append(GoJson.compactText(GoJson.text(client.start())));
-        json.append(",\"host\":").append(GoJson.compactText(client.host()));
-        json.append(",\"id\":").append(client.id()).append(',');
-        appendAccount(json, client.account(), service);
-        appendIfGiven(json, "user", client.user());
-        appendIfGiven(json, "name", client.name());
-        appendIfGiven(json, "lang", client.language());
-        appendIfGiven(json, "ver", client.version());
-        appendRoundTrip(json, client.roundTripNanos());
-        appendIfGiven(json, "server", server);
-        appendIfGiven(json, "cluster", cluster.get());
-        appendToken(json, client.signed());
-        json.append(",\"kind\":\"Client\"");
-        appendIfGiven(json, "client_type", client.type());
-    }
-
-    private static void appendToken(StringBuilder json, @Nullable SignedUser signed) {
-        if (signed == null) {
-            return;
+    private JsonObject describeAll(SenderInfo client, @Nullable String service) {
+        JsonObject json = client.toJson(client.account(), service)
+                .withNonEmpty("rtt", Math.max(0, client.roundTripNanos()))
+                .withNonEmpty("server", server)
+                .withNonEmpty("cluster", cluster.get());
+        SignedUser signed = client.signed();
+        if (signed != null) {
+            json.withNonEmpty("jwt", signed.jwt())
+                    .withNonEmpty("issuer_key", signed.issuerKey())
+                    .withNonEmpty("name_tag", signed.name())
+                    .withNonEmpty("tags", signed.tags());
         }
-        appendIfGiven(json, "jwt", signed.jwt());
-        appendIfGiven(json, "issuer_key", signed.issuerKey());
-        appendIfGiven(json, "name_tag", signed.name());
-        if (!signed.tags().isEmpty()) {
-            json.append(",\"tags\":").append(GoJson.compactText(signed.tags()));
-        }
-    }
-
-    private static void appendAccount(StringBuilder json, String account, @Nullable String service) {
-        json.append("\"acc\":").append(GoJson.compactText(account));
-        appendIfGiven(json, "svc", service);
-    }
-
-    private static void appendRoundTrip(StringBuilder json, long nanos) {
-        if (nanos > 0) {
-            json.append(",\"rtt\":").append(nanos);
-        }
-    }
-
-    private static void appendIfGiven(StringBuilder json, String name, @Nullable String value) {
-        if (value != null && !value.isEmpty()) {
-            json.append(",\"").append(name).append("\":").append(GoJson.compactText(value));
-        }
+        return json.with("kind", "Client").withNonEmpty("client_type", client.type());
     }
 }

@@ -3,9 +3,12 @@ package dev.natsbroker.broker.routing;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.ResponseWatcher;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonName;
+import dev.natsbroker.broker.json.RawJson;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.runtime.BrokerClock;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +22,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ResponderLatency {
     /** Bounds the requests that never get a response: a request is evicted after this many later ones. */
     private static final int WAITING_MAX = 1 << 15;
+
+    /** What the requester's server gets. */
+    record Reported(
+            String account,
+            @JsonName("req_id") String reply,
+            @JsonName("m2") Half half) {}
+
+    record Half(int status, RawJson responder, Instant start, long serviceNanos, long systemNanos, long totalNanos) {}
 
     private final Account system;
     private final String ownSuffix;
@@ -79,10 +90,9 @@ final class ResponderLatency {
     private void report(String account, String reply, MessageSender responder, long nanos) {
         long roundTrip = responder.roundTripNanos();
         long service = Math.max(0, nanos - roundTrip);
-        String json = "{\"account\":" + GoJson.compactText(account) + ",\"req_id\":\"" + reply
-                + "\",\"m2\":{\"status\":200,\"responder\":" + responders.json(responder, null) + ",\"start\":\""
-                + GoJson.text(clock.now().minusNanos(nanos)) + "\",\"service\":" + service + ",\"system\":0,\"total\":"
-                + (service + roundTrip) + "}}";
+        RawJson client = new RawJson(responders.json(responder, null));
+        Half half = new Half(200, client, clock.now().minusNanos(nanos), service, 0, service + roundTrip);
+        String json = GoJson.compactText(new Reported(account, reply, half));
         publishing.at(
                 clock.nanoTime(),
                 router -> ServiceLatency.publish(MeasuredReplies.reportsOf(reply), json, system, router));

@@ -2,6 +2,8 @@ package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonObject;
+import dev.natsbroker.broker.json.RawJson;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSender;
@@ -10,6 +12,8 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -177,17 +181,10 @@ public final class ServiceLatency {
             long handOver = handedOverNanos - beganNanos;
             long total = requesterNanos + handOver + nanos;
             if (half == null) {
-                publish(router, OK, "", "", nanos, handOver, total);
+                publish(router, OK, "", null, nanos, handOver, total);
             } else {
                 long between = Math.max(0, nanos - half.serviceNanos() - half.roundTripNanos());
-                publish(
-                        router,
-                        OK,
-                        "",
-                        ",\"responder\":" + half.responder(),
-                        half.serviceNanos(),
-                        handOver + between,
-                        total);
+                publish(router, OK, "", new RawJson(half.responder()), half.serviceNanos(), handOver + between, total);
             }
         }
 
@@ -198,14 +195,14 @@ public final class ServiceLatency {
                 case TIMEOUT -> "Service Timeout";
                 default -> "Service Unavailable";
             };
-            publish(router, status, ",\"description\":\"" + text + '"', "", 0, 0, 0);
+            publish(router, status, text, null, 0, 0, 0);
         }
 
         private void publish(
                 Router router,
                 int status,
                 String description,
-                String responder,
+                @Nullable RawJson responder,
                 long service,
                 long system,
                 long total) {
@@ -216,16 +213,22 @@ public final class ServiceLatency {
             if (shared != null && asking != null) {
                 shared.forget(asking);
             }
-            String header = trigger == LatencySampling.NONE
-                    ? ""
-                    : ",\"header\":{" + GoJson.compactText(trigger.name()) + ":[" + GoJson.compactText(trigger.value())
-                            + "]}";
-            String json = "{\"type\":\"" + TYPE + "\",\"id\":\"" + ids.get() + "\",\"timestamp\":"
-                    + GoJson.compactText(GoJson.text(clock.now())) + ",\"status\":" + status + description
-                    + ",\"requestor\":" + requester + responder + header + ",\"start\":"
-                    + GoJson.compactText(GoJson.text(began.minusNanos(requesterNanos))) + ",\"service\":" + service
-                    + ",\"system\":" + system + ",\"total\":" + total + '}';
-            ServiceLatency.publish(subject, json, exporter, router);
+            JsonObject json = new JsonObject()
+                    .with("type", TYPE)
+                    .with("id", ids.get())
+                    .with("timestamp", clock.now())
+                    .with("status", status)
+                    .withNonEmpty("description", description)
+                    .with("requestor", new RawJson(requester))
+                    .withNonNull("responder", responder)
+                    .withNonNull(
+                            "header",
+                            trigger == LatencySampling.NONE ? null : Map.of(trigger.name(), List.of(trigger.value())))
+                    .with("start", began.minusNanos(requesterNanos))
+                    .with("service", service)
+                    .with("system", system)
+                    .with("total", total);
+            ServiceLatency.publish(subject, GoJson.compactText(json), exporter, router);
         }
     }
 }

@@ -15,8 +15,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Measures a request across two servers when the responder and the requester are connected to different servers. Passes reports from other
@@ -84,26 +82,22 @@ public final class SharedLatency implements AccountBridge {
     @Override
     public int cross(Message report, MessageSource source, Router router, @Nullable Trace trace) {
         int payload = report.bodyOffset() + report.headersLength();
-        JsonNode json;
-        try {
-            json = GoJson.tree(Arrays.copyOfRange(report.buffer(), payload, report.bodyOffset() + report.bodyLength()));
-        } catch (JacksonException e) {
-            return 0; // not from a server
-        }
-        String reply = json.path("req_id").asString("");
+        ResponderLatency.Reported json = GoJson.pick(
+                Arrays.copyOfRange(report.buffer(), payload, report.bodyOffset() + report.bodyLength()),
+                ResponderLatency.Reported.class);
+        String reply = json.reply();
         // Across a gateway, the subject may be prefixed with the cluster and server names.
         ServiceLatency.Measurement measurement =
                 open.get(reply.substring(Math.max(0, reply.length() - MeasuredReplies.LENGTH)));
-        JsonNode responder = json.path("m2").path("responder");
-        if (measurement == null || !measurement.isOf(json.path("account").asString("")) || !responder.isObject()) {
+        String responder = json.half().responder().text();
+        if (measurement == null || !measurement.isOf(json.account()) || !responder.startsWith("{")) {
             return 0;
         }
+        long roundTrip = GoJson.pick(responder, Responder.class).rtt;
         measurement.reported(
-                new ServiceLatency.Report(
-                        GoJson.compactText(responder),
-                        responder.path("rtt").asLong(0),
-                        json.path("m2").path("service").asLong(0)),
-                router);
+                new ServiceLatency.Report(responder, roundTrip, json.half().serviceNanos()), router);
         return 1;
     }
+
+    private record Responder(long rtt) {}
 }

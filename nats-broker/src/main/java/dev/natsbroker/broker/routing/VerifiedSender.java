@@ -2,10 +2,12 @@ package dev.natsbroker.broker.routing;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.message.HeaderEdit;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.SenderHeader;
 import dev.natsbroker.broker.message.VerifiedUser;
+import java.util.List;
 
 /** Names one authenticated connection in the messages that it publishes to its account's verified subjects. Immutable. */
 public final class VerifiedSender {
@@ -16,17 +18,16 @@ public final class VerifiedSender {
     private final Account account;
     private final HeaderEdit header;
 
-    private VerifiedSender(Account account, VerifiedUser user, String furtherFields) {
-        StringBuilder json = new StringBuilder("{\"acc\":").append(GoJson.compactText(account.name()));
-        if (!user.name().isEmpty()) {
-            json.append(",\"user\":").append(GoJson.compactText(user.name()));
-        }
-        if (!user.tags().isEmpty()) {
-            json.append(",\"tags\":").append(GoJson.compactText(user.tags()));
-        }
+    private record Sender(
+            String acc,
+            @OmitEmpty String user,
+            @OmitEmpty List<String> tags,
+            @OmitEmpty String kind) {}
+
+    private VerifiedSender(Account account, VerifiedUser user, String kind) {
+        String json = GoJson.compactText(new Sender(account.name(), user.name(), user.tags(), kind));
         this.account = account;
-        this.header = REMOVAL.andAdding(
-                SenderHeader.NAME, ascii(json.append(furtherFields).append('}')));
+        this.header = REMOVAL.andAdding(SenderHeader.NAME, ascii(json));
     }
 
     /** A client. */
@@ -36,11 +37,11 @@ public final class VerifiedSender {
 
     /** A leaf node, which stands for all its clients: this server has authenticated none of them. */
     public static VerifiedSender ofLeafNode(Account account, VerifiedUser user) {
-        return new VerifiedSender(account, user, ",\"kind\":\"Leafnode\"");
+        return new VerifiedSender(account, user, "Leafnode");
     }
 
     /** Some client libraries reject other characters in a header. */
-    private static String ascii(CharSequence json) {
+    private static String ascii(String json) {
         StringBuilder escaped = new StringBuilder();
         json.chars().forEach(c -> escaped.append(c <= '~' ? Character.toString(c) : "\\u%04x".formatted(c)));
         return escaped.toString();

@@ -1,8 +1,6 @@
 package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.config.BrokerOptions;
-import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.json.JsonWritable;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.jwt.AccountRegistry;
 import dev.natsbroker.broker.jwt.ClaimsCheck;
@@ -50,7 +48,7 @@ final class ClaimsServices {
         String text = new String(body, StandardCharsets.UTF_8);
         return switch (name) {
             case "UPDATE" -> List.of(update(account, text));
-            case "LIST" -> List.of(encode("data", accounts.all().keySet()));
+            case "LIST" -> List.of(server.message("data", accounts.all().keySet()));
             case "LOOKUP" ->
                 List.of(accounts.tokenOf(account == null ? "" : account).getBytes(StandardCharsets.UTF_8));
             case "DELETE" -> List.of(delete(text));
@@ -62,12 +60,14 @@ final class ClaimsServices {
         try {
             check().requireUpdate(account, text);
             AccountRegistry.Update update = accounts.update(account, text);
-            return encode("data", new Done(update.account(), OK, update.result()));
+            return server.message("data", new Done(update.account(), OK, update.result()));
         } catch (InvalidClaimsException e) {
-            return encode("error", new Failed(e.account(), FAILED, "jwt validation failed - " + e.getMessage()));
+            return server.message(
+                    "error", new Failed(e.account(), FAILED, "jwt validation failed - " + e.getMessage()));
         } catch (IllegalArgumentException e) {
             String shown = account == null ? NO_ACCOUNT : account;
-            return encode("error", new Failed(shown, FAILED, "jwt update resulted in error - " + e.getMessage()));
+            return server.message(
+                    "error", new Failed(shown, FAILED, "jwt update resulted in error - " + e.getMessage()));
         }
     }
 
@@ -75,9 +75,9 @@ final class ClaimsServices {
         try {
             List<String> named = check().accountsToDelete(text);
             accounts.delete(named);
-            return encode("data", new Done(null, OK, "deleted " + named.size() + " accounts"));
+            return server.message("data", new Done(null, OK, "deleted " + named.size() + " accounts"));
         } catch (IllegalArgumentException e) {
-            return encode(
+            return server.message(
                     "error",
                     new Failed(
                             null,
@@ -98,17 +98,6 @@ final class ClaimsServices {
                 .forEach((account, token) -> messages.add((account + '|' + token).getBytes(StandardCharsets.UTF_8)));
         messages.add(new byte[0]);
         return messages;
-    }
-
-    private byte[] encode(String member, Object value) {
-        return GoJson.compact((JsonWritable) json -> {
-            json.writeStartObject();
-            json.writeName("server");
-            server.writeTo(json);
-            json.writeName(member);
-            json.writeRawValue(GoJson.compactText(value));
-            json.writeEndObject();
-        });
     }
 
     private record Done(@OmitEmpty @Nullable String account, int code, String message) {}

@@ -1,8 +1,6 @@
 package dev.natsbroker.broker.system;
 
-import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonException;
-import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Query;
@@ -32,10 +30,8 @@ final class History {
     /** About 7 KiB each. */
     private static final int SERIES_MAX = 2_000;
 
-    private static final JsonFields<RequestOptions, RequestOptions> OPTIONS = new RequestOptions.Table()
-            .text("stream", "stream")
-            .text("consumer", "consumer")
-            .build();
+    private static final RequestOptions.Table OPTIONS =
+            new RequestOptions.Table().text("stream", "stream").text("consumer", "consumer");
 
     private final BrokerView view;
     private final HistorySource source;
@@ -90,7 +86,7 @@ final class History {
     SystemResponse answer(SystemRequest request) {
         Query query;
         try {
-            query = RequestOptions.read(request.body(), OPTIONS).query();
+            query = OPTIONS.read(request.body()).query();
         } catch (GoJsonException e) {
             return SystemResponse.badRequest(String.valueOf(e.getMessage()));
         }
@@ -101,6 +97,6 @@ final class History {
                 ? Series.SERVER
                 : new Series(account, query.text("stream"), query.text("consumer"));
         Deque<long[]> kept = samples.getOrDefault(series, new ArrayDeque<>());
-        return SystemResponse.of(GoJson.tree(GoJson.compact(Map.of("samples", kept))));
+        return SystemResponse.of(Map.of("samples", List.copyOf(kept)));
     }
 }

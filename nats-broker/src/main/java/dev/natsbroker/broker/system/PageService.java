@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.system;
 
-import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.system.RequestOptions.Table;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -71,11 +70,11 @@ enum PageService {
     STATZ("/accstatz", new Table().names("accounts", "acc").flag("include_unused", "unused", "true"));
 
     private final String path;
-    private final JsonFields<RequestOptions, RequestOptions> options;
+    private final Table options;
 
     PageService(String path, Table options) {
         this.path = path;
-        this.options = options.build();
+        this.options = options;
     }
 
     /** The service with this last token, or null. */
@@ -93,6 +92,6 @@ enum PageService {
     }
 
     RequestOptions read(byte[] body) {
-        return RequestOptions.read(body, options);
+        return options.read(body);
     }
 }

@@ -2,15 +2,15 @@ package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
+import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import java.nio.charset.StandardCharsets;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Learns from the events of other servers how many clients each account has there, so that account limits apply across all servers. Owned by
@@ -20,7 +20,10 @@ final class PeerAccounts implements LaneReceiver {
     private static final String CONNECTIONS = "$SYS.SERVER.ACCOUNT.*.CONNS";
     private static final String SHUTDOWN = "$SYS.SERVER.*.SHUTDOWN";
     private static final byte[] SID = {'p'};
-    private static final JsonMapper JSON = new JsonMapper();
+    /** @param acc null for a shutdown */
+    private record Event(Server server, @Nullable String acc, int conns, int leafnodes) {}
+
+    private record Server(String id) {}
 
     private final Accounts accounts;
     private final String ownId;
@@ -42,22 +45,19 @@ final class PeerAccounts implements LaneReceiver {
 
     @Override
     public void receive(Message message) {
-        JsonNode event;
-        try {
-            int payload = message.bodyOffset() + message.headersLength();
-            event = JSON.readTree(message.buffer(), payload, message.bodyLength() - message.headersLength());
-        } catch (JacksonException e) {
-            return; // not from a server
-        }
-        String server = event.path("server").path("id").asString("");
+        int payload = message.bodyOffset() + message.headersLength();
+        Event event = GoJson.pick(
+                Arrays.copyOfRange(message.buffer(), payload, message.bodyOffset() + message.bodyLength()),
+                Event.class);
+        String server = event.server.id;
         if (server.isEmpty() || server.equals(ownId)) {
             return;
         }
-        if (event.has("acc")) {
-            Account account = accounts.find(event.path("acc").asString(""));
+        if (event.acc != null) {
+            Account account = accounts.find(event.acc);
             if (account != null) {
-                account.elsewhere().set(server, event.path("conns").asInt(0));
-                account.leafNodes().reported(server, event.path("leafnodes").asInt(0), clock.nanoTime());
+                account.elsewhere().set(server, event.conns);
+                account.leafNodes().reported(server, event.leafnodes, clock.nanoTime());
             }
         } else {
             forget(server);

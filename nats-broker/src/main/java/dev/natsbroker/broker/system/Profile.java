@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.system;
 
-import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.monitoring.Page;
 import dev.natsbroker.broker.monitoring.Pages;
 import dev.natsbroker.broker.monitoring.Query;
@@ -19,7 +18,7 @@ record Profile(byte @Nullable [] profile, String error) {
         String name = query.text("name");
         Page stacks = name.equals(STACKS) ? pages.render("/stacksz", query) : null;
         Profile profile = stacks == null ? new Profile(null, rejection(name)) : new Profile(stacks.body(), "");
-        return SystemResponse.of(GoJson.tree(GoJson.compact(profile)));
+        return SystemResponse.of(profile);
     }
 
     private static String rejection(String name) {

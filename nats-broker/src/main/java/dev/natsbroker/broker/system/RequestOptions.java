@@ -1,16 +1,16 @@
 package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.config.BrokerOptions;
-import dev.natsbroker.broker.json.GoJsonReader;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Query;
 import dev.natsbroker.broker.monitoring.ReportedCluster;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 
 /** The body of a system request: the server filter, and the parameters of the requested page. */
 final class RequestOptions {
@@ -23,15 +23,6 @@ final class RequestOptions {
     private boolean exact;
 
     private RequestOptions() {}
-
-    /**
-     * Parses a body; an empty one requests the default page from every server.
-     *
-     * @throws dev.natsbroker.broker.json.GoJsonException with the message for the sender
-     */
-    static RequestOptions read(byte[] body, JsonFields<RequestOptions, RequestOptions> fields) {
-        return GoJsonReader.read(body, GoJsonReader.Unknown.IGNORE, fields, new RequestOptions());
-    }
 
     /** Whether the server of {@code view} matches the filter. */
     boolean concerns(BrokerView view) {
@@ -61,17 +52,23 @@ final class RequestOptions {
 
     /** Maps the option names of requests to page parameters. */
     static final class Table {
-        private final JsonFields.Builder<RequestOptions, RequestOptions> fields;
+        private final Map<String, Class<?>> types = new LinkedHashMap<>();
+        private final Map<String, BiConsumer<RequestOptions, Object>> setters = new HashMap<>();
 
         /** Starts with the server filter options. */
         Table() {
-            fields = JsonFields.<RequestOptions, RequestOptions>of()
-                    .optional("server_name", JsonType.TEXT, o -> o.serverName, (o, value) -> o.serverName = value)
-                    .optional("cluster", JsonType.TEXT, o -> o.cluster, (o, value) -> o.cluster = value)
-                    .optional("host", JsonType.TEXT, o -> o.host, (o, value) -> o.host = value)
-                    .optional("domain", JsonType.TEXT, o -> o.domain, (o, value) -> o.domain = value)
-                    .optional("tags", JsonType.TEXTS, o -> o.tags, (o, value) -> o.tags = value)
-                    .optional("exact_match", JsonType.BOOL, o -> o.exact, (o, value) -> o.exact = value);
+            option("server_name", String.class, (o, value) -> o.serverName = value);
+            option("cluster", String.class, (o, value) -> o.cluster = value);
+            option("host", String.class, (o, value) -> o.host = value);
+            option("domain", String.class, (o, value) -> o.domain = value);
+            option("tags", String[].class, (o, value) -> o.tags = List.of(value));
+            option("exact_match", Boolean.class, (o, value) -> o.exact = value);
+        }
+
+        private <V> Table option(String name, Class<V> type, BiConsumer<RequestOptions, V> setter) {
+            types.put(name, type);
+            setters.put(name, (options, value) -> setter.accept(options, type.cast(value)));
+            return this;
         }
 
         /** Options that the page knows by the same names. */
@@ -84,12 +81,11 @@ final class RequestOptions {
 
         /** An option that gives a parameter this value. */
         Table flag(String name, String parameter, String value) {
-            fields.optional(name, JsonType.BOOL, o -> false, (o, isSet) -> {
+            return option(name, Boolean.class, (o, isSet) -> {
                 if (isSet) {
                     o.put(parameter, value);
                 }
             });
-            return this;
         }
 
         Table numbers(String... names) {
@@ -100,33 +96,38 @@ final class RequestOptions {
         }
 
         Table number(String name, String parameter) {
-            fields.optional(name, JsonType.INT, o -> 0L, (o, value) -> o.put(parameter, value.toString()));
-            return this;
+            return option(name, Long.class, (o, value) -> o.put(parameter, value.toString()));
         }
 
         /** A number that selects one of {@code values}. */
         Table choice(String name, String... values) {
-            fields.optional(name, JsonType.INT, o -> 0L, (o, value) -> {
+            return option(name, Long.class, (o, value) -> {
                 boolean isKnown = value >= 0 && value < values.length;
                 o.put(name, isKnown ? values[value.intValue()] : value.toString());
             });
-            return this;
         }
 
         Table text(String name, String parameter) {
-            fields.optional(name, JsonType.TEXT, o -> "", (o, value) -> o.put(parameter, value));
-            return this;
+            return option(name, String.class, (o, value) -> o.put(parameter, value));
         }
 
         /** A list of names, which the page takes comma-separated. */
         Table names(String name, String parameter) {
-            fields.optional(
-                    name, JsonType.TEXTS, o -> List.of(), (o, value) -> o.put(parameter, String.join(",", value)));
-            return this;
+            return option(name, String[].class, (o, value) -> o.put(parameter, String.join(",", value)));
         }
 
-        JsonFields<RequestOptions, RequestOptions> build() {
-            return fields.build();
+        /**
+         * Parses a body; an empty one requests the default page from every server.
+         *
+         * @throws dev.natsbroker.broker.json.GoJsonException with the message for the sender
+         */
+        RequestOptions read(byte[] body) {
+            RequestOptions options = new RequestOptions();
+            GoJson.readEach(
+                    body,
+                    types,
+                    (name, value) -> Objects.requireNonNull(setters.get(name)).accept(options, value));
+            return options;
         }
     }
 }

@@ -2,9 +2,8 @@ package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.cluster.PeerConnection;
 import dev.natsbroker.broker.connection.ClientConnection;
-import dev.natsbroker.broker.json.GoJsonReader;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.Unsigned;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.protocol.CloseReason;
@@ -13,13 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The commands that operators can send as requests: reloading, and closing a connection. Thread-safe. */
 final class ServerCommands {
     /** The connection that a command targets. */
-    private static final class Target {
-        private static final JsonFields<Target, Target> FIELDS = JsonFields.<Target, Target>of()
-                .field("cid", JsonType.UINT64, target -> target.cid, (target, value) -> target.cid = value)
-                .build();
-
-        private long cid;
-    }
+    private record Target(@Unsigned long cid) {}
 
     private final BrokerView view;
     private final @Nullable Runnable reload;
@@ -51,7 +44,7 @@ final class ServerCommands {
     }
 
     private static long target(byte[] body) {
-        return GoJsonReader.read(body, GoJsonReader.Unknown.IGNORE, Target.FIELDS, new Target()).cid;
+        return GoJson.read(body, Target.class).cid;
     }
 
     private SystemResponse kick(long id) {

@@ -3,17 +3,15 @@ package dev.natsbroker.broker.system;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Base64;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Counts the clients' subscriptions that a message would reach.
@@ -31,17 +29,15 @@ record SubscriberCount(String account, byte[] subject, byte @Nullable [] queue) 
 
     /** Reads what {@link #json} writes; null if it is something else. */
     static @Nullable SubscriberCount ofJson(byte[] body) {
-        try {
-            JsonNode json = GoJson.tree(body);
-            String queue = json.path("queue").asString("");
-            return new SubscriberCount(
-                    json.path("acc").asString(""),
-                    bytes(json.path("subject").asString("")),
-                    queue.isEmpty() ? null : Base64.getDecoder().decode(queue));
-        } catch (JacksonException | IllegalArgumentException e) {
-            return null;
-        }
+        Question question = GoJson.pick(body, Question.class);
+        return question.acc.isEmpty()
+                ? null
+                : new SubscriberCount(
+                        question.acc, bytes(question.subject), question.queue.length == 0 ? null : question.queue);
     }
+
+    private record Question(
+            String acc, String subject, @OmitEmpty byte[] queue) {}
 
     private static byte[] bytes(String word) {
         return word.getBytes(StandardCharsets.UTF_8);
@@ -49,15 +45,8 @@ record SubscriberCount(String account, byte[] subject, byte @Nullable [] queue) 
 
     /** The request in the format that servers exchange. */
     byte[] json() {
-        return GoJson.compact((JsonWritable) json -> {
-            json.writeStartObject();
-            json.writeStringProperty("acc", account);
-            json.writeStringProperty("subject", new String(subject, StandardCharsets.UTF_8));
-            if (queue != null) {
-                json.writeStringProperty("queue", Base64.getEncoder().encodeToString(queue));
-            }
-            json.writeEndObject();
-        });
+        return GoJson.compact(new Question(
+                account, new String(subject, StandardCharsets.UTF_8), Objects.requireNonNullElse(queue, new byte[0])));
     }
 
     /** The number on this server; empty if the account has no clients here. */

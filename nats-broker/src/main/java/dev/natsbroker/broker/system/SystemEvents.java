@@ -6,7 +6,7 @@ import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
 import dev.natsbroker.broker.connection.ClientSnapshot;
 import dev.natsbroker.broker.connection.ClientWatcher;
 import dev.natsbroker.broker.connection.ClosedClient;
-import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.MessageSink;
@@ -20,14 +20,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * Publishes system events: connects and disconnects of clients and leaf nodes, changed connection counts of accounts, the server's statistics,
@@ -107,7 +106,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
                 changed(peer.account());
                 publishIfHeard(
                         "$SYS.ACCOUNT." + peer.account() + ".CONNECT",
-                        () -> events.write("client_connect", json -> writeClient(json, peer, peer.account(), null)));
+                        () -> events.write("client_connect", Map.of("client", describe(peer, peer.account(), null))));
             });
         }
     }
@@ -169,62 +168,27 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     }
 
     private byte[] disconnect(SenderInfo peer, String account, PeerTraffic traffic, Instant stop, String reason) {
-        return events.write("client_disconnect", json -> {
-            writeClient(json, peer, account, stop);
-            writeCount(json, "sent", traffic.inMessages(), traffic.inBytes());
-            writeCount(json, "received", traffic.outMessages(), traffic.outBytes());
-            json.writeStringProperty("reason", reason);
-        });
+        Statsz.Count sent = new Statsz.Count(traffic.inMessages(), traffic.inBytes());
+        Statsz.Count received = new Statsz.Count(traffic.outMessages(), traffic.outBytes());
+        return events.write("client_disconnect", new Disconnect(describe(peer, account, stop), sent, received, reason));
     }
 
-    private static void writeCount(JsonGenerator json, String name, long messages, long bytes) {
-        json.writeObjectPropertyStart(name);
-        json.writeNumberProperty("msgs", messages);
-        json.writeNumberProperty("bytes", bytes);
-        json.writeEndObject();
-    }
+    private record Disconnect(JsonObject client, Statsz.Count sent, Statsz.Count received, String reason) {}
 
-    private static void writeClient(JsonGenerator json, SenderInfo client, String account, @Nullable Instant stop) {
-        json.writeObjectPropertyStart("client");
-        json.writeStringProperty("start", GoJson.text(client.start()));
-        json.writeStringProperty("host", client.host());
-        json.writeNumberProperty("id", client.id());
-        json.writeStringProperty("acc", account);
-        writeIfGiven(json, "user", client.user());
-        writeIfGiven(json, "name", client.name());
-        writeIfGiven(json, "lang", client.language());
-        writeIfGiven(json, "ver", client.version());
-        if (stop != null && client.roundTripNanos() > 0) {
-            json.writeNumberProperty("rtt", client.roundTripNanos());
-        }
+    private static JsonObject describe(SenderInfo client, String account, @Nullable Instant stop) {
+        JsonObject json = client.toJson(account, null);
         if (stop != null) {
-            json.writeStringProperty("stop", GoJson.text(stop));
+            json.withNonEmpty("rtt", Math.max(0, client.roundTripNanos())).with("stop", stop);
         }
-        writeToken(json, client);
-        json.writeStringProperty("kind", client.type().equals(SenderInfo.LEAF_NODE) ? "Leafnode" : "Client");
-        writeIfGiven(json, "client_type", client.type());
-        writeIfGiven(json, "client_id", client.mqttClient());
-        json.writeEndObject();
-    }
-
-    private static void writeToken(JsonGenerator json, SenderInfo client) {
         SignedUser signed = client.signed();
         if (signed != null) {
-            writeIfGiven(json, "jwt", signed.jwt());
-            json.writeStringProperty("issuer_key", signed.issuerKey());
+            json.withNonEmpty("jwt", signed.jwt()).with("issuer_key", signed.issuerKey());
         }
-        json.writeStringProperty("name_tag", client.accountName());
-        if (signed != null && !signed.tags().isEmpty()) {
-            json.writeArrayPropertyStart("tags");
-            signed.tags().forEach(json::writeString);
-            json.writeEndArray();
-        }
-    }
-
-    private static void writeIfGiven(JsonGenerator json, String name, @Nullable String value) {
-        if (value != null && !value.isEmpty()) {
-            json.writeStringProperty(name, value);
-        }
+        return json.with("name_tag", client.accountName())
+                .withNonEmpty("tags", signed == null ? null : signed.tags())
+                .with("kind", client.type().equals(SenderInfo.LEAF_NODE) ? "Leafnode" : "Client")
+                .withNonEmpty("client_type", client.type())
+                .withNonEmpty("client_id", client.mqttClient());
     }
 
     // ---- accounts ----
@@ -340,7 +304,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     }
 
     /** Publishes an event of this server, if it has a subscriber; {@code event} is the end of its subject. */
-    void publish(String event, String type, Consumer<JsonGenerator> members) {
+    void publish(String event, String type, Object members) {
         if (interest.isPresent()) {
             lane.execute(() -> publisher.publish(ofServer(event), events.write(type, members)));
         }

@@ -5,8 +5,8 @@ import dev.natsbroker.broker.auth.Permissions;
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonException;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.json.RawJson;
 import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.monitoring.BrokerView;
@@ -15,14 +15,11 @@ import dev.natsbroker.broker.monitoring.Pages;
 import dev.natsbroker.broker.monitoring.jetstream.JszSource;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Builds the response to each system request. That may be slow and query lanes and event loops, so it must not be called on one of those. Used
@@ -32,7 +29,7 @@ final class SystemResponder {
     /** The token that addresses all servers or accounts in place of a name. */
     private static final String ALL = "PING";
 
-    private static final JsonFields<RequestOptions, RequestOptions> SERVERS = new RequestOptions.Table().build();
+    private static final RequestOptions.Table SERVERS = new RequestOptions.Table();
 
     private final BrokerView view;
     private final ServerIdentity server;
@@ -99,16 +96,16 @@ final class SystemResponder {
         long expires = connection == null ? 0 : connection.snapshot(false).expiresSeconds();
         long left =
                 expires == 0 ? 0 : TimeUnit.SECONDS.toNanos(expires - view.now().getEpochSecond());
-        return new UserInfo(client, permissions, left).encode(server);
+        return server.message("data", UserInfo.of(client, permissions, left));
     }
 
     private byte @Nullable [] ofServer(SystemRequest request) {
         String name = request.token(2);
         if (name.isEmpty() || name.equals("STATSZ") || name.equals("IDZ")) {
-            if (!RequestOptions.read(request.body(), SERVERS).concerns(view)) {
+            if (!SERVERS.read(request.body()).concerns(view)) {
                 return null;
             }
-            return name.equals("IDZ") ? GoJson.compact((JsonWritable) this::writeNames) : figures.statsz();
+            return name.equals("IDZ") ? GoJson.compact(server.names()) : figures.statsz();
         }
         PageService service = PageService.named(name);
         if (service == null) {
@@ -123,12 +120,6 @@ final class SystemResponder {
                     "acc", request.account().name()); // whatever it requests, an account sees only its own connections
         }
         return encoded(read(service, options));
-    }
-
-    private void writeNames(JsonGenerator json) {
-        json.writeStartObject();
-        server.writeNames(json);
-        json.writeEndObject();
     }
 
     private byte @Nullable [] ofAccount(SystemRequest request) {
@@ -155,21 +146,23 @@ final class SystemResponder {
         }
         options.put("leader-only", "false"); // every server shows its part of an account
         SystemResponse answer = Objects.requireNonNull(read(service, options));
-        JsonNode data = answer.data();
-        if (data == null || answer.code() != 0) {
+        if (!(answer.data() instanceof RawJson page) || answer.code() != 0) {
             return encoded(answer);
         }
         return switch (service) {
-            case ACCOUNTZ -> encoded(SystemResponse.of(data.path("account_detail")));
-            case JSZ -> encoded(ofJetStream(account, data));
+            case ACCOUNTZ -> encoded(SystemResponse.of(partsOf(page).accountDetail()));
+            case JSZ -> encoded(ofJetStream(account, partsOf(page).accountDetails()));
             // Many servers get the request; those without connections of the account do not respond.
-            case STATZ -> data.path("account_statz").isEmpty() ? null : encoded(answer);
+            case STATZ -> partsOf(page).accountStatz().isEmpty() ? null : encoded(answer);
             default -> encoded(answer);
         };
     }
 
-    private SystemResponse ofJetStream(String account, JsonNode jsz) {
-        JsonNode details = jsz.path("account_details");
+    private static AccountParts partsOf(RawJson page) {
+        return GoJson.pick(page.text(), AccountParts.class);
+    }
+
+    private SystemResponse ofJetStream(String account, List<RawJson> details) {
         if (!details.isEmpty()) {
             return SystemResponse.of(details.get(0));
         }
@@ -183,7 +176,7 @@ final class SystemResponder {
     /** Null if another server answers. */
     private @Nullable SystemResponse read(PageService service, RequestOptions options) {
         if (service == PageService.RAFTZ && !view.options().hasJetStreamCluster()) {
-            return SystemResponse.of(JsonNodeFactory.instance.objectNode()); // a standalone server has no groups
+            return SystemResponse.of(Map.of()); // a standalone server has no groups
         }
         if (service == PageService.PROFILEZ) {
             return Profile.read(pages.get(), options.query());
@@ -196,17 +189,17 @@ final class SystemResponder {
             return SystemResponse.noData(
                     page == null ? "no such page" : new String(page.body(), StandardCharsets.UTF_8).strip());
         }
-        JsonNode data = GoJson.tree(page.body());
-        return SystemResponse.of(service == PageService.HEALTHZ ? withStatus((ObjectNode) data, page.status()) : data);
+        if (service == PageService.HEALTHZ) {
+            Health health = GoJson.read(page.body(), Health.class);
+            return SystemResponse.of(new Health(health.status, page.status(), health.error, health.errors));
+        }
+        return SystemResponse.of(RawJson.of(page.body()));
     }
 
-    /** Over HTTP the code is in the response's first line. */
-    private static ObjectNode withStatus(ObjectNode healthz, int code) {
-        ObjectNode all = JsonNodeFactory.instance.objectNode();
-        all.set("status", healthz.get("status"));
-        all.put("status_code", code);
-        healthz.remove("status");
-        all.setAll(healthz);
-        return all;
-    }
+    /** The page {@code /healthz} with its code, which HTTP has in the response's first line. */
+    private record Health(
+            String status,
+            int statusCode,
+            @OmitEmpty String error,
+            @OmitEmpty List<RawJson> errors) {}
 }

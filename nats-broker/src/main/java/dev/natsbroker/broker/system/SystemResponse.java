@@ -1,11 +1,10 @@
 package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.JsonObject;
+import dev.natsbroker.broker.json.RawJson;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * The response to a system request: data, an error, or only the identity of the server that executed it.
@@ -14,14 +13,14 @@ import tools.jackson.databind.node.JsonNodeFactory;
  * @param code like a status of HTTP; 0 without an error
  * @param error why there is no data; empty without an error
  */
-record SystemResponse(@Nullable JsonNode data, int code, String error) {
+record SystemResponse(@Nullable Object data, int code, String error) {
     private static final int BAD_REQUEST = 400;
     private static final int FAILED = 500;
 
     /** The request was executed. */
     static final SystemResponse DONE = new SystemResponse(null, 0, "");
 
-    static SystemResponse of(JsonNode data) {
+    static SystemResponse of(Object data) {
         return new SystemResponse(data, 0, "");
     }
 
@@ -37,28 +36,14 @@ record SystemResponse(@Nullable JsonNode data, int code, String error) {
 
     /** There is no such page. */
     static SystemResponse noData(String why) {
-        return new SystemResponse(JsonNodeFactory.instance.nullNode(), FAILED, why);
+        return new SystemResponse(RawJson.NULL, FAILED, why);
     }
 
     /** The complete response of {@code server}. */
     byte[] encode(ServerIdentity server) {
-        return GoJson.compact((JsonWritable) json -> write(json, server));
-    }
-
-    private void write(JsonGenerator json, ServerIdentity server) {
-        json.writeStartObject();
-        json.writeName("server");
-        server.writeTo(json);
-        if (data != null) {
-            json.writeName("data");
-            json.writeRawValue(GoJson.compactText(data));
-        }
-        if (code != 0) {
-            json.writeObjectPropertyStart("error");
-            json.writeNumberProperty("code", code);
-            json.writeStringProperty("description", error);
-            json.writeEndObject();
-        }
-        json.writeEndObject();
+        return GoJson.compact(new JsonObject()
+                .with("server", server)
+                .withNonNull("data", data)
+                .withNonNull("error", code == 0 ? null : Map.of("code", code, "description", error)));
     }
 }

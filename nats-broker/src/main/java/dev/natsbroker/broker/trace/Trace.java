@@ -2,6 +2,7 @@ package dev.natsbroker.broker.trace;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.json.JsonWritable;
 import dev.natsbroker.broker.message.ConnectionKind;
 import dev.natsbroker.broker.message.DeliveryDenial;
@@ -43,8 +44,8 @@ public final class Trace {
     private final int size;
     private final boolean isOnly;
     private final String hop;
-    private final TraceEvent ingress;
-    private final Queue<TraceEvent> events = new ConcurrentLinkedQueue<>();
+    private final JsonObject ingress;
+    private final Queue<JsonObject> events = new ConcurrentLinkedQueue<>();
 
     /** Counts the routing, plus the streams that have not reported their outcome yet. */
     private final AtomicInteger unfinished = new AtomicInteger(1);
@@ -62,7 +63,7 @@ public final class Trace {
         this.size = message.bodyLength();
         this.isOnly = !isOfAccount && YES.contains(header(TraceHeaders.ONLY).toLowerCase(Locale.ROOT));
         this.hop = from.kind() == ConnectionKind.CLIENT ? "" : header(TraceHeaders.HOP);
-        this.ingress = add("in").of(from).with("acc", account.name()).with("subj", subjectOf(message));
+        this.ingress = add("in", from).with("acc", account.name()).with("subj", subjectOf(message));
     }
 
     /** The account that the message was published in, and that gets the report. */
@@ -120,8 +121,8 @@ public final class Trace {
         byte[] queue = subscription.queue();
         egress(to, owner, "")
                 .with("sub", text(subscription.subject()))
-                .withIfGiven("queue", queue == null ? null : text(queue))
-                .withIfGiven("error", denial == null ? null : denial.text());
+                .withNonEmpty("queue", queue == null ? null : text(queue))
+                .withNonEmpty("error", denial == null ? null : denial.text());
     }
 
     /** Returns the hop ID for the next server: this server's hop ID with a number appended. */
@@ -132,11 +133,11 @@ public final class Trace {
 
     /** Records the forwarding to a server, or the reason why it was denied; {@code way} is the hop ID, empty if the trace ends here. */
     public void forwarded(TracedConnection to, String owner, String way, @Nullable DeliveryDenial denial) {
-        egress(to, owner, way).withIfGiven("error", denial == null ? null : denial.text());
+        egress(to, owner, way).withNonEmpty("error", denial == null ? null : denial.text());
     }
 
-    private TraceEvent egress(TracedConnection to, String owner, String way) {
-        return add("eg").of(to).withIfGiven("hop", way).withIfGiven("acc", owner.equals(account.name()) ? null : owner);
+    private JsonObject egress(TracedConnection to, String owner, String way) {
+        return add("eg", to).withNonEmpty("hop", way).withNonEmpty("acc", owner.equals(account.name()) ? null : owner);
     }
 
     /** Defers the report until the returned callback is called, once, on any thread. */
@@ -147,13 +148,11 @@ public final class Trace {
 
     private void stored(@Nullable StreamOutcome outcome) {
         if (outcome != null) {
-            TraceEvent event = add("js")
+            add("js")
                     .with("stream", outcome.stream())
-                    .withIfGiven("subject", outcome.subject())
-                    .withIfGiven("error", outcome.error());
-            if (outcome.isUnwanted()) {
-                event.with("nointerest", true);
-            }
+                    .withNonEmpty("subject", outcome.subject())
+                    .withNonEmpty("error", outcome.error())
+                    .withNonEmpty("nointerest", outcome.isUnwanted());
         }
         end();
     }
@@ -165,8 +164,19 @@ public final class Trace {
         }
     }
 
-    private TraceEvent add(String type) {
-        TraceEvent event = new TraceEvent(type, reports.now());
+    private JsonObject add(String type, TracedConnection connection) {
+        int kind = switch (connection.kind()) {
+            case CLIENT -> 0;
+            case ROUTE -> 1;
+            case GATEWAY -> 2;
+            case SYSTEM -> 3;
+            case LEAF -> 4;
+        };
+        return add(type).with("kind", kind).with("cid", connection.id()).withNonEmpty("name", connection.name());
+    }
+
+    private JsonObject add(String type) {
+        JsonObject event = new JsonObject().with("type", type).with("ts", reports.now());
         events.add(event);
         return event;
     }
@@ -179,19 +189,11 @@ public final class Trace {
 
     /** The report, as JSON. */
     public byte[] report(JsonWritable server) {
-        return GoJson.compact((JsonWritable) json -> {
-            json.writeStartObject();
-            json.writePOJOProperty("server", server);
-            json.writeObjectPropertyStart("request");
-            json.writePOJOProperty("header", headers);
-            json.writeNumberProperty("msgsize", size);
-            json.writeEndObject();
-            if (hops > 0) {
-                json.writeNumberProperty("hops", hops);
-            }
-            json.writePOJOProperty("events", events);
-            json.writeEndObject();
-        });
+        return GoJson.compact(new JsonObject()
+                .with("server", server)
+                .with("request", Map.of("header", headers, "msgsize", size))
+                .withNonEmpty("hops", hops)
+                .with("events", events));
     }
 
     private static String subjectOf(Message message) {

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.architecture;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -11,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import dev.natsbroker.broker.config.ConfigLoader;
 import dev.natsbroker.broker.config.reader.OptionsReader;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -180,6 +182,35 @@ class PackageDependenciesTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("reactor..", "org.reactivestreams..")
                 .because("Reactor Netty hosts the transport; protocol bytes do not go through a Flux")
+                .check(ENGINE);
+    }
+
+    /** Everything else is a record that {@code GoJson} or {@code JavaJson} writes and reads. The list may only shrink. */
+    @Test
+    void shouldUseJacksonOnlyForJsonThatNoRecordCanDeclare() {
+        Map<String, String> exceptions = Map.ofEntries(
+                entry("jwt", "claims that are repeated are decoded on top of each other, which decides who gets in"),
+                entry("AccountClaims", "it shows the claims of a JWT as they are, also unknown ones"),
+                entry("PeerHandshake", "it forwards the unknown members of another server's INFO"),
+                entry("mqtt.store", "it updates streams of any nats-server, and keeps their unknown members"),
+                entry("jetstream.takeover.format", "it searches the files of all versions of nats-server"),
+                entry("monitoring.meters", "each number of a page becomes a metric, whatever its name"),
+                entry("ConnectReader", "it streams through the CONNECT of each client"),
+                entry("InfoLine", "it quotes the strings of each client's INFO"),
+                entry("MigrationStep", "the migrating client writes it with Jackson"),
+                entry("MigrationTarget", "its errors are those of Jackson"),
+                entry("SubjectLimitRules", "its syntax errors are those of Jackson"),
+                entry("ApiStats", "it is API, and applications write it with their Jackson"));
+        noClasses()
+                .that(resideOutside("json"))
+                .and(describe(
+                        "are none of " + exceptions,
+                        type -> !exceptions.containsKey(PackageTable.nameOf(type.getPackageName()))
+                                && !exceptions.containsKey(type.getName().replaceAll(".*\\.|\\$.*", ""))))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("tools.jackson..", "com.fasterxml.jackson..")
+                .because("a record declares its JSON by its components and the annotations of the package json")
                 .check(ENGINE);
     }
 

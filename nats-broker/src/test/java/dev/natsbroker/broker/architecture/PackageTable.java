@@ -37,7 +37,7 @@ final class PackageTable {
         row("subject", "text");
         row("log", "text");
         row("runtime", "log", "text");
-        row("message", "subject");
+        row("message", "json", "subject");
         row("protocol", "message", "subject");
         row("config.conf", "runtime", "text");
         row("config.flags", "config.conf", "text");

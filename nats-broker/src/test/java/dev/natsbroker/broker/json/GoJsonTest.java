@@ -7,10 +7,12 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bytes are those of Go's encoder. */
 class GoJsonTest {
@@ -114,5 +116,65 @@ class GoJsonTest {
     })
     void shouldWriteTimesWithAsManyDigitsAsTheyNeed(Instant time, String text) {
         assertThat(compact(time)).isEqualTo("\"" + text + "\"");
+    }
+
+    record Tagged(
+            @JsonName("seq") @Unsigned long sequence,
+            long maxAgeNanos,
+            @Inline Inner inner,
+            @OmitEmpty @Nullable Long next) {}
+
+    record Picked(String text, @Nullable Boolean flag, Inner inner, RawJson raw) {}
+
+    @Test
+    void shouldWriteAndReadByTheSameDeclaration() {
+        Tagged tagged = new Tagged(-1, 5, new Inner(1, 2), 0L);
+        String json = "{\"seq\":18446744073709551615,\"max_age\":5,\"zeta\":1,\"alpha\":2,\"next\":0}";
+
+        assertThat(compact(tagged)).isEqualTo(json);
+        assertThat(GoJson.read(json.getBytes(StandardCharsets.UTF_8), Tagged.class, UnknownFields.REJECT))
+                .isEqualTo(tagged);
+    }
+
+    @Test
+    void shouldReadADocumentThatFollowsANull() {
+        assertThat(GoJson.read("null{\"ZETA\":1}null".getBytes(StandardCharsets.UTF_8), Inner.class))
+                .isEqualTo(new Inner(1, 0));
+    }
+
+    @Test
+    void shouldWriteVaryingMembersInTheirOrder() {
+        JsonObject object = new JsonObject()
+                .inline(new RawJson("{}"))
+                .with("z", null)
+                .withNonNull("absent", null)
+                .withNonNull("y", "")
+                .withNonEmpty("empty", 0)
+                .inline(new RawJson("{\"x\":[1]}"))
+                .inline(new Inner(1, 2));
+
+        assertThat(compact(object)).isEqualTo("{\"z\":null,\"y\":\"\",\"x\":[1],\"zeta\":1,\"alpha\":2}");
+    }
+
+    @Test
+    void shouldPickOnlyWhatFits() {
+        String json = "{\"text\":1,\"FLAG\":true,\"inner\":{\"zeta\":\"x\",\"alpha\":2},\"raw\":[ \"a b\", 1 ]}";
+
+        assertThat(GoJson.pick(json, Picked.class))
+                .isEqualTo(new Picked("", null, new Inner(0, 2), new RawJson("[\"a b\",1]")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "1", "null", "text", "[]", "{\"zeta\":1", "{\"zeta\":1}{}"})
+    void shouldPickNothingFromWhatIsNotOneObject(String text) {
+        assertThat(GoJson.pick(text, Inner.class)).isEqualTo(new Inner(0, 0));
+    }
+
+    @Test
+    void shouldWriteTreesAndTheClassesOfApplicationsWithJackson() {
+        Object tree = GoJson.tree("{\"b\":\"<\",\"a\":[]}".getBytes(StandardCharsets.UTF_8));
+
+        assertThat(compact(List.of(tree, Optional.of(Instant.EPOCH))))
+                .isEqualTo("[{\"b\":\"\\u003c\",\"a\":[]},\"1970-01-01T00:00:00Z\"]");
     }
 }

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
-import dev.natsbroker.broker.json.GoJsonReader;
+import dev.natsbroker.broker.json.UnknownFields;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.OutboundMessage;
@@ -79,8 +79,8 @@ final class ApiAccount {
     }
 
     /** How unknown fields in requests are handled. */
-    GoJsonReader.Unknown unknownFields() {
-        return context.options().strict() ? GoJsonReader.Unknown.REJECT : GoJsonReader.Unknown.IGNORE;
+    UnknownFields unknownFields() {
+        return context.options().strict() ? UnknownFields.REJECT : UnknownFields.IGNORE;
     }
 
     AdvisoryPublisher advisories() {

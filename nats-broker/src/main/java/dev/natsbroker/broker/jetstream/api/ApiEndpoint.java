@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import java.util.Arrays;
+import java.util.Map;
 
 /**
  * An endpoint of the JetStream API.
@@ -18,7 +19,7 @@ import java.util.Arrays;
 record ApiEndpoint(
         String pattern,
         String type,
-        String zeroMembers,
+        Object zeroMembers,
         boolean isGuarded,
         int weight,
         Scope scope,
@@ -43,7 +44,7 @@ record ApiEndpoint(
 
     /** An ordinary endpoint. */
     static ApiEndpoint of(String pattern, String type, ApiHandler handler) {
-        return new ApiEndpoint(pattern, type, "", true, 1, Scope.STREAM, handler);
+        return new ApiEndpoint(pattern, type, Map.of(), true, 1, Scope.STREAM, handler);
     }
 
     /** A copy with another handler. */
@@ -72,7 +73,7 @@ record ApiEndpoint(
     }
 
     /** A copy whose responses always have these members. */
-    ApiEndpoint alwaysWith(String members) {
+    ApiEndpoint alwaysWith(Object members) {
         return new ApiEndpoint(pattern, type, members, isGuarded, weight, scope, handler);
     }
 
@@ -102,6 +103,6 @@ record ApiEndpoint(
 
     /** The error response. */
     ApiResponse failure(ApiError error) {
-        return ApiResponse.of(type).error(error).members(zeroMembers).build();
+        return ApiResponse.of(type).error(error).inline(zeroMembers).build();
     }
 }

@@ -7,17 +7,15 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.json.GoJsonReader;
-import dev.natsbroker.broker.json.JsonFields;
+import dev.natsbroker.broker.json.UnknownFields;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSender;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /** One request, copied out of its message. Owned by the control lane; its contents do not change. */
 final class ApiRequest {
@@ -84,14 +82,11 @@ final class ApiRequest {
         if (info == null) {
             return null;
         }
-        try {
-            JsonNode who = GoJson.tree(info.getBytes(StandardCharsets.UTF_8));
-            JsonNode name = who.has("svc") ? who.path("svc") : who.path("acc");
-            return name.isString() ? name.asString() : "";
-        } catch (JacksonException e) {
-            return "";
-        }
+        Sender sender = GoJson.pick(info, Sender.class);
+        return Objects.requireNonNullElse(sender.svc, sender.acc);
     }
+
+    private record Sender(String acc, @Nullable String svc) {}
 
     private static byte[] copy(byte[] bytes, int offset, int length) {
         return Arrays.copyOfRange(bytes, offset, offset + length);
@@ -222,18 +217,23 @@ final class ApiRequest {
     }
 
     /** Reads the body, whatever it is. */
-    <B> B read(JsonFields<?, B> fields, B target) {
-        return GoJsonReader.read(body, served.unknownFields(), fields, target);
+    <T> T read(Class<T> type) {
+        return GoJson.read(body, type, served.unknownFields());
     }
 
     /** Reads the body leniently, as some requests do whatever the configuration says. */
-    <B> B readLeniently(JsonFields<?, B> fields, B target) {
-        return GoJsonReader.read(body, GoJsonReader.Unknown.IGNORE, fields, target);
+    <T> T readLeniently(Class<T> type) {
+        return GoJson.read(body, type);
+    }
+
+    /** Reads the body unless it is empty, and rejects unknown fields whatever the configuration says. */
+    <T> T readStrictly(Class<T> type) {
+        return GoJson.read(isEmpty() ? new byte[0] : body, type, UnknownFields.REJECT);
     }
 
     /** Reads the body if it looks like JSON; any other text is ignored. */
-    <B> B readIfJson(JsonFields<?, B> fields, B target) {
-        return looksLikeJson() ? read(fields, target) : target;
+    <T> T readIfJson(Class<T> type) {
+        return looksLikeJson() ? read(type) : GoJson.read(new byte[0], type);
     }
 
     private boolean looksLikeJson() {

@@ -2,9 +2,8 @@ package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.json.JsonWritable;
-import java.io.ByteArrayOutputStream;
-import java.nio.charset.StandardCharsets;
+import dev.natsbroker.broker.json.JsonObject;
+import dev.natsbroker.broker.json.RawJson;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,11 +45,11 @@ record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudit
 
     /** Writes a response, member by member. Not thread-safe. */
     static final class Builder {
-        private final ByteArrayOutputStream out = new ByteArrayOutputStream(1024);
+        private final JsonObject members = new JsonObject();
         private boolean isError;
 
         private Builder(String type) {
-            raw("{\"type\":\"" + (type.contains(".") ? "" : TYPE_PREFIX) + type + '"');
+            members.with("type", type.contains(".") ? type : TYPE_PREFIX + type);
         }
 
         /** The member {@code error}. */
@@ -59,63 +58,27 @@ record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudit
             return member("error", error);
         }
 
-        /** Raw JSON members, e.g. {@code "total":0}; none if empty. */
-        Builder members(String text) {
-            return text.isEmpty() ? this : raw(',' + text);
-        }
-
-        /** A number. */
-        Builder member(String name, long value) {
-            return raw(",\"" + name + "\":" + value);
-        }
-
-        /** A boolean. */
-        Builder member(String name, boolean value) {
-            return raw(",\"" + name + "\":" + value);
-        }
-
-        /** Any value that can be serialized as JSON. */
-        Builder member(String name, Object value) {
-            return raw(",\"" + name + "\":").put(GoJson.compact(value));
-        }
-
-        /** Any value, unless it is null. */
-        Builder optional(String name, @Nullable Object value) {
-            return value == null ? this : member(name, value);
-        }
-
-        /** All members of an object, as Go does with an embedded struct. */
-        Builder inline(JsonWritable object) {
-            return inline(GoJson.compact(object));
-        }
-
-        /** All members of an already serialized object. */
-        Builder inline(byte[] json) {
-            if (json.length > 2) {
-                out.write(',');
-                out.write(json, 1, json.length - 2);
-            }
+        /** A member, also if it is null. */
+        Builder member(String name, @Nullable Object value) {
+            members.with(name, value);
             return this;
         }
 
-        /** All members of an object given as a JSON string. */
-        Builder inline(String json) {
-            return inline(json.getBytes(StandardCharsets.UTF_8));
+        /** A member, unless it is null or empty. */
+        Builder optional(String name, @Nullable Object value) {
+            members.withNonEmpty(name, value);
+            return this;
         }
 
-        private Builder raw(String text) {
-            return put(text.getBytes(StandardCharsets.UTF_8));
-        }
-
-        private Builder put(byte[] bytes) {
-            out.write(bytes, 0, bytes.length);
+        /** All members of an object, which may be given as its JSON. */
+        Builder inline(Object object) {
+            members.inline(object instanceof String json ? new RawJson(json) : object);
             return this;
         }
 
         /** The response. */
         ApiResponse build() {
-            out.write('}');
-            return new ApiResponse(out.toByteArray(), NOTHING, isError, true);
+            return new ApiResponse(GoJson.compact(members), NOTHING, isError, true);
         }
     }
 }

@@ -262,7 +262,7 @@ final class ClusterDispatch {
                 ? Retries.unavailable()
                 : info.thenApplyAsync(
                         shown -> ApiResponse.of(endpoint.type())
-                                .members(ListPage.ZERO)
+                                .inline(ListPage.ZERO)
                                 .inline(shown.info())
                                 .build(),
                         context.lane());

@@ -8,15 +8,15 @@ import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.rules.PriorityRules;
-import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.json.GoTime;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.json.Unsigned;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 final class ConsumerApi {
     private static final int STREAM = 2;
     private static final int CONSUMER = 3;
-    private static final String NOT_PAUSED = "\"paused\":false,\"pause_until\":\"0001-01-01T00:00:00Z\"";
 
     private final ApiContext context;
 
@@ -37,29 +36,29 @@ final class ConsumerApi {
     List<ApiEndpoint> endpoints() {
         return List.of(
                 ApiEndpoint.of("CONSUMER.NAMES.*", "consumer_names_response", this::names)
-                        .alwaysWith(ListPage.ZERO + ",\"consumers\":[]")
+                        .alwaysWith(ListPage.none("consumers", List.of()))
                         .weighing(ApiEndpoint.MEDIUM),
                 ApiEndpoint.of("CONSUMER.LIST.*", "consumer_list_response", this::list)
-                        .alwaysWith(ListPage.ZERO + ",\"consumers\":[]")
+                        .alwaysWith(ListPage.none("consumers", List.of()))
                         .weighing(ApiEndpoint.HEAVY),
                 ApiEndpoint.of("CONSUMER.INFO.*.*", "consumer_info_response", this::info)
                         .unguarded(),
                 ApiEndpoint.of("CONSUMER.DELETE.*.*", "consumer_delete_response", this::delete),
                 ApiEndpoint.of("CONSUMER.PAUSE.*.*", "consumer_pause_response", this::pause)
-                        .alwaysWith(NOT_PAUSED),
+                        .alwaysWith(new Pause(false, GoTime.ZERO, 0)),
                 ApiEndpoint.of("CONSUMER.UNPIN.*.*", "consumer_unpin_response", this::unpin),
                 ApiEndpoint.of("CONSUMER.RESET.*.*", "consumer_reset_response", this::reset)
-                        .alwaysWith("\"reset_seq\":0")
+                        .alwaysWith(Map.of("reset_seq", 0))
                         .unguarded());
     }
 
     private CompletionStage<ApiResponse> names(ApiRequest request) {
-        ListPage.Request wanted = request.readIfJson(ListPage.Request.OF_CONSUMERS, new ListPage.Request());
+        ListRequest wanted = request.readIfJson(ListRequest.class);
         return stream(request)
                 .submit(consumers -> consumers.whenShown(page(consumers, wanted, ListPage.NAMES)))
                 .thenApplyAsync(
                         page -> ApiResponse.of("consumer_names_response")
-                                .members(page.members())
+                                .inline(page.paging())
                                 .member(
                                         "consumers",
                                         page.items().stream()
@@ -69,7 +68,7 @@ final class ConsumerApi {
                         context.lane());
     }
 
-    private static ListPage<ConsumerEntry> page(StreamConsumers consumers, ListPage.Request wanted, int limit) {
+    private static ListPage<ConsumerEntry> page(StreamConsumers consumers, ListRequest wanted, int limit) {
         List<ConsumerEntry> visible = consumers.all().stream()
                 .filter(consumer -> !consumer.config().direct())
                 .toList();
@@ -77,7 +76,7 @@ final class ConsumerApi {
     }
 
     private CompletionStage<ApiResponse> list(ApiRequest request) {
-        ListPage.Request wanted = request.readIfJson(ListPage.Request.OF_CONSUMERS, new ListPage.Request());
+        ListRequest wanted = request.readIfJson(ListRequest.class);
         return stream(request)
                 .submit(consumers -> {
                     ListPage<ConsumerEntry> page = page(consumers, wanted, ListPage.INFOS);
@@ -88,7 +87,7 @@ final class ConsumerApi {
                 })
                 .thenApplyAsync(
                         page -> ApiResponse.of("consumer_list_response")
-                                .members(page.members())
+                                .inline(page.paging())
                                 .member("consumers", page.items())
                                 .build(),
                         context.writer());
@@ -137,29 +136,23 @@ final class ConsumerApi {
     }
 
     private CompletionStage<ApiResponse> pause(ApiRequest request) {
-        PauseRequest wanted = request.readIfJson(PauseRequest.FIELDS, new PauseRequest());
+        PauseRequest wanted = request.readIfJson(PauseRequest.class);
         String name = request.token(CONSUMER);
         return stream(request)
                 .submit(consumers -> {
                     ConsumerEntry consumer = consumers.require(name);
-                    consumer.pauseUntil(wanted.until);
+                    consumer.pauseUntil(wanted.pauseUntil);
                     return consumers.whenDurable(consumer.position(), consumer);
                 })
                 .thenApply(consumer -> paused(consumer.config().pauseUntil()));
     }
 
     private ApiResponse paused(@Nullable Instant until) {
-        ApiResponse.Builder response = ApiResponse.of("consumer_pause_response");
         Instant now = context.clock().now();
-        if (until == null || !until.isAfter(now)) {
-            return response.member("paused", false)
-                    .member("pause_until", GoJson.text(until == null ? GoTime.ZERO : until))
-                    .build();
-        }
-        return response.member("paused", true)
-                .member("pause_until", GoJson.text(until))
-                .member("pause_remaining", nanosBetween(now, until))
-                .build();
+        Pause pause = until == null || !until.isAfter(now)
+                ? new Pause(false, until == null ? GoTime.ZERO : until, 0)
+                : new Pause(true, until, nanosBetween(now, until));
+        return ApiResponse.of("consumer_pause_response").inline(pause).build();
     }
 
     private static long nanosBetween(Instant from, Instant to) {
@@ -190,7 +183,7 @@ final class ConsumerApi {
 
     private static UnpinRequest readUnpin(ApiRequest request) {
         try {
-            return request.readLeniently(UnpinRequest.FIELDS, new UnpinRequest());
+            return request.readLeniently(UnpinRequest.class);
         } catch (GoJsonException e) {
             // nats-server parses this request as a whole, not as a stream, and reports truncated input with this text.
             throw "unexpected EOF".equals(e.getMessage()) ? new GoJsonException("unexpected end of JSON input") : e;
@@ -217,8 +210,8 @@ final class ConsumerApi {
     private CompletableFuture<ApiResponse> reset(
             ApiRequest request, StreamConsumers consumers, ConsumerEntry consumer) {
         request.requireLevel();
-        ResetRequest wanted = request.readLeniently(ResetRequest.FIELDS, new ResetRequest());
-        long sequence = consumer.reset(wanted.sequence);
+        ResetRequest wanted = request.readLeniently(ResetRequest.class);
+        long sequence = consumer.reset(wanted.seq);
         ApiResponse response = ApiResponse.of("consumer_reset_response")
                 .inline(shown(consumer, context))
                 .member("reset_seq", sequence)
@@ -226,35 +219,14 @@ final class ConsumerApi {
         return consumers.whenDurable(consumer.position(), response);
     }
 
-    private static final class PauseRequest {
-        private static final JsonFields<PauseRequest, PauseRequest> FIELDS = JsonFields.<PauseRequest, PauseRequest>of()
-                .field(
-                        "pause_until",
-                        JsonType.TIME,
-                        request -> request.until,
-                        (request, value) -> request.until = value)
-                .build();
+    private record ListRequest(long offset) {}
 
-        private Instant until = GoTime.ZERO;
-    }
+    private record PauseRequest(Instant pauseUntil) {}
 
-    private static final class UnpinRequest {
-        private static final JsonFields<UnpinRequest, UnpinRequest> FIELDS = JsonFields.<UnpinRequest, UnpinRequest>of()
-                .field("group", JsonType.TEXT, request -> request.group, (request, value) -> request.group = value)
-                .build();
+    private record Pause(
+            boolean paused, Instant pauseUntil, @OmitEmpty long pauseRemainingNanos) {}
 
-        private String group = "";
-    }
+    private record UnpinRequest(String group) {}
 
-    private static final class ResetRequest {
-        private static final JsonFields<ResetRequest, ResetRequest> FIELDS = JsonFields.<ResetRequest, ResetRequest>of()
-                .field(
-                        "seq",
-                        JsonType.UINT64,
-                        request -> request.sequence,
-                        (request, value) -> request.sequence = value)
-                .build();
-
-        private long sequence;
-    }
+    private record ResetRequest(@Unsigned long seq) {}
 }

@@ -137,8 +137,7 @@ final class ConsumerCreateApi {
     }
 
     private static ApiResponse response(Made made) {
-        ApiResponse response =
-                ApiResponse.of(TYPE).inline(GoJson.streamed(made.info)).build();
+        ApiResponse response = ApiResponse.of(TYPE).inline(made.info).build();
         return made.identity == null
                 ? response
                 : response.withHeaders(("NATS/1.0\r\n" + IDENTITY + ": " + made.identity + "\r\n\r\n")

@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.jetstream.api;
 
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.json.JsonObject;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A page of a sorted list.
@@ -19,7 +19,7 @@ record ListPage<T>(List<T> items, int total, int offset, int limit) {
     /** Infos on one page. */
     static final int INFOS = 256;
     /** The paging members of an error response. */
-    static final String ZERO = "\"total\":0,\"offset\":0,\"limit\":0";
+    static final Paging ZERO = new Paging(0, 0, 0);
 
     /** The page that begins at {@code offset}, clamped to the list. */
     static <T> ListPage<T> of(List<T> all, long offset, int limit) {
@@ -40,35 +40,14 @@ record ListPage<T>(List<T> items, int total, int offset, int limit) {
     }
 
     /** The JSON members that describe the page. */
-    String members() {
-        return "\"total\":" + total + ",\"offset\":" + offset + ",\"limit\":" + limit;
+    Paging paging() {
+        return new Paging(total, offset, limit);
     }
 
-    /** The body of a paged request. Filled by the JSON reader. */
-    static final class Request {
-        static final JsonFields<Request, Request> OF_STREAMS = JsonFields.<Request, Request>of()
-                .field("offset", JsonType.INT, request -> request.offset, (request, value) -> request.offset = value)
-                .optional(
-                        "subject",
-                        JsonType.TEXT,
-                        request -> request.subject,
-                        (request, value) -> request.subject = value)
-                .build();
-
-        static final JsonFields<Request, Request> OF_CONSUMERS = JsonFields.<Request, Request>of()
-                .field("offset", JsonType.INT, request -> request.offset, (request, value) -> request.offset = value)
-                .build();
-
-        private long offset;
-        private String subject = "";
-
-        long offset() {
-            return offset;
-        }
-
-        /** A filter for streams by subject, or empty. */
-        String subject() {
-            return subject;
-        }
+    /** The members of an error response to a request for a list. */
+    static JsonObject none(String name, @Nullable List<?> items) {
+        return new JsonObject().inline(ZERO).with(name, items);
     }
+
+    record Paging(int total, int offset, int limit) {}
 }

@@ -29,7 +29,7 @@ final class ListingApi {
     }
 
     private CompletionStage<ApiResponse> pending(ApiRequest request) {
-        ListingRequest wanted = ListingRequest.read(request, ListingRequest.OF_PENDING);
+        ListingRequest.OfPending wanted = ListingRequest.ofPending(request);
         return stream(request)
                 .submit(consumers -> {
                     ConsumerEntry consumer = consumers.require(request.token(CONSUMER));
@@ -39,7 +39,7 @@ final class ListingApi {
     }
 
     private CompletionStage<ApiResponse> subjects(ApiRequest request) {
-        SubjectLevel level = new SubjectLevel(ListingRequest.read(request, ListingRequest.OF_SUBJECTS));
+        SubjectLevel level = new SubjectLevel(ListingRequest.ofSubjects(request));
         StreamEntry stream = stream(request);
         return stream.submit(consumers -> consumers.stream().operations().subjects(level.filter(), level))
                 .thenCompose(visited -> stream.submit(consumers -> consumers.whenShown(level)))

@@ -5,11 +5,10 @@ import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.message.MessageCopy;
 import dev.natsbroker.broker.jetstream.stream.read.MessageGetRequest;
-import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoTime;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.json.Unsigned;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,7 +45,7 @@ final class MessageApi {
                 .submit(consumers -> whenSafe(consumers.stream(), wanted, request))
                 .thenApplyAsync(
                         message -> ApiResponse.of("stream_msg_get_response")
-                                .member("message", json(message))
+                                .member("message", Shown.of(message))
                                 .build()
                                 .unaudited(),
                         context.lane());
@@ -70,53 +69,30 @@ final class MessageApi {
         }
     }
 
-    private static JsonWritable json(MessageCopy message) {
-        return json -> {
-            json.writeStartObject();
-            json.writeStringProperty("subject", message.subject());
-            json.writeName("seq");
-            json.writeRawValue(Long.toUnsignedString(message.sequence()));
-            if (message.headers().length > 0) {
-                json.writeName("hdrs");
-                json.writeBinary(message.headers());
-            }
-            if (message.payload().length > 0) {
-                json.writeName("data");
-                json.writeBinary(message.payload());
-            }
-            json.writeStringProperty("time", GoJson.text(GoTime.ofEpochNanos(message.timeNanos())));
-            json.writeEndObject();
-        };
-    }
-
     private CompletionStage<ApiResponse> delete(ApiRequest request) {
         JetStreamAccount account = request.account();
         request.requireBody();
-        DeleteRequest what = request.read(DeleteRequest.FIELDS, new DeleteRequest());
+        DeleteRequest what = request.read(DeleteRequest.class);
         return account.require(request.token(STREAM))
                 .submit(consumers -> {
-                    consumers.deleteMessage(what.sequence, !what.noErase);
+                    consumers.deleteMessage(what.seq, !what.noErase);
                     return consumers.stream().operations().whenDurable(true);
                 })
                 .thenApply(done -> ApiResponse.success("stream_msg_delete_response"));
     }
 
-    private static final class DeleteRequest {
-        private static final JsonFields<DeleteRequest, DeleteRequest> FIELDS =
-                JsonFields.<DeleteRequest, DeleteRequest>of()
-                        .field(
-                                "seq",
-                                JsonType.UINT64,
-                                request -> request.sequence,
-                                (request, value) -> request.sequence = value)
-                        .optional(
-                                "no_erase",
-                                JsonType.BOOL,
-                                request -> request.noErase,
-                                (request, value) -> request.noErase = value)
-                        .build();
+    private record Shown(
+            String subject,
+            @Unsigned long seq,
+            @OmitEmpty byte[] hdrs,
+            @OmitEmpty byte[] data,
+            Instant time) {
 
-        private long sequence;
-        private boolean noErase;
+        static Shown of(MessageCopy message) {
+            Instant time = GoTime.ofEpochNanos(message.timeNanos());
+            return new Shown(message.subject(), message.sequence(), message.headers(), message.payload(), time);
+        }
     }
+
+    private record DeleteRequest(@Unsigned long seq, boolean noErase) {}
 }

@@ -7,12 +7,14 @@ import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Changes which servers lead and hold streams. Called on the control lane. */
 final class PeerApi {
@@ -94,7 +96,7 @@ final class PeerApi {
     private CompletableFuture<?> stepDown(ApiRequest request) {
         ClusterMember member = member();
         request.guard();
-        PeerRequest wanted = request.readIfJson(PeerRequest.STEP_DOWN, new PeerRequest());
+        StepDownRequest wanted = request.readIfJson(StepDownRequest.class);
         StreamKey key = request.stream(STREAM);
         return request.account()
                 .require(key.name())
@@ -108,7 +110,7 @@ final class PeerApi {
         ClusterMember member = member();
         request.guard();
         request.requireBody();
-        PeerRequest wanted = request.read(PeerRequest.REMOVE, new PeerRequest());
+        PeerRequest wanted = request.read(PeerRequest.Remove.class);
         if (!wanted.namesServer()) {
             throw JetStreamError.BAD_REQUEST.toException();
         }
@@ -134,13 +136,12 @@ final class PeerApi {
 
     private CompletableFuture<?> stepDownMeta(ApiRequest request) {
         return member().leadership()
-                .stepDownMeta(request.readIfJson(PeerRequest.STEP_DOWN, new PeerRequest())
-                        .placement());
+                .stepDownMeta(request.readIfJson(StepDownRequest.class).placement());
     }
 
     private ServerRecord serverOf(ApiRequest request) {
         request.requireBody();
-        String name = request.read(PeerRequest.REMOVE, new PeerRequest())
+        String name = request.read(PeerRequest.Remove.class)
                 .serverAmong(catalog().serverNames(false), JetStreamError.CLUSTER_SERVER_NOT_MEMBER);
         return Objects.requireNonNull(catalog().servers().get(name));
     }
@@ -158,14 +159,14 @@ final class PeerApi {
     }
 
     private CompletableFuture<StreamKey> move(ApiRequest request) {
-        PeerRequest wanted = request.read(PeerRequest.MOVE, new PeerRequest());
+        PeerRequest.Move wanted = request.read(PeerRequest.Move.class);
         StreamRecord stream = catalog().require(streamOf(request));
         return moves().offServer(stream.key(), serverToLeave(stream, wanted), wanted.tags())
                 .thenApply(revision -> stream.key());
     }
 
     /** A request without a server leaves the choice to the cluster, which takes one that lacks the tags if there is one. */
-    private String serverToLeave(StreamRecord stream, PeerRequest wanted) {
+    private String serverToLeave(StreamRecord stream, PeerRequest.Move wanted) {
         List<String> servers = stream.assignment().servers();
         if (!wanted.namesServer()) {
             return servers.stream()
@@ -185,4 +186,7 @@ final class PeerApi {
         }
         return server;
     }
+
+    /** @param placement which server should lead, or null for any */
+    private record StepDownRequest(@Nullable Placement placement) {}
 }

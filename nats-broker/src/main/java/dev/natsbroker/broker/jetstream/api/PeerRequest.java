@@ -1,69 +1,44 @@
 package dev.natsbroker.broker.jetstream.api;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
 import java.util.Collection;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/** The body of a request about leaders and peers. Filled by the JSON reader. */
-final class PeerRequest {
+/** A request that names a server, by its name or its id. */
+interface PeerRequest {
 
-    static final JsonFields<PeerRequest, PeerRequest> STEP_DOWN = JsonFields.<PeerRequest, PeerRequest>of()
-            .optional(
-                    "placement",
-                    JsonType.pointerTo(Placement.JSON),
-                    request -> request.placement,
-                    (request, value) -> request.placement = value)
-            .build();
+    record Remove(String peer, String peerId) implements PeerRequest {
 
-    static final JsonFields<PeerRequest, PeerRequest> REMOVE = JsonFields.<PeerRequest, PeerRequest>of()
-            .field("peer", JsonType.TEXT, request -> request.server, (request, value) -> request.server = value)
-            .optional("peer_id", JsonType.TEXT, request -> request.peerId, (request, value) -> request.peerId = value)
-            .build();
-
-    static final JsonFields<PeerRequest, PeerRequest> MOVE = JsonFields.<PeerRequest, PeerRequest>of()
-            .optional("server", JsonType.TEXT, request -> request.server, (request, value) -> request.server = value)
-            .optional("cluster", JsonType.TEXT, request -> request.cluster, (request, value) -> request.cluster = value)
-            // All servers that share their streams have the same domain.
-            .optional("domain", JsonType.TEXT, request -> "", (request, value) -> {})
-            .optional("tags", JsonType.TEXTS, request -> request.tags, (request, value) -> request.tags = value)
-            .build();
-
-    private @Nullable Placement placement;
-    private String server = "";
-    private String peerId = "";
-    private String cluster = "";
-    private List<String> tags = List.of();
-
-    /** Which server should lead, or null for any. */
-    @Nullable
-    Placement placement() {
-        return placement;
+        @Override
+        public String server() {
+            return peerId.isEmpty() ? peer : peerId;
+        }
     }
 
-    /** The tags required of the servers that a stream moves to. */
-    List<String> tags() {
-        return tags;
+    /**
+     * @param domain without effect: all servers that share their streams have the same
+     * @param tags required of the servers that the stream moves to
+     */
+    record Move(String server, String cluster, String domain, List<String> tags) implements PeerRequest {
+
+        /** Whether the requested server may be in this cluster. */
+        boolean allowsCluster(String name) {
+            return cluster.isEmpty() || cluster.equals(name);
+        }
     }
 
-    boolean namesServer() {
-        return !server.isEmpty() || !peerId.isEmpty();
+    /** Empty for none. */
+    String server();
+
+    default boolean namesServer() {
+        return !server().isEmpty();
     }
 
-    /** Whether the requested server may be in this cluster. */
-    boolean allowsCluster(String name) {
-        return cluster.isEmpty() || cluster.equals(name);
-    }
-
-    /** The requested server among {@code names}, matched by name or id; fails with {@code otherwise} if there is none. */
-    String serverAmong(Collection<String> names, JetStreamError otherwise) {
-        String meant = peerId.isEmpty() ? server : peerId;
+    /** The requested server among {@code names}; fails with {@code otherwise} if there is none. */
+    default String serverAmong(Collection<String> names, JetStreamError otherwise) {
         return names.stream()
-                .filter(name -> name.equals(meant) || ShortHash.of(name).equals(meant))
+                .filter(name -> name.equals(server()) || ShortHash.of(name).equals(server()))
                 .findFirst()
                 .orElseThrow(otherwise::toException);
     }

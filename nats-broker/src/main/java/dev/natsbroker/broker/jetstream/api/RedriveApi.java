@@ -51,7 +51,7 @@ final class RedriveApi {
                 .member("skipped", status.skipped())
                 .member("remaining", status.remaining())
                 .member("unacknowledged", status.unacknowledged())
-                .optional("reason", status.reason().isEmpty() ? null : status.reason())
+                .optional("reason", status.reason())
                 .build();
     }
 }

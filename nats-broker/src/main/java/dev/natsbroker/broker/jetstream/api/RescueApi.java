@@ -4,11 +4,8 @@ import dev.natsbroker.broker.jetstream.cluster.MetaRescue;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
-import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonException;
-import dev.natsbroker.broker.json.GoJsonReader;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,21 +19,9 @@ record RescueApi(StreamAdmin admin) {
     private static final String META_TYPE = "meta_rescue_response";
     private static final String STREAM_TYPE = "dev.natsbroker.api.v1.stream_rescue_response";
 
-    /** The body of a rescue request. Filled by the JSON reader. */
-    private static final class Wanted {
-        static final JsonFields<Wanted, Wanted> OF_META = JsonFields.<Wanted, Wanted>of()
-                .field("quorum_needed", JsonType.INT, wanted -> wanted.quorum, (wanted, value) -> wanted.quorum = value)
-                .build();
-        static final JsonFields<Wanted, Wanted> OF_STREAM = JsonFields.<Wanted, Wanted>of()
-                .optional(
-                        "dry_run", JsonType.BOOL, wanted -> wanted.isDryRun, (wanted, value) -> wanted.isDryRun = value)
-                .optional("server", JsonType.TEXT, wanted -> wanted.server, (wanted, value) -> wanted.server = value)
-                .build();
+    private record MetaRequest(long quorumNeeded) {}
 
-        private long quorum;
-        private boolean isDryRun;
-        private String server = "";
-    }
+    private record StreamRequest(boolean dryRun, String server) {}
 
     List<ApiEndpoint> endpoints() {
         return List.of(
@@ -52,12 +37,12 @@ record RescueApi(StreamAdmin admin) {
     private CompletionStage<ApiResponse> rescueMeta(ApiRequest request) {
         MetaRescue rescue = admin.member().metaRescue();
         ApiResponse.Builder answer = ApiResponse.of(META_TYPE);
-        String quorums = "";
+        JsonObject quorums = new JsonObject();
         try {
             request.requireLevel();
             request.requireBody();
-            long quorum = request.read(Wanted.OF_META, new Wanted()).quorum;
-            quorums = "\"prev_quorum\":" + rescue.lowerQuorum(quorum) + ",\"new_quorum\":" + quorum;
+            long quorum = request.read(MetaRequest.class).quorumNeeded;
+            quorums.with("prev_quorum", rescue.lowerQuorum(quorum)).with("new_quorum", quorum);
         } catch (JetStreamException e) {
             answer.error(e.error());
         } catch (GoJsonException e) {
@@ -66,20 +51,18 @@ record RescueApi(StreamAdmin admin) {
         return CompletableFuture.completedFuture(
                 answer.member("server", rescue.server().name())
                         .member("server_id", rescue.server().id())
-                        .members(quorums)
+                        .inline(quorums)
                         .build());
     }
 
     /** A mistyped {@code dry_run} must not be ignored, whatever the configuration says of unknown fields. */
     private CompletionStage<ApiResponse> rescueStream(ApiRequest request) {
-        Wanted wanted = request.isEmpty()
-                ? new Wanted()
-                : GoJsonReader.read(request.body(), GoJsonReader.Unknown.REJECT, Wanted.OF_STREAM, new Wanted());
+        StreamRequest wanted = request.readStrictly(StreamRequest.class);
         return admin.member()
-                .rescue(new StreamKey(request.token(4), request.token(5)), wanted.server, wanted.isDryRun)
+                .rescue(new StreamKey(request.token(4), request.token(5)), wanted.server, wanted.dryRun)
                 .thenApply(report -> ApiResponse.of(STREAM_TYPE)
-                        .member("rescued", !wanted.isDryRun)
-                        .inline(GoJson.compact(report))
+                        .member("rescued", !wanted.dryRun)
+                        .inline(report)
                         .build());
     }
 }

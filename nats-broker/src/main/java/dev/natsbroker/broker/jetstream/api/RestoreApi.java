@@ -6,9 +6,9 @@ import dev.natsbroker.broker.jetstream.engine.StreamRestore;
 import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.json.JsonFields;
 import dev.natsbroker.broker.runtime.ProcessMemory;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -30,17 +30,14 @@ final class RestoreApi {
     /** The endpoints. */
     List<ApiEndpoint> endpoints() {
         return List.of(ApiEndpoint.of("STREAM.RESTORE.*", "stream_restore_response", this::restore)
-                .alwaysWith("\"deliver_subject\":\"\"")
+                .alwaysWith(Map.of("deliver_subject", ""))
                 .atMetaLeader());
     }
 
     private CompletionStage<ApiResponse> restore(ApiRequest request) {
         request.requireBody();
-        RestoreRequest wanted = request.read(RestoreRequest.FIELDS, new RestoreRequest());
         String name = request.token(STREAM);
-        if (wanted.config.name().isEmpty()) {
-            wanted.config = wanted.config.toBuilder().name(name).build();
-        }
+        RestoreRequest wanted = request.read(RestoreRequest.class).named(name);
         if (!wanted.config.name().equals(name)) {
             throw JetStreamError.STREAM_MISMATCH.toException();
         }
@@ -71,22 +68,13 @@ final class RestoreApi {
                 .build());
     }
 
-    private static final class RestoreRequest {
-        private static final JsonFields<RestoreRequest, RestoreRequest> FIELDS =
-                JsonFields.<RestoreRequest, RestoreRequest>of()
-                        .field(
-                                "config",
-                                StreamConfig.jsonType(),
-                                request -> request.config,
-                                (request, value) -> request.config = value)
-                        .field(
-                                "state",
-                                StreamState.jsonType(),
-                                request -> request.state,
-                                (request, value) -> request.state = value)
-                        .build();
+    private record RestoreRequest(StreamConfig config, StreamState state) {
 
-        private StreamConfig config = StreamConfig.builder().build();
-        private StreamState state = StreamState.EMPTY;
+        /** The configuration may leave its name to the subject. */
+        RestoreRequest named(String name) {
+            return config.name().isEmpty()
+                    ? new RestoreRequest(config.toBuilder().name(name).build(), state)
+                    : this;
+        }
     }
 }

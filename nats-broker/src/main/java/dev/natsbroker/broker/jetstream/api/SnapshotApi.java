@@ -3,8 +3,6 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
 import dev.natsbroker.broker.subject.Subjects;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -37,7 +35,7 @@ final class SnapshotApi {
     private CompletionStage<ApiResponse> snapshot(ApiRequest request) {
         JetStreamAccount account = request.account();
         request.requireBody();
-        SnapshotRequest wanted = request.read(SnapshotRequest.FIELDS, new SnapshotRequest());
+        SnapshotRequest wanted = request.read(SnapshotRequest.class);
         StreamEntry entry = account.require(request.token(STREAM));
         if (!Subjects.isValid(wanted.deliverSubject) || !Subjects.isLiteral(wanted.deliverSubject)) {
             throw JetStreamError.SNAPSHOT_DELIVER_SUBJECT_INVALID.toException();
@@ -84,36 +82,12 @@ final class SnapshotApi {
         }
     }
 
-    /** The body of a snapshot request. Filled by the JSON reader. */
-    static final class SnapshotRequest {
-        private static final JsonFields<SnapshotRequest, SnapshotRequest> FIELDS =
-                JsonFields.<SnapshotRequest, SnapshotRequest>of()
-                        .field(
-                                "deliver_subject",
-                                JsonType.TEXT,
-                                request -> request.deliverSubject,
-                                (request, value) -> request.deliverSubject = value)
-                        .optional(
-                                "no_consumers",
-                                JsonType.BOOL,
-                                request -> request.noConsumers,
-                                (request, value) -> request.noConsumers = value)
-                        .optional(
-                                "chunk_size",
-                                JsonType.INT,
-                                request -> request.chunkSize,
-                                (request, value) -> request.chunkSize = value)
-                        .optional(
-                                "window_size",
-                                JsonType.INT,
-                                request -> request.windowSize,
-                                (request, value) -> request.windowSize = value)
-                        .optional(
-                                "jsck",
-                                JsonType.BOOL,
-                                request -> request.check,
-                                (request, value) -> request.check = value)
-                        .build();
+    /**
+     * The body of a snapshot request.
+     *
+     * @param jsck without effect: every record is checked when it is read
+     */
+    record SnapshotRequest(String deliverSubject, boolean noConsumers, long chunkSize, long windowSize, boolean jsck) {
 
         private static final int CHUNK = 128 << 10;
         private static final int CHUNK_MAX = 1 << 20;
@@ -121,25 +95,12 @@ final class SnapshotApi {
         private static final int WINDOW_MAX = 32 << 20;
         private static final int LEAST = 1 << 10;
 
-        private String deliverSubject = "";
-        private boolean noConsumers;
-        private long chunkSize;
-        private long windowSize;
-
-        @SuppressWarnings("UnusedVariable") // every record is checked when it is read
-        private boolean check;
-
-        String deliverSubject() {
-            return deliverSubject;
-        }
-
-        /** The chunk size in bytes. */
-        int chunkSize() {
+        int chunkBytes() {
             return clamped(chunkSize, CHUNK, CHUNK_MAX);
         }
 
         /** The maximum bytes in flight. */
-        int windowSize() {
+        int windowBytes() {
             return clamped(windowSize, WINDOW, WINDOW_MAX);
         }
 

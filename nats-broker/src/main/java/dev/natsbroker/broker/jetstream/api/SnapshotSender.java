@@ -89,8 +89,8 @@ final class SnapshotSender extends Operation<SnapshotSender.Step> {
         this.source = source;
         this.onEnd = onEnd;
         this.target = wanted.deliverSubject().getBytes(StandardCharsets.UTF_8);
-        this.chunkSize = wanted.chunkSize();
-        this.windowSize = wanted.windowSize();
+        this.chunkSize = wanted.chunkBytes();
+        this.windowSize = wanted.windowBytes();
         this.ackPrefix =
                 "$JS.SNAPSHOT.ACK." + entry.name() + '.' + context.ids().get();
         this.start = context.clock().now();

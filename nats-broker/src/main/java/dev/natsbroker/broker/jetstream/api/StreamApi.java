@@ -11,8 +11,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import dev.natsbroker.broker.jetstream.stream.StreamOperations;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.json.Unsigned;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +44,7 @@ final class StreamApi {
                 ApiEndpoint.of("STREAM.DELETE.*", "stream_delete_response", this::delete)
                         .atMetaLeader(),
                 ApiEndpoint.of("STREAM.PURGE.*", "stream_purge_response", this::purge)
-                        .alwaysWith("\"purged\":0"));
+                        .alwaysWith(Map.of("purged", 0)));
     }
 
     private CompletionStage<ApiResponse> create(ApiRequest request) {
@@ -53,11 +52,10 @@ final class StreamApi {
         StreamConfigRules.checkCreateRequest(wanted.config(), request.token(STREAM));
         return guard.admit(request, wanted.config())
                 .thenCompose(admitted -> admin.create(request.account(), wanted))
-                .thenApply(created -> {
-                    ApiResponse.Builder response =
-                            ApiResponse.of("stream_create_response").inline(created.info());
-                    return (created.didCreate() ? response.member("did_create", true) : response).build();
-                });
+                .thenApply(created -> ApiResponse.of("stream_create_response")
+                        .inline(created.info())
+                        .optional("did_create", created.didCreate())
+                        .build());
     }
 
     private CompletionStage<ApiResponse> update(ApiRequest request) {
@@ -75,7 +73,7 @@ final class StreamApi {
     private CompletionStage<ApiResponse> info(ApiRequest request) {
         JetStreamAccount account = request.account();
         List<StreamAlternate> alternates = admin.alternates(request.stream(STREAM));
-        InfoRequest details = request.readIfJson(InfoRequest.FIELDS, new InfoRequest());
+        InfoRequest details = request.readIfJson(InfoRequest.class);
         StreamEntry entry = account.find(request.token(STREAM));
         if (entry == null) {
             return account.settled().thenApply(deleted -> {
@@ -116,13 +114,13 @@ final class StreamApi {
             StreamInfo info, SubjectCounts subjects, DeletedSequences deleted, long offset) {
         if (subjects.isEmpty()) {
             return ApiResponse.of("stream_info_response")
-                    .members(ListPage.ZERO)
+                    .inline(ListPage.ZERO)
                     .inline(StreamInfos.withDetails(info, Map.of(), deleted.first()))
                     .build();
         }
         ListPage<Integer> page = subjects.page(offset, SUBJECTS_MAX);
         return ApiResponse.of("stream_info_response")
-                .members(page.members())
+                .inline(page.paging())
                 .inline(StreamInfos.withDetails(info, subjects.of(page.items()), deleted.first()))
                 .build();
     }
@@ -135,49 +133,17 @@ final class StreamApi {
 
     private CompletionStage<ApiResponse> purge(ApiRequest request) {
         JetStreamAccount account = request.account();
-        PurgeRequest what = request.readIfJson(PurgeRequest.FIELDS, new PurgeRequest());
+        PurgeRequest what = request.readIfJson(PurgeRequest.class);
         return account.require(request.token(STREAM))
-                .submit(consumers -> consumers.stream().operations().purge(what.filter, what.sequence, what.keep))
+                .submit(consumers -> consumers.stream().operations().purge(what.filter, what.seq, what.keep))
                 .thenApply(purged -> ApiResponse.of("stream_purge_response")
                         .member("success", true)
                         .member("purged", purged.longValue())
                         .build());
     }
 
-    private static final class InfoRequest {
-        private static final JsonFields<InfoRequest, InfoRequest> FIELDS = JsonFields.<InfoRequest, InfoRequest>of()
-                .field("offset", JsonType.INT, request -> request.offset, (request, value) -> request.offset = value)
-                .optional(
-                        "deleted_details",
-                        JsonType.BOOL,
-                        request -> request.deletedDetails,
-                        (request, value) -> request.deletedDetails = value)
-                .optional(
-                        "subjects_filter",
-                        JsonType.TEXT,
-                        request -> request.subjectsFilter,
-                        (request, value) -> request.subjectsFilter = value)
-                .build();
+    private record InfoRequest(long offset, boolean deletedDetails, String subjectsFilter) {}
 
-        private long offset;
-        private boolean deletedDetails;
-        private String subjectsFilter = "";
-    }
-
-    private static final class PurgeRequest {
-        private static final JsonFields<PurgeRequest, PurgeRequest> FIELDS = JsonFields.<PurgeRequest, PurgeRequest>of()
-                .optional(
-                        "seq",
-                        JsonType.UINT64,
-                        request -> request.sequence,
-                        (request, value) -> request.sequence = value)
-                .optional(
-                        "filter", JsonType.TEXT, request -> request.filter, (request, value) -> request.filter = value)
-                .optional("keep", JsonType.UINT64, request -> request.keep, (request, value) -> request.keep = value)
-                .build();
-
-        private long sequence;
-        private String filter = "";
-        private long keep;
-    }
+    private record PurgeRequest(
+            @Unsigned long seq, String filter, @Unsigned long keep) {}
 }

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.Utf8Order;
+import dev.natsbroker.broker.json.RawJson;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,29 +28,30 @@ final class StreamListApi {
     List<ApiEndpoint> endpoints() {
         return List.of(
                 ApiEndpoint.of("STREAM.NAMES", "stream_names_response", this::names)
-                        .alwaysWith(ListPage.ZERO + ",\"streams\":null")
+                        .alwaysWith(ListPage.none("streams", null))
                         .weighing(ApiEndpoint.MEDIUM)
                         .atMetaLeader(),
                 ApiEndpoint.of("STREAM.LIST", "stream_list_response", this::list)
-                        .alwaysWith(ListPage.ZERO + ",\"streams\":null")
+                        .alwaysWith(ListPage.none("streams", null))
                         .weighing(ApiEndpoint.HEAVY)
                         .atMetaLeader());
     }
 
     private CompletionStage<ApiResponse> names(ApiRequest request) {
-        ListPage.Request wanted = request.readIfJson(ListPage.Request.OF_STREAMS, new ListPage.Request());
+        ListRequest wanted = request.readIfJson(ListRequest.class);
         return matching(request.account(), wanted.subject()).thenApply(listing -> {
             ListPage<StreamConfig> page = ListPage.of(listing.streams(), wanted.offset(), ListPage.NAMES);
             List<String> names = page.items().stream().map(StreamConfig::name).toList();
-            ApiResponse.Builder response =
-                    ApiResponse.of("stream_names_response").members(page.members());
-            return (names.isEmpty() ? response.members("\"streams\":null") : response.member("streams", names)).build();
+            return ApiResponse.of("stream_names_response")
+                    .inline(page.paging())
+                    .member("streams", names.isEmpty() ? null : names)
+                    .build();
         });
     }
 
     /** A page of streams with very many subjects is cut short, or it would exceed what may be pending for a client. */
     private CompletionStage<ApiResponse> list(ApiRequest request) {
-        ListPage.Request wanted = request.readIfJson(ListPage.Request.OF_STREAMS, new ListPage.Request());
+        ListRequest wanted = request.readIfJson(ListRequest.class);
         return matching(request.account(), wanted.subject()).thenCompose(listing -> {
             ListPage<StreamConfig> page = ListPage.of(listing.streams(), wanted.offset(), ListPage.INFOS)
                     .upTo(SUBJECTS_MAX, stream -> stream.subjects().size());
@@ -68,10 +70,13 @@ final class StreamListApi {
 
     private static ApiResponse response(ListPage<StreamConfig> page, StreamAdmin.Infos streams) {
         return ApiResponse.of("stream_list_response")
-                .members(page.members())
-                .members("\"streams\":[" + String.join(",", streams.infos()) + ']')
-                .optional("missing", streams.missing().isEmpty() ? null : streams.missing())
-                .optional("offline", streams.offline().isEmpty() ? null : streams.offline())
+                .inline(page.paging())
+                .member("streams", streams.infos().stream().map(RawJson::new).toList())
+                .optional("missing", streams.missing())
+                .optional("offline", streams.offline())
                 .build();
     }
+
+    /** @param subject a filter for streams by subject, or empty */
+    private record ListRequest(long offset, String subject) {}
 }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * A page of the tokens that follow a prefix in a stream's subjects, with their totals. It keeps only the lowest tokens, so its memory does not
@@ -27,10 +26,10 @@ final class SubjectLevel implements SubjectTotals {
     /** The lowest token that did not fit. */
     private byte @Nullable [] next;
 
-    SubjectLevel(ListingRequest wanted) {
+    SubjectLevel(ListingRequest.OfSubjects wanted) {
         this.filter = wanted.prefix.isEmpty() ? ">" : wanted.prefix + ".>";
         this.prefixLength = filter.getBytes(UTF_8).length - 1;
-        this.from = wanted.fromToken.getBytes(UTF_8);
+        this.from = wanted.from.getBytes(UTF_8);
         this.limit = wanted.limit;
     }
 
@@ -69,6 +68,8 @@ final class SubjectLevel implements SubjectTotals {
                 .build();
     }
 
+    private record Row(String token, long subjects, long messages, long ownMessages) {}
+
     private static final class Branch implements JsonWritable {
         private final byte[] token;
         private long subjects;
@@ -86,13 +87,8 @@ final class SubjectLevel implements SubjectTotals {
         }
 
         @Override
-        public void writeTo(JsonGenerator json) {
-            json.writeStartObject();
-            json.writeStringProperty("token", new String(token, UTF_8));
-            json.writeNumberProperty("subjects", subjects);
-            json.writeNumberProperty("messages", messages);
-            json.writeNumberProperty("own_messages", ownMessages);
-            json.writeEndObject();
+        public Object asJson() {
+            return new Row(new String(token, UTF_8), subjects, messages, ownMessages);
         }
     }
 }

@@ -1,12 +1,12 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
 import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
 import dev.natsbroker.broker.jetstream.replica.RecordFile;
+import dev.natsbroker.broker.json.JsonName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -36,7 +36,7 @@ final class StoreIdentity {
     private record Contents(
             String server,
             String store,
-            @JsonProperty("charter") @Nullable BootstrapRecord bootstrapRecord,
+            @JsonName("charter") @Nullable BootstrapRecord bootstrapRecord,
             Set<Long> groups,
             boolean isExtension,
             @Nullable MetaEpoch epoch) {}

@@ -5,10 +5,8 @@ import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.KeptMessage;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.SubjectFilter;
+import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonException;
-import dev.natsbroker.broker.json.GoJsonReader;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
 import dev.natsbroker.broker.message.BulkAck;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.text.GoDuration;
@@ -30,9 +28,7 @@ final class AckTracker {
     private static final byte[] PROGRESS = AsciiBuffer.of("+WPI");
     private static final byte[] TERM = AsciiBuffer.of("+TERM");
 
-    private static final JsonFields<long[], long[]> NAK_OPTIONS = JsonFields.<long[], long[]>of()
-            .field("delay", JsonType.DURATION, options -> options[0], (options, value) -> options[0] = value)
-            .build();
+    private record NakOptions(long delayNanos) {}
 
     private final ConsumerContext context;
     private final ConsumerExtensions extensions;
@@ -235,11 +231,7 @@ final class AckTracker {
     private long delay(String argument) {
         try {
             if (argument.startsWith("{")) {
-                return GoJsonReader.read(
-                        argument.getBytes(StandardCharsets.UTF_8),
-                        GoJsonReader.Unknown.IGNORE,
-                        NAK_OPTIONS,
-                        new long[1])[0];
+                return GoJson.read(argument.getBytes(StandardCharsets.UTF_8), NakOptions.class).delayNanos;
             }
             return argument.isEmpty() ? 0 : GoDuration.parse(argument).toNanos();
         } catch (GoJsonException | IllegalArgumentException e) {

@@ -6,22 +6,16 @@ import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.events.ConsumerPaused;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.json.GoTime;
+import dev.natsbroker.broker.json.JsonObject;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /** Publishes the advisories of a consumer. Nothing is built while there is no subscriber. Owned by the lane. */
 final class ConsumerAdvisories {
-    /** A consumer advisory, with the writer of the fields that follow the common ones. */
-    private record Event(String subject, String type, Consumer<JsonGenerator> fields) implements Advisory {
-        @Override
-        public void writeFields(JsonGenerator json) {
-            fields.accept(json);
-        }
-    }
+    /** A consumer advisory, with the members that follow the common ones. */
+    private record Event(String subject, String type, JsonObject members) implements Advisory {}
 
     /** The kinds of advisories that have no type of their own. */
     private enum Topic {
@@ -67,82 +61,57 @@ final class ConsumerAdvisories {
     }
 
     void deferredLimitReached(int deferred) {
-        publish(Topic.DEFERRED_LIMIT, json -> {
-            writeNames(json);
-            json.writeNumberProperty("num_deferred", deferred);
-        });
+        publish(Topic.DEFERRED_LIMIT, names().with("num_deferred", deferred));
     }
 
     void pinned(String group, String pin) {
-        publish(Topic.PINNED, json -> {
-            writeGroup(json, group);
-            json.writeStringProperty("pinned_id", pin);
-        });
+        publish(Topic.PINNED, ofGroup(group).with("pinned_id", pin));
     }
 
     void unpinned(String group, String reason) {
-        publish(Topic.UNPINNED, json -> {
-            writeGroup(json, group);
-            json.writeStringProperty("reason", reason);
-        });
+        publish(Topic.UNPINNED, ofGroup(group).with("reason", reason));
     }
 
-    private void writeGroup(JsonGenerator json, String group) {
-        json.writeStringProperty("account", context.host.account());
-        writeNames(json);
-        json.writeStringProperty("group", group);
+    private JsonObject ofGroup(String group) {
+        return new JsonObject()
+                .with("account", context.host.account())
+                .inline(names())
+                .with("group", group);
     }
 
     void naked(long consumerSequence, long sequence, long deliveries) {
         if (isWanted(Topic.NAKED)) {
-            publish(Topic.NAKED, json -> writeMessage(json, consumerSequence, sequence, deliveries));
+            publish(Topic.NAKED, ofMessage(consumerSequence, sequence).with("deliveries", deliveries));
         }
     }
 
     void terminated(long consumerSequence, long sequence, long deliveries, String reason) {
         if (isWanted(Topic.TERMINATED)) {
-            publish(Topic.TERMINATED, json -> {
-                writeMessage(json, consumerSequence, sequence, deliveries);
-                if (!reason.isEmpty()) {
-                    json.writeStringProperty("reason", reason);
-                }
-            });
+            JsonObject message = ofMessage(consumerSequence, sequence);
+            publish(Topic.TERMINATED, message.with("deliveries", deliveries).withNonEmpty("reason", reason));
         }
     }
 
     void maxDeliveries(long sequence, long deliveries) {
         if (isWanted(Topic.MAX_DELIVERIES)) {
-            publish(Topic.MAX_DELIVERIES, json -> {
-                writeNames(json);
-                json.writeNumberProperty("stream_seq", sequence);
-                json.writeNumberProperty("deliveries", deliveries);
-            });
+            publish(Topic.MAX_DELIVERIES, names().with("stream_seq", sequence).with("deliveries", deliveries));
         }
     }
 
     /** Publishes the metric of a sampled ack, received {@code ackNanos} after the delivery. */
     void acknowledged(long consumerSequence, long sequence, long ackNanos, long deliveries) {
         if (isWanted(Topic.ACKNOWLEDGED)) {
-            publish(Topic.ACKNOWLEDGED, json -> {
-                writeNames(json);
-                json.writeNumberProperty("consumer_seq", consumerSequence);
-                json.writeNumberProperty("stream_seq", sequence);
-                json.writeNumberProperty("ack_time", ackNanos);
-                json.writeNumberProperty("deliveries", deliveries);
-            });
+            JsonObject message = ofMessage(consumerSequence, sequence);
+            publish(Topic.ACKNOWLEDGED, message.with("ack_time", ackNanos).with("deliveries", deliveries));
         }
     }
 
-    private void writeMessage(JsonGenerator json, long consumerSequence, long sequence, long deliveries) {
-        writeNames(json);
-        json.writeNumberProperty("consumer_seq", consumerSequence);
-        json.writeNumberProperty("stream_seq", sequence);
-        json.writeNumberProperty("deliveries", deliveries);
+    private JsonObject ofMessage(long consumerSequence, long sequence) {
+        return names().with("consumer_seq", consumerSequence).with("stream_seq", sequence);
     }
 
-    private void writeNames(JsonGenerator json) {
-        json.writeStringProperty("stream", context.streamName);
-        json.writeStringProperty("consumer", context.name);
+    private JsonObject names() {
+        return new JsonObject().with("stream", context.streamName).with("consumer", context.name);
     }
 
     private boolean isWanted(Topic topic) {
@@ -160,8 +129,8 @@ final class ConsumerAdvisories {
         return topic.subjectPrefix + '.' + context.streamName + '.' + context.name;
     }
 
-    private void publish(Topic topic, Consumer<JsonGenerator> fields) {
-        publish(new Event(subjectOf(topic), topic.type, fields));
+    private void publish(Topic topic, JsonObject members) {
+        publish(new Event(subjectOf(topic), topic.type, members));
     }
 
     private void publish(Advisory advisory) {

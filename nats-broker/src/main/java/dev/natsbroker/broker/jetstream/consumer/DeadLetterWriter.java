@@ -1,11 +1,13 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
+import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.store.DeadLetterState;
 import dev.natsbroker.broker.jetstream.store.KeptMessage;
 import dev.natsbroker.broker.jetstream.store.PendingMessages;
 import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.RawJson;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Subscription;
@@ -21,8 +23,6 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Moves failed messages to their dead letter subject. The failure is made durable first, with a message id; the dead letter is then published
@@ -38,6 +38,8 @@ final class DeadLetterWriter {
     private record Held(long sequence, DeadLetterState.Failure failure) {}
 
     private record Attempt(Held held, UUID digest) {}
+
+    private record Ack(@Nullable RawJson error, @Nullable String stream, long seq) {}
 
     private final ConsumerContext context;
     private final PendingMessages pending;
@@ -226,19 +228,18 @@ final class DeadLetterWriter {
         }
     }
 
+    /** A subscriber that is no stream may reply anything. */
     private boolean isStored(Message answer) {
         int body = answer.bodyOffset();
-        try {
-            JsonNode ack = GoJson.tree(
-                    Arrays.copyOfRange(answer.buffer(), body + answer.headersLength(), body + answer.bodyLength()));
-            if (ack.has("error")) {
-                failed(subject + " is rejected: " + ack.at("/error/description").asString(""));
-                return false;
-            }
-            return ack.path("stream").isString() && ack.path("seq").asLong(0) > 0;
-        } catch (JacksonException e) {
-            return false; // the reply of a subscriber that is no stream
+        Ack ack = GoJson.pick(
+                Arrays.copyOfRange(answer.buffer(), body + answer.headersLength(), body + answer.bodyLength()),
+                Ack.class);
+        if (ack.error != null) {
+            failed(subject + " is rejected: "
+                    + GoJson.pick(ack.error.text(), ApiError.class).description());
+            return false;
         }
+        return ack.stream != null && ack.seq > 0;
     }
 
     private void retry() {

@@ -1,10 +1,10 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
+import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonException;
-import dev.natsbroker.broker.json.GoJsonReader;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.json.JsonName;
+import dev.natsbroker.broker.json.JsonStruct;
 import dev.natsbroker.broker.message.Digits;
 import dev.natsbroker.broker.message.HeaderLines;
 import dev.natsbroker.broker.message.Message;
@@ -16,32 +16,19 @@ import java.util.Arrays;
  * The payload of MSG.NEXT: empty, a number, or JSON, parsed as leniently as nats-server does. JSON in the form that clients send takes a fast
  * path; anything else goes to the general parser, which produces the error messages.
  */
+@JsonStruct
 final class NextRequest {
     private static final byte[] API_LEVEL = AsciiBuffer.of("Nats-Required-Api-Level:");
-
-    /** The fields are those of an embedded struct, so nats-server's error messages do not name their type. */
-    private static final JsonFields<NextRequest, NextRequest> FIELDS = JsonFields.<NextRequest, NextRequest>of()
-            .optional("expires", JsonType.DURATION, r -> r.expiresNanos, (r, value) -> r.expiresNanos = value)
-            .optional("batch", JsonType.INT, r -> r.batch, (r, value) -> r.batch = value)
-            .optional("max_bytes", JsonType.INT, r -> r.maxBytes, (r, value) -> r.maxBytes = value)
-            .optional("no_wait", JsonType.BOOL, r -> r.noWait, (r, value) -> r.noWait = value)
-            .optional(
-                    "idle_heartbeat", JsonType.DURATION, r -> r.heartbeatNanos, (r, value) -> r.heartbeatNanos = value)
-            .optional("group", JsonType.TEXT, r -> r.group, (r, value) -> r.group = value)
-            .optional("min_pending", JsonType.INT64, r -> r.minPending, (r, value) -> r.minPending = value)
-            .optional("min_ack_pending", JsonType.INT64, r -> r.minAckPending, (r, value) -> r.minAckPending = value)
-            .optional("id", JsonType.TEXT, r -> r.id, (r, value) -> r.id = value)
-            .optional("priority", JsonType.INT, r -> r.priority, (r, value) -> r.priority = value)
-            .optional("pack_bytes", JsonType.INT, r -> r.packBytes, (r, value) -> r.packBytes = value)
-            .build();
 
     long expiresNanos;
     long batch;
     long maxBytes;
     boolean noWait;
+
+    @JsonName("idle_heartbeat")
     long heartbeatNanos;
     /** Whether the request was JSON; the rules of priority groups apply only then. */
-    boolean hasGroup;
+    transient boolean hasGroup;
 
     String group = "";
     long minPending;
@@ -69,10 +56,10 @@ final class NextRequest {
         }
         NextRequest request = new NextRequest();
         if (start < end && bytes[start] == '{') {
-            request.hasGroup = true;
             if (!new FlatJson(bytes, start, end).read(request)) {
-                request.readAnyJson(Arrays.copyOfRange(bytes, start, end));
+                request = GoJson.read(Arrays.copyOfRange(bytes, start, end), NextRequest.class);
             }
+            request.hasGroup = true;
             if (request.heartbeatNanos > 0 && request.heartbeatNanos > request.expiresNanos / 2) {
                 throw new GoJsonException("heartbeat value too large");
             }
@@ -80,21 +67,6 @@ final class NextRequest {
             request.batch = number(bytes, start, end);
         }
         return request;
-    }
-
-    private void readAnyJson(byte[] json) {
-        expiresNanos = 0;
-        batch = 0;
-        maxBytes = 0;
-        noWait = false;
-        heartbeatNanos = 0;
-        group = "";
-        minPending = 0;
-        minAckPending = 0;
-        id = "";
-        priority = 0;
-        packBytes = 0;
-        GoJsonReader.read(json, GoJsonReader.Unknown.IGNORE, FIELDS, this);
     }
 
     private static long number(byte[] bytes, int start, int end) {

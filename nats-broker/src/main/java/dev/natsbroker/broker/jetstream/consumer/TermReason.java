@@ -1,11 +1,8 @@
 package dev.natsbroker.broker.jetstream.consumer;
 
 import dev.natsbroker.broker.json.GoJson;
-import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 /**
  * Why the delivery of a message has ended, fit for header values.
@@ -26,21 +23,18 @@ record TermReason(String cause, String message) {
 
     /** Reads what follows {@code +TERM}: an object with {@code cause} and {@code message}, or any text. */
     static TermReason parse(String text) {
-        JsonNode json = objectIn(text);
-        JsonNode cause = json.path("cause");
-        JsonNode message = json.path("message");
-        return cause.isString() || message.isString()
-                ? new TermReason(cause.stringValue(TERMINATED), message.stringValue(""))
-                : new TermReason(TERMINATED, text);
+        Given given = Given.in(text);
+        return given.cause == null && given.message == null
+                ? new TermReason(TERMINATED, text)
+                : new TermReason(
+                        Objects.requireNonNullElse(given.cause, TERMINATED),
+                        Objects.requireNonNullElse(given.message, ""));
     }
 
     /** The reason of a termination that declines its dead letter with {@code "dead_letter":false}; null for any other. */
     static @Nullable String ofDiscard(String text) {
-        JsonNode json = objectIn(text);
-        JsonNode wanted = json.path("dead_letter");
-        return wanted.isBoolean() && !wanted.booleanValue()
-                ? json.path("message").stringValue("")
-                : null;
+        Given given = Given.in(text);
+        return Boolean.FALSE.equals(given.deadLetter) ? Objects.requireNonNullElse(given.message, "") : null;
     }
 
     /** Whether a client says that it has stored a dead letter itself, as every release of the Spring starter does. */
@@ -48,13 +42,13 @@ record TermReason(String cause, String message) {
         return reason.startsWith("dead letter:");
     }
 
-    private static JsonNode objectIn(String text) {
-        try {
-            return text.startsWith("{")
-                    ? GoJson.tree(text.getBytes(StandardCharsets.UTF_8))
-                    : MissingNode.getInstance();
-        } catch (JacksonException e) {
-            return MissingNode.getInstance();
+    private record Given(
+            @Nullable String cause,
+            @Nullable String message,
+            @Nullable Boolean deadLetter) {
+
+        static Given in(String text) {
+            return text.startsWith("{") ? GoJson.pick(text, Given.class) : new Given(null, null, null);
         }
     }
 

@@ -4,29 +4,27 @@ import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
+import dev.natsbroker.broker.json.JsonObject;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * An advisory about a cluster's leaders or servers.
  *
  * @param subject where it is published
  * @param type its full type name
- * @param fields its fields in their order
+ * @param members those of its kind
  */
-public record ClusterAdvisory(String subject, String type, Map<String, Object> fields) implements Advisory {
+public record ClusterAdvisory(String subject, String type, JsonObject members) implements Advisory {
 
     private static ClusterAdvisory of(String subject, String type) {
-        return new ClusterAdvisory(PREFIX + subject, TYPE_PREFIX + type, new LinkedHashMap<>());
+        return new ClusterAdvisory(PREFIX + subject, TYPE_PREFIX + type, new JsonObject());
     }
 
     private ClusterAdvisory with(String name, Object value) {
-        fields.put(name, value);
+        members.with(name, value);
         return this;
     }
 
@@ -78,19 +76,13 @@ public record ClusterAdvisory(String subject, String type, Map<String, Object> f
 
     /** A copy for the system account, which also names the stream's account. */
     public ClusterAdvisory ofAccount(String account) {
-        ClusterAdvisory named = new ClusterAdvisory(subject, type, new LinkedHashMap<>()).with("account", account);
-        named.fields.putAll(fields);
-        return named;
+        return new ClusterAdvisory(
+                subject, type, new JsonObject().with("account", account).inline(members));
     }
 
     private ClusterAdvisory ledBy(String leader, List<PeerInfo> others) {
         List<PeerInfo> all = new ArrayList<>(others);
         all.add(new PeerInfo(leader, true, false, 0, 0, ShortHash.of(leader), false));
         return with("leader", leader).with("replicas", all);
-    }
-
-    @Override
-    public void writeFields(JsonGenerator json) {
-        fields.forEach(json::writePOJOProperty);
     }
 }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.group;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.natsbroker.broker.json.JsonName;
 
 /**
  * How complete one server's store of a stream is.
@@ -10,6 +10,6 @@ import com.fasterxml.jackson.annotation.JsonProperty;
  * @param missingMessages how many messages it has to fetch at most
  */
 public record Completeness(
-        @JsonProperty("complete") boolean isComplete,
-        @JsonProperty("lost") boolean hasLost,
+        @JsonName("complete") boolean isComplete,
+        @JsonName("lost") boolean hasLost,
         long missingMessages) {}

@@ -1,12 +1,6 @@
 package dev.natsbroker.broker.jetstream.info;
 
-import static dev.natsbroker.broker.json.JsonType.INT;
-import static dev.natsbroker.broker.json.JsonType.UINT64;
-
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
-import dev.natsbroker.broker.json.JsonWritable;
-import tools.jackson.core.JsonGenerator;
+import dev.natsbroker.broker.json.Unsigned;
 
 /**
  * The usage and limits of an account in one tier. Immutable.
@@ -20,29 +14,10 @@ import tools.jackson.core.JsonGenerator;
  * @param limits the limits of the tier
  */
 public record AccountTier(
-        long memory,
-        long storage,
-        long reservedMemory,
-        long reservedStorage,
+        @Unsigned long memory,
+        @Unsigned long storage,
+        @Unsigned long reservedMemory,
+        @Unsigned long reservedStorage,
         long streams,
         long consumers,
-        JetStreamAccountLimits limits)
-        implements JsonWritable {
-    /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<AccountTier, Void> FIELDS = JsonFields.<AccountTier, Void>of()
-            .field("memory", UINT64, AccountTier::memory)
-            .field("storage", UINT64, AccountTier::storage)
-            .field("reserved_memory", UINT64, AccountTier::reservedMemory)
-            .field("reserved_storage", UINT64, AccountTier::reservedStorage)
-            .field("streams", INT, AccountTier::streams)
-            .field("consumers", INT, AccountTier::consumers)
-            .field("limits", JetStreamAccountLimits.JSON, AccountTier::limits)
-            .build();
-
-    static final JsonType<AccountTier> JSON = JsonType.object(FIELDS);
-
-    @Override
-    public void writeTo(JsonGenerator json) {
-        FIELDS.write(json, this);
-    }
-}
+        JetStreamAccountLimits limits) {}

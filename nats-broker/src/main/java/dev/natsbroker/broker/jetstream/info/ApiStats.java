@@ -1,12 +1,10 @@
 package dev.natsbroker.broker.jetstream.info;
 
-import static dev.natsbroker.broker.json.JsonType.INT;
-import static dev.natsbroker.broker.json.JsonType.UINT64;
-
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.json.Unsigned;
 import java.util.Objects;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -16,20 +14,12 @@ import tools.jackson.core.JsonGenerator;
 @API(status = API.Status.STABLE)
 @SuppressWarnings("deprecation") // not a record: programs for version 0.1.0 call it through the superclass
 public final class ApiStats extends dev.natsbroker.broker.jetstream.model.ApiStats implements JsonWritable {
-    /**
-     * The JSON fields in nats-server's order, for responses that embed them.
-     *
-     * @hidden
-     */
-    @API(status = API.Status.INTERNAL)
-    public static final JsonFields<ApiStats, Void> FIELDS = JsonFields.<ApiStats, Void>of()
-            .field("level", INT, ApiStats::level)
-            .field("total", UINT64, ApiStats::total)
-            .field("errors", UINT64, ApiStats::errors)
-            .optional("inflight", UINT64, ApiStats::inflight)
-            .build();
 
-    static final JsonType<ApiStats> JSON = JsonType.object(FIELDS);
+    private record Members(
+            long level,
+            @Unsigned long total,
+            @Unsigned long errors,
+            @OmitEmpty @Unsigned long inflight) {}
 
     private final long level;
     private final long total;
@@ -90,8 +80,19 @@ public final class ApiStats extends dev.natsbroker.broker.jetstream.model.ApiSta
         return "ApiStats[level=" + level + ", total=" + total + ", errors=" + errors + ", inflight=" + inflight + "]";
     }
 
-    @Override
+    /** Writes it as the JetStream API shows it. */
     public void writeTo(JsonGenerator json) {
-        FIELDS.write(json, this);
+        json.writeRawValue(GoJson.compactText(this));
+    }
+
+    /**
+     * The members in nats-server's order.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    @Override
+    public Object asJson() {
+        return new Members(level, total, errors, inflight);
     }
 }

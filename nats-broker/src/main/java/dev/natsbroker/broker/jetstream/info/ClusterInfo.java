@@ -1,18 +1,9 @@
 package dev.natsbroker.broker.jetstream.info;
 
-import static dev.natsbroker.broker.json.JsonType.BOOL;
-import static dev.natsbroker.broker.json.JsonType.TEXT;
-import static dev.natsbroker.broker.json.JsonType.TIME;
-import static dev.natsbroker.broker.json.JsonType.listOf;
-import static dev.natsbroker.broker.json.JsonType.pointerTo;
-
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.OmitEmpty;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * The leader and followers of a stream or consumer. On a standalone server only the leader is set. Immutable.
@@ -27,28 +18,14 @@ import tools.jackson.core.JsonGenerator;
  * @param desired the target of a move in progress, or null
  */
 public record ClusterInfo(
-        String name,
-        String raftGroup,
-        String leader,
-        @Nullable Instant leaderSince,
-        boolean systemAccount,
-        String trafficAccount,
-        List<PeerInfo> replicas,
-        @Nullable DesiredCluster desired)
-        implements JsonWritable {
-    /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<ClusterInfo, Void> FIELDS = JsonFields.<ClusterInfo, Void>of()
-            .optional("name", TEXT, ClusterInfo::name)
-            .optional("raft_group", TEXT, ClusterInfo::raftGroup)
-            .optional("leader", TEXT, ClusterInfo::leader)
-            .optional("leader_since", pointerTo(TIME), ClusterInfo::leaderSince)
-            .optional("system_account", BOOL, ClusterInfo::systemAccount)
-            .optional("traffic_account", TEXT, ClusterInfo::trafficAccount)
-            .optional("replicas", listOf(PeerInfo.JSON), ClusterInfo::replicas)
-            .optional("desired", pointerTo(DesiredCluster.JSON), ClusterInfo::desired)
-            .build();
-
-    static final JsonType<ClusterInfo> JSON = JsonType.object(FIELDS);
+        @OmitEmpty String name,
+        @OmitEmpty String raftGroup,
+        @OmitEmpty String leader,
+        @OmitEmpty @Nullable Instant leaderSince,
+        @OmitEmpty boolean systemAccount,
+        @OmitEmpty String trafficAccount,
+        @OmitEmpty List<PeerInfo> replicas,
+        @OmitEmpty @Nullable DesiredCluster desired) {
 
     public ClusterInfo {
         replicas = List.copyOf(replicas);
@@ -57,10 +34,5 @@ public record ClusterInfo(
     /** The cluster info of a standalone server. */
     public static ClusterInfo ledBy(String server) {
         return new ClusterInfo("", "", server, null, false, "", List.of(), null);
-    }
-
-    @Override
-    public void writeTo(JsonGenerator json) {
-        FIELDS.write(json, this);
     }
 }

@@ -1,22 +1,12 @@
 package dev.natsbroker.broker.jetstream.info;
 
-import static dev.natsbroker.broker.json.JsonType.BOOL;
-import static dev.natsbroker.broker.json.JsonType.DURATION;
-import static dev.natsbroker.broker.json.JsonType.INT;
-import static dev.natsbroker.broker.json.JsonType.TEXT;
-import static dev.natsbroker.broker.json.JsonType.TIME;
-import static dev.natsbroker.broker.json.JsonType.UINT64;
-import static dev.natsbroker.broker.json.JsonType.listOf;
-import static dev.natsbroker.broker.json.JsonType.pointerTo;
-
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.JsonName;
+import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.json.Unsigned;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * The configuration and state of a consumer. Immutable.
@@ -44,54 +34,27 @@ import tools.jackson.core.JsonGenerator;
  * @param numDropped how many messages the limits of an MQTT session have dropped since the consumer started on its present leader
  */
 public record ConsumerInfo(
-        String stream,
+        @JsonName("stream_name") String stream,
         String name,
         Instant created,
-        @Nullable ConsumerConfig config,
+        @OmitEmpty @Nullable ConsumerConfig config,
         SequenceInfo delivered,
         SequenceInfo ackFloor,
         long numAckPending,
         long numRedelivered,
         long numWaiting,
-        long numPending,
-        @Nullable ClusterInfo cluster,
-        boolean pushBound,
-        boolean paused,
-        long pauseRemainingNanos,
-        Instant time,
-        List<PriorityGroupState> priorityGroups,
-        long numDeferred,
-        long numDeadLettersHeld,
-        long numExhausted,
-        String deadLetterError,
-        long numDropped)
-        implements JsonWritable {
-    /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<ConsumerInfo, Void> FIELDS = JsonFields.<ConsumerInfo, Void>of()
-            .field("stream_name", TEXT, ConsumerInfo::stream)
-            .field("name", TEXT, ConsumerInfo::name)
-            .field("created", TIME, ConsumerInfo::created)
-            .optional("config", pointerTo(ConsumerConfig.jsonType()), ConsumerInfo::config)
-            .field("delivered", SequenceInfo.JSON, ConsumerInfo::delivered)
-            .field("ack_floor", SequenceInfo.JSON, ConsumerInfo::ackFloor)
-            .field("num_ack_pending", INT, ConsumerInfo::numAckPending)
-            .field("num_redelivered", INT, ConsumerInfo::numRedelivered)
-            .field("num_waiting", INT, ConsumerInfo::numWaiting)
-            .field("num_pending", UINT64, ConsumerInfo::numPending)
-            .optional("cluster", pointerTo(ClusterInfo.JSON), ConsumerInfo::cluster)
-            .optional("push_bound", BOOL, ConsumerInfo::pushBound)
-            .optional("paused", BOOL, ConsumerInfo::paused)
-            .optional("pause_remaining", DURATION, ConsumerInfo::pauseRemainingNanos)
-            .field("ts", TIME, ConsumerInfo::time)
-            .optional("priority_groups", listOf(PriorityGroupState.JSON), ConsumerInfo::priorityGroups)
-            .optional("num_deferred", INT, ConsumerInfo::numDeferred)
-            .optional("num_dead_letters_held", INT, ConsumerInfo::numDeadLettersHeld)
-            .optional("num_exhausted", INT, ConsumerInfo::numExhausted)
-            .optional("dead_letter_error", TEXT, ConsumerInfo::deadLetterError)
-            .optional("num_dropped", INT, ConsumerInfo::numDropped)
-            .build();
-
-    static final JsonType<ConsumerInfo> JSON = JsonType.object(FIELDS);
+        @Unsigned long numPending,
+        @OmitEmpty @Nullable ClusterInfo cluster,
+        @OmitEmpty boolean pushBound,
+        @OmitEmpty boolean paused,
+        @OmitEmpty long pauseRemainingNanos,
+        @JsonName("ts") Instant time,
+        @OmitEmpty List<PriorityGroupState> priorityGroups,
+        @OmitEmpty long numDeferred,
+        @OmitEmpty long numDeadLettersHeld,
+        @OmitEmpty long numExhausted,
+        @OmitEmpty String deadLetterError,
+        @OmitEmpty long numDropped) {
 
     public ConsumerInfo {
         priorityGroups = List.copyOf(priorityGroups);
@@ -121,10 +84,5 @@ public record ConsumerInfo(
                 numExhausted,
                 deadLetterError,
                 numDropped);
-    }
-
-    @Override
-    public void writeTo(JsonGenerator json) {
-        FIELDS.write(json, this);
     }
 }

@@ -1,10 +1,11 @@
 package dev.natsbroker.broker.jetstream.info;
 
 import dev.natsbroker.broker.jetstream.model.ShortHash;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.json.JsonObject;
+import dev.natsbroker.broker.json.JsonWritable;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The target of a stream that is being moved. Immutable.
@@ -14,21 +15,21 @@ import java.util.List;
  * @param servers the names of the servers that will hold it
  * @param originReplicas how many replicas it had before
  */
-public record DesiredCluster(Instant created, String name, List<String> servers, int originReplicas) {
+public record DesiredCluster(Instant created, String name, List<String> servers, int originReplicas)
+        implements JsonWritable {
 
-    private static final JsonType<String> SERVER = JsonType.object(JsonFields.<String, Void>of()
-            .field("name", JsonType.TEXT, server -> server)
-            .field("peer", JsonType.TEXT, ShortHash::of)
-            .build());
+    private record Server(String name, String peer) {}
 
-    private static final JsonType<Integer> ORIGIN = JsonType.object(JsonFields.<Integer, Void>of()
-            .field("replicas", JsonType.SMALL_INT, replicas -> replicas)
-            .build());
-
-    static final JsonType<DesiredCluster> JSON = JsonType.object(JsonFields.<DesiredCluster, Void>of()
-            .field("created", JsonType.TIME, DesiredCluster::created)
-            .optional("name", JsonType.TEXT, DesiredCluster::name)
-            .optional("replicas", JsonType.listOf(SERVER), DesiredCluster::servers)
-            .field("origin", ORIGIN, DesiredCluster::originReplicas)
-            .build());
+    @Override
+    public Object asJson() {
+        return new JsonObject()
+                .with("created", created)
+                .withNonEmpty("name", name)
+                .withNonEmpty(
+                        "replicas",
+                        servers.stream()
+                                .map(each -> new Server(each, ShortHash.of(each)))
+                                .toList())
+                .with("origin", Map.of("replicas", originReplicas));
+    }
 }

@@ -1,13 +1,6 @@
 package dev.natsbroker.broker.jetstream.info;
 
-import static dev.natsbroker.broker.json.JsonType.BOOL;
-import static dev.natsbroker.broker.json.JsonType.INT;
-import static dev.natsbroker.broker.json.JsonType.INT64;
-
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
-import dev.natsbroker.broker.json.JsonWritable;
-import tools.jackson.core.JsonGenerator;
+import dev.natsbroker.broker.json.JsonName;
 
 /**
  * The JetStream limits of an account; -1 means unlimited. Immutable.
@@ -27,30 +20,11 @@ public record JetStreamAccountLimits(
         long maxStreams,
         long maxConsumers,
         long maxAckPending,
-        long memoryStreamBytesMax,
-        long storageStreamBytesMax,
-        boolean maxBytesRequired)
-        implements JsonWritable {
-    /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<JetStreamAccountLimits, Void> FIELDS = JsonFields.<JetStreamAccountLimits, Void>of()
-            .field("max_memory", INT64, JetStreamAccountLimits::maxMemory)
-            .field("max_storage", INT64, JetStreamAccountLimits::maxStorage)
-            .field("max_streams", INT, JetStreamAccountLimits::maxStreams)
-            .field("max_consumers", INT, JetStreamAccountLimits::maxConsumers)
-            .field("max_ack_pending", INT, JetStreamAccountLimits::maxAckPending)
-            .field("memory_max_stream_bytes", INT64, JetStreamAccountLimits::memoryStreamBytesMax)
-            .field("storage_max_stream_bytes", INT64, JetStreamAccountLimits::storageStreamBytesMax)
-            .field("max_bytes_required", BOOL, JetStreamAccountLimits::maxBytesRequired)
-            .build();
-
-    static final JsonType<JetStreamAccountLimits> JSON = JsonType.object(FIELDS);
+        @JsonName("memory_max_stream_bytes") long memoryStreamBytesMax,
+        @JsonName("storage_max_stream_bytes") long storageStreamBytesMax,
+        boolean maxBytesRequired) {
 
     /** No limits. */
     public static final JetStreamAccountLimits UNLIMITED =
             new JetStreamAccountLimits(-1, -1, -1, -1, -1, -1, -1, false);
-
-    @Override
-    public void writeTo(JsonGenerator json) {
-        FIELDS.write(json, this);
-    }
 }

@@ -1,14 +1,7 @@
 package dev.natsbroker.broker.jetstream.info;
 
-import static dev.natsbroker.broker.json.JsonType.BOOL;
-import static dev.natsbroker.broker.json.JsonType.DURATION;
-import static dev.natsbroker.broker.json.JsonType.TEXT;
-import static dev.natsbroker.broker.json.JsonType.UINT64;
-
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
-import dev.natsbroker.broker.json.JsonWritable;
-import tools.jackson.core.JsonGenerator;
+import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.json.Unsigned;
 
 /**
  * A server that holds a replica of a stream or consumer. Immutable.
@@ -22,23 +15,10 @@ import tools.jackson.core.JsonGenerator;
  * @param pending whether it still has to join
  */
 public record PeerInfo(
-        String name, boolean current, boolean offline, long activeNanos, long lag, String peer, boolean pending)
-        implements JsonWritable {
-    /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<PeerInfo, Void> FIELDS = JsonFields.<PeerInfo, Void>of()
-            .field("name", TEXT, PeerInfo::name)
-            .field("current", BOOL, PeerInfo::current)
-            .optional("offline", BOOL, PeerInfo::offline)
-            .field("active", DURATION, PeerInfo::activeNanos)
-            .optional("lag", UINT64, PeerInfo::lag)
-            .field("peer", TEXT, PeerInfo::peer)
-            .optional("pending", BOOL, PeerInfo::pending)
-            .build();
-
-    static final JsonType<PeerInfo> JSON = JsonType.object(FIELDS);
-
-    @Override
-    public void writeTo(JsonGenerator json) {
-        FIELDS.write(json, this);
-    }
-}
+        String name,
+        boolean current,
+        @OmitEmpty boolean offline,
+        long activeNanos,
+        @OmitEmpty @Unsigned long lag,
+        String peer,
+        @OmitEmpty boolean pending) {}

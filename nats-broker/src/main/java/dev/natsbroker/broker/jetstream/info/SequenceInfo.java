@@ -1,15 +1,9 @@
 package dev.natsbroker.broker.jetstream.info;
 
-import static dev.natsbroker.broker.json.JsonType.TIME;
-import static dev.natsbroker.broker.json.JsonType.UINT64;
-import static dev.natsbroker.broker.json.JsonType.pointerTo;
-
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.json.Unsigned;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * A pair of consumer and stream sequences. Immutable.
@@ -19,18 +13,6 @@ import tools.jackson.core.JsonGenerator;
  * @param lastActive when it last advanced
  */
 public record SequenceInfo(
-        long consumerSeq, long streamSeq, @Nullable Instant lastActive) implements JsonWritable {
-    /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<SequenceInfo, Void> FIELDS = JsonFields.<SequenceInfo, Void>of()
-            .field("consumer_seq", UINT64, SequenceInfo::consumerSeq)
-            .field("stream_seq", UINT64, SequenceInfo::streamSeq)
-            .optional("last_active", pointerTo(TIME), SequenceInfo::lastActive)
-            .build();
-
-    static final JsonType<SequenceInfo> JSON = JsonType.object(FIELDS);
-
-    @Override
-    public void writeTo(JsonGenerator json) {
-        FIELDS.write(json, this);
-    }
-}
+        @Unsigned long consumerSeq,
+        @Unsigned long streamSeq,
+        @OmitEmpty @Nullable Instant lastActive) {}

@@ -1,20 +1,12 @@
 package dev.natsbroker.broker.jetstream.info;
 
-import static dev.natsbroker.broker.json.JsonType.DURATION;
-import static dev.natsbroker.broker.json.JsonType.TEXT;
-import static dev.natsbroker.broker.json.JsonType.UINT64;
-import static dev.natsbroker.broker.json.JsonType.listOf;
-import static dev.natsbroker.broker.json.JsonType.pointerTo;
-
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.ExternalStream;
 import dev.natsbroker.broker.jetstream.model.SubjectTransformConfig;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.json.Unsigned;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * The progress of a mirror or a source. Immutable.
@@ -30,34 +22,15 @@ import tools.jackson.core.JsonGenerator;
  */
 public record StreamSourceInfo(
         String name,
-        @Nullable ExternalStream external,
-        long lag,
-        long seq,
+        @OmitEmpty @Nullable ExternalStream external,
+        @Unsigned long lag,
+        @OmitEmpty @Unsigned long seq,
         long activeNanos,
-        @Nullable ApiError error,
-        String filterSubject,
-        List<SubjectTransformConfig> subjectTransforms)
-        implements JsonWritable {
-    /** The JSON fields in nats-server's order, for responses that embed them. */
-    public static final JsonFields<StreamSourceInfo, Void> FIELDS = JsonFields.<StreamSourceInfo, Void>of()
-            .field("name", TEXT, StreamSourceInfo::name)
-            .optional("external", pointerTo(ExternalStream.JSON), StreamSourceInfo::external)
-            .field("lag", UINT64, StreamSourceInfo::lag)
-            .optional("seq", UINT64, StreamSourceInfo::seq)
-            .field("active", DURATION, StreamSourceInfo::activeNanos)
-            .optional("error", pointerTo(ApiError.JSON), StreamSourceInfo::error)
-            .optional("filter_subject", TEXT, StreamSourceInfo::filterSubject)
-            .optional("subject_transforms", listOf(SubjectTransformConfig.JSON), StreamSourceInfo::subjectTransforms)
-            .build();
-
-    static final JsonType<StreamSourceInfo> JSON = JsonType.object(FIELDS);
+        @OmitEmpty @Nullable ApiError error,
+        @OmitEmpty String filterSubject,
+        @OmitEmpty List<SubjectTransformConfig> subjectTransforms) {
 
     public StreamSourceInfo {
         subjectTransforms = List.copyOf(subjectTransforms);
-    }
-
-    @Override
-    public void writeTo(JsonGenerator json) {
-        FIELDS.write(json, this);
     }
 }

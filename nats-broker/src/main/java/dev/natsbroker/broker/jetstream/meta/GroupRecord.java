@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.meta;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
+import dev.natsbroker.broker.json.JsonName;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record GroupRecord(
         long id,
-        @JsonProperty("founders") Map<String, String> initialMembers,
+        @JsonName("founders") Map<String, String> initialMembers,
         String firstLeader,
         @Nullable Continuation continuation) {
 

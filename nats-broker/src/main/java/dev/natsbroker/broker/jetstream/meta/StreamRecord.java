@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.meta;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.json.JsonName;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +21,7 @@ public record StreamRecord(
         String account,
         Instant created,
         StreamConfig config,
-        @JsonProperty("site") Assignment assignment,
+        @JsonName("site") Assignment assignment,
         @Nullable Move move,
         List<String> evacuated) {
 

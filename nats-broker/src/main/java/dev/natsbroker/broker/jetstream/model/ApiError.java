@@ -1,12 +1,6 @@
 package dev.natsbroker.broker.jetstream.model;
 
-import static dev.natsbroker.broker.json.JsonType.INT;
-import static dev.natsbroker.broker.json.JsonType.TEXT;
-
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
-import dev.natsbroker.broker.json.JsonWritable;
-import tools.jackson.core.JsonGenerator;
+import dev.natsbroker.broker.json.OmitEmpty;
 
 /**
  * A JetStream API error.
@@ -15,15 +9,8 @@ import tools.jackson.core.JsonGenerator;
  * @param errCode the code by which clients identify the error
  * @param description the error message
  */
-public record ApiError(int code, int errCode, String description) implements JsonWritable {
-    private static final JsonFields<ApiError, Void> FIELDS = JsonFields.<ApiError, Void>of()
-            .field("code", INT, error -> (long) error.code)
-            .optional("err_code", INT, error -> (long) error.errCode)
-            .optional("description", TEXT, ApiError::description)
-            .build();
-
-    /** The JSON mapping, for fields of responses and infos. */
-    public static final JsonType<ApiError> JSON = JsonType.object(FIELDS);
+public record ApiError(
+        int code, @OmitEmpty int errCode, @OmitEmpty String description) {
 
     /** Whether this is an instance of the given catalog entry. */
     public boolean is(JetStreamError error) {
@@ -38,10 +25,5 @@ public record ApiError(int code, int errCode, String description) implements Jso
     @Override
     public String toString() {
         return description + " (" + errCode + ')';
-    }
-
-    @Override
-    public void writeTo(JsonGenerator json) {
-        FIELDS.write(json, this);
     }
 }

@@ -1,15 +1,15 @@
 package dev.natsbroker.broker.jetstream.model;
 
-import dev.natsbroker.broker.json.GoJsonReader;
-import dev.natsbroker.broker.json.JsonType;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonName;
+import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.json.Unsigned;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * The configuration of a consumer. Durations are nanoseconds. Immutable.
@@ -53,43 +53,42 @@ import tools.jackson.core.JsonGenerator;
  * @param maxAckPendingPerSubject limits of unacknowledged messages by key
  */
 public record ConsumerConfig(
-        String durableName,
-        String name,
-        String description,
+        @OmitEmpty String durableName,
+        @OmitEmpty String name,
+        @OmitEmpty String description,
         DeliverPolicy deliverPolicy,
-        long optStartSeq,
-        @Nullable Instant optStartTime,
+        @OmitEmpty @Unsigned long optStartSeq,
+        @OmitEmpty @Nullable Instant optStartTime,
         AckPolicy ackPolicy,
-        long ackWaitNanos,
-        long maxDeliver,
-        List<Long> backoffNanos,
-        String filterSubject,
-        List<String> filterSubjects,
+        @OmitEmpty long ackWaitNanos,
+        @OmitEmpty long maxDeliver,
+        @OmitEmpty List<Long> backoffNanos,
+        @OmitEmpty String filterSubject,
+        @OmitEmpty List<String> filterSubjects,
         ReplayPolicy replayPolicy,
-        long rateLimitBps,
-        String sampleFrequency,
-        long maxWaiting,
-        long maxAckPending,
-        boolean flowControl,
-        boolean headersOnly,
-        long maxRequestBatch,
-        long maxRequestExpiresNanos,
-        long maxRequestMaxBytes,
-        String deliverSubject,
-        String deliverGroup,
-        long idleHeartbeatNanos,
-        long inactiveThresholdNanos,
+        @OmitEmpty @Unsigned long rateLimitBps,
+        @JsonName("sample_freq") @OmitEmpty String sampleFrequency,
+        @OmitEmpty long maxWaiting,
+        @OmitEmpty long maxAckPending,
+        @OmitEmpty boolean flowControl,
+        @OmitEmpty boolean headersOnly,
+        @JsonName("max_batch") @OmitEmpty long maxRequestBatch,
+        @JsonName("max_expires") @OmitEmpty long maxRequestExpiresNanos,
+        @JsonName("max_bytes") @OmitEmpty long maxRequestMaxBytes,
+        @OmitEmpty String deliverSubject,
+        @OmitEmpty String deliverGroup,
+        @OmitEmpty long idleHeartbeatNanos,
+        @OmitEmpty long inactiveThresholdNanos,
         int numReplicas,
-        boolean memoryStorage,
-        boolean direct,
-        boolean sourcing,
-        Map<String, String> metadata,
-        @Nullable Instant pauseUntil,
-        List<String> priorityGroups,
-        PriorityPolicy priorityPolicy,
-        long priorityTimeoutNanos,
-        List<SubjectLimit> maxAckPendingPerSubject)
-        implements JsonWritable {
+        @JsonName("mem_storage") @OmitEmpty boolean memoryStorage,
+        @OmitEmpty boolean direct,
+        @OmitEmpty boolean sourcing,
+        @OmitEmpty Map<String, String> metadata,
+        @OmitEmpty @Nullable Instant pauseUntil,
+        @OmitEmpty List<String> priorityGroups,
+        @OmitEmpty PriorityPolicy priorityPolicy,
+        @OmitEmpty long priorityTimeoutNanos,
+        @OmitEmpty List<SubjectLimit> maxAckPendingPerSubject) {
     public ConsumerConfig {
         backoffNanos = List.copyOf(backoffNanos);
         filterSubjects = List.copyOf(filterSubjects);
@@ -136,22 +135,11 @@ public record ConsumerConfig(
     }
 
     /**
-     * Reads what {@link #writeTo} has written, or a configuration embedded in another document; unknown fields are skipped.
+     * Reads a configuration; unknown fields are skipped.
      *
      * @throws dev.natsbroker.broker.json.GoJsonException when it is not the JSON of a configuration
      */
     public static ConsumerConfig fromJson(byte[] json) {
-        return GoJsonReader.read(json, GoJsonReader.Unknown.IGNORE, ConsumerConfigJson.FIELDS, builder())
-                .build();
-    }
-
-    /** The JSON mapping, for documents that embed this type. */
-    public static JsonType<ConsumerConfig> jsonType() {
-        return ConsumerConfigJson.TYPE;
-    }
-
-    @Override
-    public void writeTo(JsonGenerator json) {
-        ConsumerConfigJson.FIELDS.write(json, this);
+        return GoJson.read(json, ConsumerConfig.class);
     }
 }

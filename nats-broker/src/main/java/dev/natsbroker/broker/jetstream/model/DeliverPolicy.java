@@ -1,34 +1,24 @@
 package dev.natsbroker.broker.jetstream.model;
 
-import dev.natsbroker.broker.json.JsonType;
-import java.util.Map;
+import dev.natsbroker.broker.json.WireName;
 
 /** Where a consumer starts in its stream. */
 public enum DeliverPolicy implements WireName {
     /** At the first message. */
-    ALL("all"),
+    ALL,
     /** At the last message. */
-    LAST("last"),
+    LAST,
     /** At the first message stored after its creation. */
-    NEW("new"),
+    NEW,
     /** At a given sequence. */
-    BY_START_SEQUENCE("by_start_sequence"),
+    BY_START_SEQUENCE,
     /** At a given time. */
-    BY_START_TIME("by_start_time"),
+    BY_START_TIME,
     /** With the last message of each subject. */
-    LAST_PER_SUBJECT("last_per_subject");
-
-    static final JsonType<DeliverPolicy> JSON =
-            WireName.json(values(), WireName::unknownValue, Map.of("undefined", "all"));
-
-    private final String wireName;
-
-    DeliverPolicy(String wireName) {
-        this.wireName = wireName;
-    }
+    LAST_PER_SUBJECT;
 
     @Override
-    public String wireName() {
-        return wireName;
+    public boolean isNamedBy(String text) {
+        return text.equals(wireName()) || (this == ALL && text.equals("undefined"));
     }
 }

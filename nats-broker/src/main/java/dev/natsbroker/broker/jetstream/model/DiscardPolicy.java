@@ -1,24 +1,17 @@
 package dev.natsbroker.broker.jetstream.model;
 
-import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.json.WireName;
+import java.util.Locale;
 
 /** What a stream discards when it reaches a limit. */
 public enum DiscardPolicy implements WireName {
     /** The oldest messages. */
-    OLD("old"),
+    OLD,
     /** The new message, which is rejected. */
-    NEW("new");
-
-    static final JsonType<DiscardPolicy> JSON = WireName.jsonInAnyCase(values());
-
-    private final String wireName;
-
-    DiscardPolicy(String wireName) {
-        this.wireName = wireName;
-    }
+    NEW;
 
     @Override
-    public String wireName() {
-        return wireName;
+    public boolean isNamedBy(String text) {
+        return text.toLowerCase(Locale.ROOT).equals(wireName());
     }
 }

@@ -1,25 +1,16 @@
 package dev.natsbroker.broker.jetstream.model;
 
-import dev.natsbroker.broker.json.JsonType;
-import java.util.Map;
+import dev.natsbroker.broker.json.WireName;
 
 /** Whether publish acknowledgements wait for the disk. */
 public enum PersistMode implements WireName {
     /** Acknowledgements wait for the disk. */
-    DEFAULT("default"),
+    DEFAULT,
     /** Acknowledgements do not wait for the disk. */
-    ASYNC("async");
-
-    static final JsonType<PersistMode> JSON = WireName.json(values(), WireName::unknownValue, Map.of("", "default"));
-
-    private final String wireName;
-
-    PersistMode(String wireName) {
-        this.wireName = wireName;
-    }
+    ASYNC;
 
     @Override
-    public String wireName() {
-        return wireName;
+    public boolean isNamedBy(String text) {
+        return text.equals(wireName()) || (this == DEFAULT && text.isEmpty());
     }
 }

@@ -1,28 +1,20 @@
 package dev.natsbroker.broker.jetstream.model;
 
-import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.json.WireName;
 
 /** How a priority group of pull requests is served. */
 public enum PriorityPolicy implements WireName {
     /** There are no groups. */
-    NONE("none"),
+    NONE,
     /** A request is served only once its thresholds are reached. */
-    OVERFLOW("overflow"),
+    OVERFLOW,
     /** One client at a time. */
-    PINNED_CLIENT("pinned_client"),
+    PINNED_CLIENT,
     /** By the priority of the request. */
-    PRIORITIZED("prioritized");
-
-    static final JsonType<PriorityPolicy> JSON = WireName.json(values(), WireName::unknownPriorityPolicy);
-
-    private final String wireName;
-
-    PriorityPolicy(String wireName) {
-        this.wireName = wireName;
-    }
+    PRIORITIZED;
 
     @Override
-    public String wireName() {
-        return wireName;
+    public String rejectionOf(String json) {
+        return "unknown priority policy: " + json;
     }
 }

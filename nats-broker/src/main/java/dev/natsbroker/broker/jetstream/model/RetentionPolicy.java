@@ -1,26 +1,18 @@
 package dev.natsbroker.broker.jetstream.model;
 
-import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.json.WireName;
 
 /** When messages are removed from a stream. */
 public enum RetentionPolicy implements WireName {
     /** When the stream's limits are reached. */
-    LIMITS("limits"),
+    LIMITS,
     /** When every interested consumer has acknowledged them. */
-    INTEREST("interest"),
+    INTEREST,
     /** When one consumer has acknowledged them. */
-    WORK_QUEUE("workqueue");
-
-    static final JsonType<RetentionPolicy> JSON = WireName.json(values(), WireName::unknownValue);
-
-    private final String wireName;
-
-    RetentionPolicy(String wireName) {
-        this.wireName = wireName;
-    }
+    WORK_QUEUE;
 
     @Override
     public String wireName() {
-        return wireName;
+        return this == WORK_QUEUE ? "workqueue" : WireName.super.wireName();
     }
 }

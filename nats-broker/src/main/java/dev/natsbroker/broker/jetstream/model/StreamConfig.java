@@ -1,14 +1,16 @@
 package dev.natsbroker.broker.jetstream.model;
 
-import dev.natsbroker.broker.json.GoJsonReader;
-import dev.natsbroker.broker.json.JsonType;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.AlwaysGoJson;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.Int32;
+import dev.natsbroker.broker.json.JsonName;
+import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.json.Unsigned;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * The configuration of a stream. Durations are nanoseconds. Immutable.
@@ -53,46 +55,46 @@ import tools.jackson.core.JsonGenerator;
  * @param allowBatched whether fast batches are allowed
  * @param metadata user metadata, and {@code _nats.*}
  */
+@AlwaysGoJson
 public record StreamConfig(
         String name,
-        String description,
-        List<String> subjects,
+        @OmitEmpty String description,
+        @OmitEmpty List<String> subjects,
         RetentionPolicy retention,
         long maxConsumers,
         long maxMsgs,
         long maxBytes,
         long maxAgeNanos,
         long maxMsgsPerSubject,
-        int maxMsgSize,
+        @OmitEmpty @Int32 int maxMsgSize,
         DiscardPolicy discard,
         StorageType storage,
         int numReplicas,
-        boolean noAck,
-        long duplicateWindowNanos,
-        @Nullable Placement placement,
-        @Nullable StreamSource mirror,
-        List<StreamSource> sources,
+        @OmitEmpty boolean noAck,
+        @OmitEmpty long duplicateWindowNanos,
+        @OmitEmpty @Nullable Placement placement,
+        @OmitEmpty @Nullable StreamSource mirror,
+        @OmitEmpty List<StreamSource> sources,
         StoreCompression compression,
-        long firstSeq,
-        @Nullable SubjectTransformConfig subjectTransform,
-        @Nullable Republish republish,
+        @OmitEmpty @Unsigned long firstSeq,
+        @OmitEmpty @Nullable SubjectTransformConfig subjectTransform,
+        @OmitEmpty @Nullable Republish republish,
         boolean allowDirect,
         boolean mirrorDirect,
-        boolean discardNewPerSubject,
+        @OmitEmpty boolean discardNewPerSubject,
         boolean sealed,
         boolean denyDelete,
         boolean denyPurge,
-        boolean allowRollup,
+        @JsonName("allow_rollup_hdrs") boolean allowRollup,
         StreamConsumerLimits consumerLimits,
         boolean allowMsgTtl,
-        long subjectDeleteMarkerTtlNanos,
-        boolean allowMsgCounter,
-        boolean allowAtomic,
-        boolean allowMsgSchedules,
-        PersistMode persistMode,
-        boolean allowBatched,
-        Map<String, String> metadata)
-        implements JsonWritable {
+        @OmitEmpty long subjectDeleteMarkerTtlNanos,
+        @OmitEmpty boolean allowMsgCounter,
+        @OmitEmpty boolean allowAtomic,
+        @OmitEmpty boolean allowMsgSchedules,
+        @OmitEmpty PersistMode persistMode,
+        @OmitEmpty boolean allowBatched,
+        @OmitEmpty Map<String, String> metadata) {
     public StreamConfig {
         subjects = List.copyOf(subjects);
         sources = List.copyOf(sources);
@@ -124,22 +126,11 @@ public record StreamConfig(
     }
 
     /**
-     * Reads what {@link #writeTo} has written, or a configuration embedded in another document; unknown fields are skipped.
+     * Reads a configuration; unknown fields are skipped.
      *
      * @throws dev.natsbroker.broker.json.GoJsonException when it is not the JSON of a configuration
      */
     public static StreamConfig fromJson(byte[] json) {
-        return GoJsonReader.read(json, GoJsonReader.Unknown.IGNORE, StreamConfigJson.FIELDS, builder())
-                .build();
-    }
-
-    /** The JSON mapping, for documents that embed this type. */
-    public static JsonType<StreamConfig> jsonType() {
-        return StreamConfigJson.TYPE;
-    }
-
-    @Override
-    public void writeTo(JsonGenerator json) {
-        StreamConfigJson.FIELDS.write(json, this);
+        return GoJson.read(json, StreamConfig.class);
     }
 }

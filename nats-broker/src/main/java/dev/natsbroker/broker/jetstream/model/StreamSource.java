@@ -1,13 +1,7 @@
 package dev.natsbroker.broker.jetstream.model;
 
-import static dev.natsbroker.broker.json.JsonType.TEXT;
-import static dev.natsbroker.broker.json.JsonType.TIME;
-import static dev.natsbroker.broker.json.JsonType.UINT64;
-import static dev.natsbroker.broker.json.JsonType.listOf;
-import static dev.natsbroker.broker.json.JsonType.pointerTo;
-
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.json.Unsigned;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -26,40 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record StreamSource(
         String name,
-        long optStartSeq,
-        @Nullable Instant optStartTime,
-        String filterSubject,
-        List<SubjectTransformConfig> subjectTransforms,
-        @Nullable ExternalStream external,
-        @Nullable StreamConsumerSource consumer) {
-    static final JsonFields<StreamSource, Draft> FIELDS = JsonFields.<StreamSource, Draft>of()
-            .field("name", TEXT, StreamSource::name, (draft, value) -> draft.name = value)
-            .optional("opt_start_seq", UINT64, StreamSource::optStartSeq, (draft, value) -> draft.optStartSeq = value)
-            .optional(
-                    "opt_start_time",
-                    pointerTo(TIME),
-                    StreamSource::optStartTime,
-                    (draft, value) -> draft.optStartTime = value)
-            .optional(
-                    "filter_subject", TEXT, StreamSource::filterSubject, (draft, value) -> draft.filterSubject = value)
-            .optional(
-                    "subject_transforms",
-                    listOf(SubjectTransformConfig.JSON),
-                    StreamSource::subjectTransforms,
-                    (draft, value) -> draft.subjectTransforms = value)
-            .optional(
-                    "external",
-                    pointerTo(ExternalStream.JSON),
-                    StreamSource::external,
-                    (draft, value) -> draft.external = value)
-            .optional(
-                    "consumer",
-                    pointerTo(StreamConsumerSource.JSON),
-                    StreamSource::consumer,
-                    (draft, value) -> draft.consumer = value)
-            .build();
-
-    static final JsonType<StreamSource> JSON = JsonType.object(FIELDS, Draft::new, Draft::finish);
+        @OmitEmpty @Unsigned long optStartSeq,
+        @OmitEmpty @Nullable Instant optStartTime,
+        @OmitEmpty String filterSubject,
+        @OmitEmpty List<SubjectTransformConfig> subjectTransforms,
+        @OmitEmpty @Nullable ExternalStream external,
+        @OmitEmpty @Nullable StreamConsumerSource consumer) {
 
     /** A source for all messages of a stream in the same account. */
     public static StreamSource of(String name) {
@@ -109,21 +75,5 @@ public record StreamSource(
     /** The key that distinguishes the consumers that sources use. */
     public String consumerIndexName() {
         return placeName() + ' ' + (consumer == null ? "" : consumer.name());
-    }
-
-    /** The fields parsed so far. */
-    static final class Draft {
-        private String name = "";
-        private long optStartSeq;
-        private @Nullable Instant optStartTime;
-        private String filterSubject = "";
-        private List<SubjectTransformConfig> subjectTransforms = List.of();
-        private @Nullable ExternalStream external;
-        private @Nullable StreamConsumerSource consumer;
-
-        private StreamSource finish() {
-            return new StreamSource(
-                    name, optStartSeq, optStartTime, filterSubject, subjectTransforms, external, consumer);
-        }
     }
 }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.peer;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.natsbroker.broker.json.JsonName;
 import java.util.Map;
 
 /**
@@ -11,7 +11,7 @@ import java.util.Map;
  * @param firstLeader the server that bootstrapped it
  */
 public record BootstrapRecord(
-        String id, @JsonProperty("founders") Map<String, String> initialMembers, String firstLeader) {
+        String id, @JsonName("founders") Map<String, String> initialMembers, String firstLeader) {
 
     /** The id becomes the name of a directory. */
     public BootstrapRecord {

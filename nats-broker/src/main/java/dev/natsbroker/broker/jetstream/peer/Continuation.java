@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.peer;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.natsbroker.broker.json.JsonName;
 import java.util.Collection;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  */
 public record Continuation(
         long earlier,
-        @JsonProperty("founders") Map<String, String> initialMembers,
+        @JsonName("founders") Map<String, String> initialMembers,
         String survivor,
         String store,
         boolean isLossless) {

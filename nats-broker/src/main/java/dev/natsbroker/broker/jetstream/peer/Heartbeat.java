@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.peer;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.natsbroker.broker.jetstream.model.Usage;
+import dev.natsbroker.broker.json.JsonName;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Heartbeat(
         ServerProfile profile,
-        @JsonProperty("charter") @Nullable BootstrapRecord bootstrapRecord,
+        @JsonName("charter") @Nullable BootstrapRecord bootstrapRecord,
         String backs,
         Map<Long, Long> leads,
         @Nullable List<Usage> usage,

@@ -1,70 +1,48 @@
 package dev.natsbroker.broker.jetstream.store;
 
-import dev.natsbroker.broker.json.GoJsonReader;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonName;
+import dev.natsbroker.broker.json.JsonStruct;
+import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.json.Unsigned;
 import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * A consumer's state in the JSON format of nats-server's backups: the delivered sequences, the ack floor, the pending messages with their
- * timestamps, and the redelivery counts. An exhausted message appears only in the redelivery counts. Filled by the parser, or from a state.
+ * timestamps, and the redelivery counts. An exhausted message appears only in the redelivery counts.
+ *
+ * @param brokerState the snapshot of an extended state in Base64, which replaces the other members
  */
-public final class ConsumerStateJson implements JsonWritable {
-    /** The JSON mapping. */
-    public static final JsonType<ConsumerStateJson> JSON;
+public record ConsumerStateJson(
+        Pair delivered,
+        Pair ackFloor,
+        @OmitEmpty Map<String, Pending> pending,
+        @OmitEmpty @Unsigned Map<String, Long> redelivered,
+        @OmitEmpty String brokerState) {
 
-    private static final JsonFields<Pair, Pair> PAIR = JsonFields.<Pair, Pair>of()
-            .field("consumer_seq", JsonType.UINT64, pair -> pair.consumer, (pair, value) -> pair.consumer = value)
-            .field("stream_seq", JsonType.UINT64, pair -> pair.stream, (pair, value) -> pair.stream = value)
-            .build();
+    /** A position in the deliveries and in the stream. */
+    public record Pair(@Unsigned long consumerSeq, @Unsigned long streamSeq) {}
 
-    private static final JsonFields<Pending, Pending> PENDING = JsonFields.<Pending, Pending>of()
-            .field("Sequence", JsonType.UINT64, one -> one.sequence, (one, value) -> one.sequence = value)
-            .field("Timestamp", JsonType.INT64, one -> one.time, (one, value) -> one.time = value)
-            .build();
+    /** A pending message. */
+    @JsonStruct
+    public static final class Pending {
+        @JsonName("Sequence")
+        @Unsigned
+        private long sequence;
 
-    private static final JsonFields<ConsumerStateJson, ConsumerStateJson> FIELDS =
-            JsonFields.<ConsumerStateJson, ConsumerStateJson>of()
-                    .field("delivered", pair(), state -> state.delivered, (state, value) -> state.delivered = value)
-                    .field("ack_floor", pair(), state -> state.floor, (state, value) -> state.floor = value)
-                    .optional(
-                            "pending",
-                            JsonType.mapOf(JsonType.object(PENDING, Pending::new, one -> one)),
-                            state -> state.pending,
-                            (state, value) -> state.pending = value)
-                    .optional(
-                            "redelivered",
-                            JsonType.mapOf(JsonType.UINT64),
-                            state -> state.redelivered,
-                            (state, value) -> state.redelivered = value)
-                    .optional(
-                            "broker_state",
-                            JsonType.TEXT,
-                            state -> state.extended,
-                            (state, value) -> state.extended = value)
-                    .build();
+        @JsonName("Timestamp")
+        private long time;
 
-    static {
-        JSON = JsonType.object(FIELDS, ConsumerStateJson::new, state -> state);
-    }
+        private transient long due;
 
-    private Pair delivered = new Pair();
-    private Pair floor = new Pair();
-    private Map<String, Pending> pending = new TreeMap<>();
-    private Map<String, Long> redelivered = new TreeMap<>();
+        Pending() {}
 
-    /** The snapshot of an extended state in Base64, which replaces the other fields. */
-    private String extended = "";
-
-    /** Creates the state of a consumer that has not started. */
-    public ConsumerStateJson() {}
-
-    private static JsonType<Pair> pair() {
-        return JsonType.object(PAIR, Pair::new, pair -> pair);
+        Pending(long sequence, long time) {
+            this.sequence = sequence;
+            this.time = time;
+        }
     }
 
     /** Captures a consumer's current state. Called on its lane. */
@@ -73,15 +51,13 @@ public final class ConsumerStateJson implements JsonWritable {
         ConsumerStateJson json = state.pending().deferredCount() > 0
                 ? at(state.floorConsumer(), state.floorStream(), state.floorConsumer(), state.floorStream())
                 : withPending(state);
-        if (state.isExtended()) {
-            json.extended = Base64.getEncoder().encodeToString(state.snapshot());
-        }
-        return json;
+        String extended = state.isExtended() ? Base64.getEncoder().encodeToString(state.snapshot()) : "";
+        return new ConsumerStateJson(json.delivered, json.ackFloor, json.pending, json.redelivered, extended);
     }
 
     /** See {@link ConsumerState#isExtended}. */
     public boolean isExtended() {
-        return !extended.isEmpty();
+        return !brokerState.isEmpty();
     }
 
     private static ConsumerStateJson withPending(ConsumerState state) {
@@ -110,10 +86,12 @@ public final class ConsumerStateJson implements JsonWritable {
     /** A state with these positions, to which pending messages and redeliveries can be added. */
     public static ConsumerStateJson at(
             long deliveredConsumer, long deliveredStream, long floorConsumer, long floorStream) {
-        ConsumerStateJson json = new ConsumerStateJson();
-        json.delivered = new Pair(deliveredConsumer, deliveredStream);
-        json.floor = new Pair(floorConsumer, floorStream);
-        return json;
+        return new ConsumerStateJson(
+                new Pair(deliveredConsumer, deliveredStream),
+                new Pair(floorConsumer, floorStream),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                "");
     }
 
     /** @param dueNanos when a delayed NAK ends, or 0; the JSON does not have it */
@@ -129,7 +107,7 @@ public final class ConsumerStateJson implements JsonWritable {
 
     /** Reads a state. */
     public static ConsumerStateJson read(byte[] json) {
-        return GoJsonReader.read(json, GoJsonReader.Unknown.IGNORE, FIELDS, new ConsumerStateJson());
+        return GoJson.read(json, ConsumerStateJson.class);
     }
 
     /**
@@ -139,59 +117,29 @@ public final class ConsumerStateJson implements JsonWritable {
      */
     public ConsumerState toState() {
         ConsumerState state = new ConsumerState();
-        state.restore(isExtended() ? Base64.getDecoder().decode(extended) : snapshot());
+        state.restore(isExtended() ? Base64.getDecoder().decode(brokerState) : snapshot());
         return state;
     }
 
     private byte[] snapshot() {
         Map<Long, Pending> sorted = new TreeMap<>();
         pending.forEach((sequence, one) -> {
-            if (one.sequence > 0 && one.sequence <= delivered.consumer) {
+            if (one.sequence > 0 && one.sequence <= delivered.consumerSeq) {
                 sorted.put(Long.parseLong(sequence), one);
             }
         });
         redelivered.forEach((key, count) -> {
             long sequence = Long.parseLong(key);
-            if (count > 0 && sequence > 0 && sequence <= delivered.stream && !pending.containsKey(key)) {
+            if (count > 0 && sequence > 0 && sequence <= delivered.streamSeq && !pending.containsKey(key)) {
                 sorted.put(sequence, new Pending());
             }
         });
         ConsumerSnapshot.Writer writer = new ConsumerSnapshot.Writer(sorted.size());
-        writer.head(delivered.consumer, delivered.stream, floor.consumer, floor.stream, 0);
+        writer.head(delivered.consumerSeq, delivered.streamSeq, ackFloor.consumerSeq, ackFloor.streamSeq, 0);
         sorted.forEach((sequence, one) -> {
             long count = redelivered.getOrDefault(Long.toUnsignedString(sequence), 0L);
             writer.message(sequence, one.sequence, one.sequence == 0 ? count : count + 1, one.time, one.due);
         });
         return writer.toBytes();
-    }
-
-    @Override
-    public void writeTo(JsonGenerator json) {
-        FIELDS.write(json, this);
-    }
-
-    private static final class Pair {
-        private long consumer;
-        private long stream;
-
-        Pair() {}
-
-        Pair(long consumer, long stream) {
-            this.consumer = consumer;
-            this.stream = stream;
-        }
-    }
-
-    private static final class Pending {
-        private long sequence;
-        private long time;
-        private long due;
-
-        Pending() {}
-
-        Pending(long sequence, long time) {
-            this.sequence = sequence;
-            this.time = time;
-        }
     }
 }

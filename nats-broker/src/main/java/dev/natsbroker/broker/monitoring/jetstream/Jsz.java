@@ -1,12 +1,12 @@
 package dev.natsbroker.broker.monitoring.jetstream;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.info.ConsumerInfo;
 import dev.natsbroker.broker.jetstream.info.StreamSourceInfo;
 import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.json.Inline;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.operation.OperationStatus;
 import java.time.Instant;
@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
  * @param own the fields that nats-server does not have
  */
 record Jsz(
-        @JsonUnwrapped JetStreamVarz.Stats stats,
+        @Inline JetStreamVarz.Stats stats,
         String serverId,
         Instant now,
         @OmitEmpty boolean disabled,
         JetStreamVarz.Config config,
         @OmitEmpty JetStreamVarz.@Nullable Limits limits,
-        @JsonUnwrapped Totals totals,
+        @Inline Totals totals,
         @OmitEmpty @Nullable MetaCluster metaCluster,
         @OmitEmpty List<AccountDetail> accountDetails,
         int total,
-        @JsonUnwrapped Own own) {
+        @Inline Own own) {
 
     /**
      * Sums over all accounts.
@@ -51,7 +51,7 @@ record Jsz(
     record AccountDetail(
             String name,
             String id,
-            @JsonUnwrapped JetStreamVarz.Stats stats,
+            @Inline JetStreamVarz.Stats stats,
             @OmitEmpty List<StreamDetail> streamDetail,
             @OmitEmpty @Nullable Selected selection) {}
 

@@ -87,8 +87,16 @@ record AccountClaims(JsonNode claims) {
         return times(claims.at("/nats/revocations"));
     }
 
+    boolean requiresActivation(String type, String subject) {
+        return export(type, subject).path("token_req").asBoolean(false);
+    }
+
+    Map<String, Instant> revokedActivations(String type, String subject) {
+        return times(export(type, subject).path("revocations"));
+    }
+
     /** The claims about an export; a missing node if there are none. */
-    JsonNode export(String type, String subject) {
+    private JsonNode export(String type, String subject) {
         return claims.at("/nats/exports")
                 .valueStream()
                 .filter(export -> export.path("type").asString("").equals(type)
@@ -98,7 +106,7 @@ record AccountClaims(JsonNode claims) {
     }
 
     /** Revocations by public key, within the years that RFC 3339 can write. */
-    static Map<String, Instant> times(JsonNode revocations) {
+    private static Map<String, Instant> times(JsonNode revocations) {
         Map<String, Instant> times = new TreeMap<>();
         revocations.forEachEntry((key, seconds) ->
                 times.put(key, Instant.ofEpochSecond(Math.max(0, Math.min(seconds.asLong(0), END_OF_9999)))));

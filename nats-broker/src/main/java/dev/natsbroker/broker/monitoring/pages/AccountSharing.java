@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /** What an account exports and imports, as {@code /accountz} shows it. */
 record AccountSharing(List<Export> exports, List<Import> imports) {
@@ -28,16 +27,16 @@ record AccountSharing(List<Export> exports, List<Import> imports) {
             @OmitEmpty List<String> approvedAccounts,
             @OmitEmpty Map<String, Instant> revokedActivations) {
         static Export of(ExportOptions export, AccountClaims claims) {
-            JsonNode signed = claims.export(typeOf(export.kind()), export.subject());
+            String type = typeOf(export.kind());
             boolean isService = export.kind() == SharedKind.SERVICE;
             return new Export(
                     export.subject(),
-                    typeOf(export.kind()),
-                    signed.path("token_req").asBoolean(false),
+                    type,
+                    claims.requiresActivation(type, export.subject()),
                     isService ? responseType(export) : null,
                     Latency.of(export.latency()),
                     export.accounts(),
-                    AccountClaims.times(signed.path("revocations")));
+                    claims.revokedActivations(type, export.subject()));
         }
 
         private static String responseType(ExportOptions export) {

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The page {@code /accountz}: the names of all accounts, or one account in detail.
@@ -43,7 +42,7 @@ public record Accountz(
             @OmitEmpty String issuerKey,
             @OmitEmpty String nameTag,
             @OmitEmpty List<String> tags,
-            @OmitEmpty @Nullable JsonNode decodedJwt,
+            @OmitEmpty @Nullable Object decodedJwt,
             @OmitEmpty List<AccountClaims.Issue> validationResultJwt,
             @OmitEmpty Map<String, Instant> revokedUser,
             InterestStats sublistStats) {}

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.monitoring.pages;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.natsbroker.broker.json.Inline;
 import dev.natsbroker.broker.json.OmitEmpty;
 import java.time.Instant;
 import java.util.List;
@@ -26,12 +26,12 @@ record Connz(
 
     /** One connection; JSON has the fields of all parts on one level. */
     record Connection(
-            @JsonUnwrapped Origin origin,
-            @JsonUnwrapped Life life,
-            @JsonUnwrapped Use use,
-            @JsonUnwrapped Client client,
-            @JsonUnwrapped @Nullable Tls tls,
-            @JsonUnwrapped @Nullable User user,
+            @Inline Origin origin,
+            @Inline Life life,
+            @Inline Use use,
+            @Inline Client client,
+            @Inline @Nullable Tls tls,
+            @Inline @Nullable User user,
             @OmitEmpty List<String> subscriptionsList,
             @OmitEmpty List<SubscriptionDetail> subscriptionsListDetail,
             @OmitEmpty @Nullable String jwt,

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.monitoring.pages;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.natsbroker.broker.json.Inline;
 import dev.natsbroker.broker.json.OmitEmpty;
 import java.time.Instant;
 import java.util.List;
@@ -60,5 +60,5 @@ record Gatewayz(
             long outBytes,
             int subscriptions,
             String name,
-            @JsonUnwrapped Connz.@Nullable Tls tls) {}
+            @Inline Connz.@Nullable Tls tls) {}
 }

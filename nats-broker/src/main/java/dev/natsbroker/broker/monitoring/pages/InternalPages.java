@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.monitoring.pages;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonName;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.LoopQueues;
@@ -35,14 +35,14 @@ public final class InternalPages {
 
     /** Memory of the process under the names of Go's runtime, as far as a JVM has them. */
     record Memory(
-            @JsonProperty("Alloc") long alloc,
-            @JsonProperty("Sys") long sys,
-            @JsonProperty("HeapAlloc") long heapAlloc,
-            @JsonProperty("HeapSys") long heapSys,
-            @JsonProperty("HeapIdle") long heapIdle,
-            @JsonProperty("HeapInuse") long heapInuse,
-            @JsonProperty("PauseTotalNs") long pauseTotalNs,
-            @JsonProperty("NumGC") long numGc) {}
+            @JsonName("Alloc") long alloc,
+            @JsonName("Sys") long sys,
+            @JsonName("HeapAlloc") long heapAlloc,
+            @JsonName("HeapSys") long heapSys,
+            @JsonName("HeapIdle") long heapIdle,
+            @JsonName("HeapInuse") long heapInuse,
+            @JsonName("PauseTotalNs") long pauseTotalNs,
+            @JsonName("NumGC") long numGc) {}
 
     /** The stacks of all threads. */
     public Page stacks() {

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.monitoring.pages;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.natsbroker.broker.json.Inline;
+import dev.natsbroker.broker.json.JsonName;
 import dev.natsbroker.broker.json.OmitEmpty;
 import java.time.Instant;
 import java.util.List;
@@ -18,28 +18,27 @@ record Routez(
         String serverName,
         Instant now,
 
-        @JsonProperty("import") @OmitEmpty @Nullable Rules imported,
-
-        @JsonProperty("export") @OmitEmpty @Nullable Rules exported,
-
         int numRoutes,
         List<Connection> routes,
-        @OmitEmpty List<String> missing) {
+        @OmitEmpty List<String> missing,
+        @JsonName("import") @OmitEmpty @Nullable Rules imported,
+        @JsonName("export") @OmitEmpty @Nullable Rules exported) {
 
     /** Allowed and denied subjects. */
     record Rules(@OmitEmpty List<String> allow, @OmitEmpty List<String> deny) {}
 
     /** One connection. The parts exist for the reader of this file only, JSON has all their fields on one level. */
     record Connection(
-            @JsonUnwrapped Peer peer,
-            @JsonUnwrapped Life life,
-            @JsonProperty("import") @OmitEmpty @Nullable Rules imported,
-            @JsonProperty("export") @OmitEmpty @Nullable Rules exported,
-            @JsonUnwrapped Use use,
+            @Inline Peer peer,
+            @Inline Life life,
+
+            @Inline Use use,
             @OmitEmpty List<String> subscriptionsList,
             @OmitEmpty List<SubscriptionDetail> subscriptionsListDetail,
             @OmitEmpty @Nullable String account,
-            String compression) {}
+            String compression,
+            @JsonName("import") @OmitEmpty @Nullable Rules imported,
+            @JsonName("export") @OmitEmpty @Nullable Rules exported) {}
 
     /** The remote server. */
     record Peer(

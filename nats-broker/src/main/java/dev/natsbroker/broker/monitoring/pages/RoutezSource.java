@@ -36,13 +36,13 @@ final class RoutezSource {
                 view.serverId(),
                 view.serverName(),
                 now,
-                rules(view.options().cluster().importSubjects()),
-                rules(view.options().cluster().exportSubjects()),
                 routes.size(),
                 routes.stream()
                         .map(route -> connection(route, subscriptions, now))
                         .toList(),
-                servers == null ? List.of() : servers.missingServers()));
+                servers == null ? List.of() : servers.missingServers(),
+                rules(view.options().cluster().importSubjects()),
+                rules(view.options().cluster().exportSubjects())));
     }
 
     private static Routez.@Nullable Rules rules(SubjectRules rules) {
@@ -70,8 +70,6 @@ final class RoutezSource {
                         peer.rttNanos() == 0 ? "" : Durations.text(peer.rttNanos()),
                         uptime(peer.start(), now),
                         uptime(peer.lastActivity(), now)),
-                rules(route.imports()),
-                rules(route.exports()),
                 new Routez.Use(
                         peer.pendingBytes(),
                         traffic.inMessages(),
@@ -91,7 +89,9 @@ final class RoutezSource {
                                 .toList()
                         : List.of(),
                 route.account(),
-                peer.compression());
+                peer.compression(),
+                rules(route.imports()),
+                rules(route.exports()));
     }
 
     private static String uptime(Instant from, Instant now) {

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.monitoring.pages;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.natsbroker.broker.cluster.PeerSubscription;
 import dev.natsbroker.broker.connection.ClientSnapshot.SubscriptionSnapshot;
 import dev.natsbroker.broker.json.OmitEmpty;
@@ -22,7 +21,7 @@ record SubscriptionDetail(
         String subject,
         @OmitEmpty @Nullable String qgroup,
         String sid,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long msgs,
+        @OmitEmpty @Nullable Long msgs,
         @OmitEmpty long max,
         @OmitEmpty long cid) {
 

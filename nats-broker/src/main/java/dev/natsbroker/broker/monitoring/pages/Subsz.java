@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.monitoring.pages;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.natsbroker.broker.json.Inline;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.monitoring.InterestStats;
 import java.time.Instant;
@@ -14,7 +14,7 @@ import java.util.List;
 record Subsz(
         String serverId,
         Instant now,
-        @JsonUnwrapped InterestStats stats,
+        @Inline InterestStats stats,
         int total,
         long offset,
         long limit,

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.monitoring.pages;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.natsbroker.broker.cluster.PeerTraffic;
+import dev.natsbroker.broker.json.Inline;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.LostConnections;
@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /**
  * The page {@code /varz}: the server as a whole. The parts exist for the reader of this file only, JSON has all their fields
@@ -21,20 +20,20 @@ import tools.jackson.databind.JsonNode;
  * @param product the name and version of this product: not a field of nats-server
  */
 record Varz(
-        @JsonUnwrapped Server server,
-        @JsonUnwrapped Limits limits,
-        @JsonUnwrapped Monitoring monitoring,
-        @JsonUnwrapped MessageLimits messageLimits,
-        @JsonUnwrapped Parts parts,
-        @JsonUnwrapped WriteOptions writeOptions,
-        @JsonUnwrapped Time time,
-        @JsonUnwrapped Process process,
-        @JsonUnwrapped Connections connections,
-        @JsonUnwrapped Traffic traffic,
-        @JsonUnwrapped Trouble trouble,
+        @Inline Server server,
+        @Inline Limits limits,
+        @Inline Monitoring monitoring,
+        @Inline MessageLimits messageLimits,
+        @Inline Parts parts,
+        @Inline WriteOptions writeOptions,
+        @Inline Time time,
+        @Inline Process process,
+        @Inline Connections connections,
+        @Inline Traffic traffic,
+        @Inline Trouble trouble,
         int subscriptions,
         Map<String, Long> httpReqStats,
-        @JsonUnwrapped Configuration configuration,
+        @Inline Configuration configuration,
         LostConnections slowConsumerStats,
         LostConnections staleConnectionStats,
         DiskWaits diskIoWaitStats,
@@ -149,7 +148,7 @@ record Varz(
             @OmitEmpty Map<String, String> metadata,
             Map<String, Boolean> featureFlags,
             @OmitEmpty List<String> trustedOperatorsJwt,
-            @OmitEmpty List<JsonNode> trustedOperatorsClaim,
+            @OmitEmpty List<?> trustedOperatorsClaim,
             @OmitEmpty @Nullable String systemAccount) {}
 
     /** nats-server's waits for its disk I/O semaphore. Here each lane writes independently and never waits for one. */

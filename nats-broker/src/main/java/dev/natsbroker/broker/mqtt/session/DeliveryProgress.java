@@ -1,19 +1,19 @@
 package dev.natsbroker.broker.mqtt.session;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.natsbroker.broker.json.JsonStruct;
+import dev.natsbroker.broker.json.OmitEmpty;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /** Which of a stream's messages a client has acknowledged. Unlike a consumer's state, it is stored atomically with the session's packet ids. */
-@JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
-@JsonInclude(JsonInclude.Include.NON_EMPTY)
+@JsonStruct
 final class DeliveryProgress {
 
     /** All up to this sequence are acknowledged. */
     long floor;
 
     /** Those above the floor that are. */
+    @OmitEmpty
     NavigableSet<Long> acknowledged = new TreeSet<>();
 
     /** No later one was sent. */

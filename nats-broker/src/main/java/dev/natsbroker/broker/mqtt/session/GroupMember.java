@@ -72,7 +72,7 @@ final class GroupMember implements OutboxEntry.EntrySource {
             if (isStopped) {
                 return;
             }
-            ackWait = Duration.ofNanos(info.at("/config/ack_wait").asLong());
+            ackWait = info.ackWait();
             if (reader == null) {
                 reader = new GroupReader(stores, consumer, this::receive, this::requestMessages);
                 requestMessages();

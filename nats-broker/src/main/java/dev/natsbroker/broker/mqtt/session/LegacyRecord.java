@@ -1,11 +1,11 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.mqtt.message.TopicFilter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /**
  * What a record of nats-server says about its session.
@@ -19,15 +19,19 @@ record LegacyRecord(String origin, boolean clean, Map<String, Integer> subscript
     /** Marks the second consumer of {@code a/#}, which is for {@code a}. */
     static final String PARENT_SUFFIX = " fwc";
 
-    static LegacyRecord of(JsonNode json) {
-        Map<String, Integer> subscriptions = new LinkedHashMap<>();
-        json.path("subs").forEachEntry((subject, qos) -> subscriptions.put(subject, qos.asInt()));
+    private record Stored(String origin, boolean clean, Map<String, Integer> subs, Map<String, StoredConsumer> cons) {}
+
+    private record StoredConsumer(@Nullable String durableName) {}
+
+    static LegacyRecord of(String json) {
+        Stored stored = GoJson.pick(json, Stored.class);
         Map<String, String> consumers = new LinkedHashMap<>();
-        json.path("cons")
-                .forEachEntry((subject, config) ->
-                        config.path("durable_name").stringValueOpt().ifPresent(name -> consumers.put(subject, name)));
-        return new LegacyRecord(
-                json.path("origin").asString(""), json.path("clean").asBoolean(false), subscriptions, consumers);
+        stored.cons.forEach((subject, config) -> {
+            if (config.durableName != null) {
+                consumers.put(subject, config.durableName);
+            }
+        });
+        return new LegacyRecord(stored.origin, stored.clean, stored.subs, consumers);
     }
 
     /** The topic filter of a subject; null for the illegal ones that nats-server grants, such as {@code a+}, which match no topic. */

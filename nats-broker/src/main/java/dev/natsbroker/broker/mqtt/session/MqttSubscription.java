@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.mqtt.session;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.mqtt.message.TopicFilter;
 import java.util.List;
 import java.util.Objects;
@@ -11,8 +11,12 @@ import java.util.Objects;
  * @param filter a valid topic filter
  * @param id the subscription identifier, 0 for none
  */
-@JsonInclude(JsonInclude.Include.NON_DEFAULT)
-public record MqttSubscription(String filter, int qos, boolean noLocal, boolean retainAsPublished, int id) {
+public record MqttSubscription(
+        @OmitEmpty String filter,
+        @OmitEmpty int qos,
+        @OmitEmpty boolean noLocal,
+        @OmitEmpty boolean retainAsPublished,
+        @OmitEmpty int id) {
 
     /** Parses the filter. */
     public TopicFilter topics() {

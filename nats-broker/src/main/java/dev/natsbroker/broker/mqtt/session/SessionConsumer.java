@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /** The one consumer for all of a session's QoS 1 and 2 subscriptions: keeps its filters current, and passes its messages to the outbox. */
 final class SessionConsumer {
@@ -155,24 +154,21 @@ final class SessionConsumer {
             stopReading();
             return stores.messages.deleteConsumer(consumer.name()).thenRun(() -> state.consumer = null);
         }
-        CompletableFuture<JsonNode> configured = mustExist
+        CompletableFuture<MessageStore.ConsumerStatus> configured = mustExist
                 ? stores.messages.updateSessionConsumer(consumer.name(), state.id, subjects, consumer.start())
                 : stores.messages.putSessionConsumer(consumer.name(), state.id, subjects, consumer.start());
         return configured.thenAccept(info -> read(consumer.name(), info));
     }
 
-    private void read(String name, JsonNode info) {
+    private void read(String name, MessageStore.ConsumerStatus info) {
         if (reader != null || isClosed) {
             return;
         }
-        boolean hasPending = info.path("num_ack_pending").asLong() > 0;
+        boolean hasPending = info.numAckPending() > 0;
 
-        isBehind = hasPending || info.path("num_pending").asLong() > 0;
+        isBehind = hasPending || info.numPending() > 0;
         reader = new ConsumerReader(stores, name, this::accept, client);
-        reader.start(
-                hasPending || info.path("push_bound").asBoolean(false)
-                        ? 0
-                        : info.at("/delivered/consumer_seq").asLong() + 1);
+        reader.start(hasPending || info.pushBound() ? 0 : info.delivered() + 1);
     }
 
     private void accept(ConsumedMessage consumed) {

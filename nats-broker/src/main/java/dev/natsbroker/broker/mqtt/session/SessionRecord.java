@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import dev.natsbroker.broker.json.JavaJson;
 import dev.natsbroker.broker.mqtt.packet.PacketException;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
@@ -80,8 +81,7 @@ final class SessionRecord {
         return stores.records.readFromLeader(key + '.' + part).thenAccept(json -> {
             isIncomplete |= json.isEmpty();
             if (!json.isEmpty()) {
-                List.of(SessionState.JSON.readValue(json, SessionSubscription[].class))
-                        .forEach(into::restore);
+                List.of(JavaJson.read(json, SessionSubscription[].class)).forEach(into::restore);
             }
         });
     }
@@ -112,7 +112,7 @@ final class SessionRecord {
         List<StringJoiner> arrays = new ArrayList<>();
         int bytes = bytesMax;
         for (SessionSubscription each : all) {
-            String json = SessionState.JSON.writeValueAsString(each);
+            String json = JavaJson.text(each);
             int size = ByteBufUtil.utf8Bytes(json) + 1;
             if (bytes + size > bytesMax) {
                 arrays.add(new StringJoiner(",", "[", "]"));

@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.mqtt.session;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonView;
 import dev.natsbroker.broker.config.MqttOptions;
+import dev.natsbroker.broker.json.JavaJson;
+import dev.natsbroker.broker.json.JsonStruct;
+import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.mqtt.message.TopicFilter;
 import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;
@@ -17,16 +17,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.TokenStreamFactory;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.databind.DeserializationFeature;
-import tools.jackson.databind.MapperFeature;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.ObjectNode;
 
 /** What is stored of a session: its fields are the JSON of its record. Owned by the event loop that holds its {@link SessionLease}. */
-@JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
-@JsonInclude(JsonInclude.Include.NON_EMPTY)
+@JsonStruct
 final class SessionState {
 
     /** The records of nats-server have no format. */
@@ -34,75 +27,73 @@ final class SessionState {
     /** A server that knows no {@link #parts} must not take such a record for one without subscriptions. */
     private static final int FORMAT_WITH_PARTS = 2;
 
-    /** The JSON view of a record that has its subscriptions itself. */
-    private interface Whole {}
-
-    /** The JSON view of one that has them in its parts. */
-    private interface Divided {}
-
-    /** Filters are property names here, and a table of all that it has read would only grow. */
-    static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
-                    .disable(TokenStreamFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
-                    .build())
-            .enable(MapperFeature.DEFAULT_VIEW_INCLUSION)
-            .disable(
-                    DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
-                    DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-            .build();
-
     /** The consumer of a session, which begins at the sequence {@code start} of the stream that was created at {@code streamCreated}. */
     record ConsumerName(String name, long start, String streamCreated) {}
 
     int format;
+
+    @OmitEmpty
     String id = "";
 
     /** The server that has the session; null while the client is absent. */
+    @OmitEmpty
     @Nullable
     SessionOwner owner;
 
     /** Null if its last connection had none, or that of an earlier release. */
+    @OmitEmpty
     @Nullable
     SessionUser user;
     /** Whether a server has failed to release it since its consumer was last read, so that {@link #progress} may lack what was sent. */
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    @OmitEmpty
     boolean wasAbandoned;
 
     /** The record of nats-server, until its conversion is complete. */
+    @OmitEmpty
     @Nullable
     LegacyRecord legacy;
 
     long expirySeconds;
     long disconnectedMillis;
 
+    @OmitEmpty
     @Nullable
     Will will;
 
     /** By their filters. */
-    @JsonView(Whole.class)
+    @OmitEmpty
     Map<String, SessionSubscription> subscriptions = new LinkedHashMap<>();
 
     /** Removed and replaced subscriptions whose messages are still in flight. */
-    @JsonView(Whole.class)
+    @OmitEmpty
     List<SessionSubscription> ended = new ArrayList<>();
     /** The {@linkplain SessionRecord parts} that hold both of them instead. */
+    @OmitEmpty
     List<String> parts = List.of();
     /** The number of subscriptions, for those who read a record without its parts. */
-    @JsonView(Divided.class)
-    int filters;
+    @OmitEmpty
+    @Nullable
+    Integer filters;
 
     /** The filters of the groups that may list this session as a member. */
+    @OmitEmpty
     List<String> groups = new ArrayList<>();
 
+    @OmitEmpty
     @Nullable
     ConsumerName consumer;
 
     DeliveryProgress progress = new DeliveryProgress();
+
+    @OmitEmpty
     List<RetainedReplay.Remaining> replays = new ArrayList<>();
 
     /** The packet ids that await a PUBCOMP, in the order of their PUBRECs. */
+    @OmitEmpty
     Set<Integer> released = new LinkedHashSet<>();
 
     /** The packet ids that await a PUBREL, each with its JetStream message id until the message is known to be stored. */
+    @OmitEmpty
     Map<Integer, String> received = new HashMap<>();
 
     static SessionState of(String clientId) {
@@ -113,9 +104,9 @@ final class SessionState {
     }
 
     static SessionState parse(String json) {
-        SessionState state = JSON.readValue(json, SessionState.class);
+        SessionState state = JavaJson.read(json, SessionState.class);
         if (state.format == 0) {
-            state.legacy = LegacyRecord.of(JSON.readTree(json));
+            state.legacy = LegacyRecord.of(json);
             state.expirySeconds = state.legacy.clean() ? 0 : SessionRequest.NEVER_EXPIRES;
         } else if (state.format > FORMAT_WITH_PARTS) {
             throw new IllegalStateException("the session has format " + state.format + ", but this server reads up to "
@@ -137,14 +128,16 @@ final class SessionState {
             stored.consumer = consumer;
         }
         parts = withParts;
-        filters = subscriptions.size();
+        filters = parts.isEmpty() ? null : subscriptions.size();
         format = parts.isEmpty() ? FORMAT : FORMAT_WITH_PARTS;
-        String json = JSON.writerWithView(parts.isEmpty() ? Whole.class : Divided.class)
-                .writeValueAsString(stored);
+        List<String> omitted = new ArrayList<>(parts.isEmpty() ? List.of() : List.of("subscriptions", "ended"));
+        String json = JavaJson.text(stored, omitted);
+        if (replays.isEmpty() || ByteBufUtil.utf8Bytes(json) <= bytesMax) {
+            return json;
+        }
         // The retained messages of thousands of new filters are then not resumed; a SUBSCRIBE sends them again.
-        return replays.isEmpty() || ByteBufUtil.utf8Bytes(json) <= bytesMax
-                ? json
-                : ((ObjectNode) JSON.readTree(json)).without("replays").toString();
+        omitted.add("replays");
+        return JavaJson.text(stored, omitted);
     }
 
     /** The number of its subscriptions, also of a record whose parts were not read. */
@@ -152,7 +145,7 @@ final class SessionState {
         if (format == 0 && legacy != null) {
             return legacy.subscriptions().size();
         }
-        return parts.isEmpty() ? subscriptions.size() : filters;
+        return parts.isEmpty() ? subscriptions.size() : Objects.requireNonNullElse(filters, 0);
     }
 
     /** The filters of its subscriptions, also of a record of nats-server that is not converted yet. */

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.mqtt.session;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.natsbroker.broker.json.OmitEmpty;
 
 /**
  * A subscription with the stored messages that it gets. Each message therefore has the same QoS whenever it is sent.
@@ -8,8 +8,10 @@ import com.fasterxml.jackson.annotation.JsonInclude;
  * @param since the last sequence before them
  * @param until the last of them; 0 while the subscription exists
  */
-@JsonInclude(JsonInclude.Include.NON_DEFAULT)
-record SessionSubscription(MqttSubscription granted, long since, long until) {
+record SessionSubscription(
+        MqttSubscription granted,
+        @OmitEmpty long since,
+        @OmitEmpty long until) {
 
     boolean covers(long sequence) {
         return sequence > since && (until == 0 || sequence <= until);

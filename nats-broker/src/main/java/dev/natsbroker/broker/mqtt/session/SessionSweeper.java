@@ -17,7 +17,6 @@ import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
 
 /**
  * Publishes the wills and ends the sessions that no connection takes care of: those with a delay, and those of a server that is gone. Every server
@@ -127,7 +126,7 @@ final class SessionSweeper {
             state = stored.json().isEmpty()
                     ? null
                     : SessionState.parse(stored.json()).limitedBy(loop.options().mqtt());
-        } catch (JacksonException | IllegalStateException unreadable) {
+        } catch (IllegalStateException unreadable) {
             sessions.report(loop, "read the session " + stored.key(), unreadable);
             return;
         }

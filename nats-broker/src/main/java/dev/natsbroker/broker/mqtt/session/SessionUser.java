@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.mqtt.session;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.connection.Login;
+import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.mqtt.store.MqttLoop;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -17,9 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the cluster, or the server without one, whose configuration has the user
  * @param admitted when the user has last connected, in seconds since 1970
  */
-@JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record SessionUser(
-        String name, @Nullable String jwtName, @Nullable String cluster, long admitted) {
+        @OmitEmpty String name,
+        @OmitEmpty @Nullable String jwtName,
+        @OmitEmpty @Nullable String cluster,
+        long admitted) {
 
     /** The user of a client; null if it has none, as on a port without logins. */
     public static @Nullable SessionUser of(Login login, MqttLoop loop) {

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.mqtt.session;
 
 import dev.natsbroker.broker.jetstream.model.ShortHash;
+import dev.natsbroker.broker.json.JavaJson;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.RecordStore;
 import dev.natsbroker.broker.mqtt.store.Stages;
@@ -73,11 +74,11 @@ final class SharedGroups {
     }
 
     private static CompletableFuture<Long> write(AccountStores stores, RecordStore.Versioned stored, Members group) {
-        return stores.records.write(stored.key(), stored.revision(), SessionState.JSON.writeValueAsString(group));
+        return stores.records.write(stored.key(), stored.revision(), JavaJson.text(group));
     }
 
     private static Members parse(RecordStore.Versioned stored) {
-        return SessionState.JSON.readValue(stored.json(), Members.class);
+        return JavaJson.read(stored.json(), Members.class);
     }
 
     private static String keyOf(String filter) {

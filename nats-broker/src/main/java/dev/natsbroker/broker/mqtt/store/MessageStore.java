@@ -38,6 +38,20 @@ public final class MessageStore {
      */
     public record StreamEnd(String created, long sequence) {}
 
+    /** What a reader needs of the info of its consumer. */
+    public record ConsumerStatus(
+            long numPending, long numAckPending, boolean pushBound, long delivered, Duration ackWait) {
+
+        private static ConsumerStatus of(JsonNode info) {
+            return new ConsumerStatus(
+                    info.path("num_pending").asLong(),
+                    info.path("num_ack_pending").asLong(),
+                    info.path("push_bound").asBoolean(false),
+                    info.at("/delivered/consumer_seq").asLong(),
+                    Duration.ofNanos(info.at("/config/ack_wait").asLong()));
+        }
+    }
+
     private final MqttLoop loop;
     private final InternalClient client;
     private final StoreClient store;
@@ -117,13 +131,13 @@ public final class MessageStore {
     }
 
     /** Creates or updates the consumer of a session, and returns its info. */
-    public CompletableFuture<JsonNode> putSessionConsumer(
+    public CompletableFuture<ConsumerStatus> putSessionConsumer(
             String name, String clientId, Collection<String> subjects, long start) {
         return put(name, sessionConsumer(name, clientId, subjects, start), CREATE_OR_UPDATE);
     }
 
     /** Like {@link #putSessionConsumer}, but fails if the consumer does not exist. */
-    public CompletableFuture<JsonNode> updateSessionConsumer(
+    public CompletableFuture<ConsumerStatus> updateSessionConsumer(
             String name, String clientId, Collection<String> subjects, long start) {
         return put(name, sessionConsumer(name, clientId, subjects, start), "update");
     }
@@ -139,7 +153,7 @@ public final class MessageStore {
     }
 
     /** Creates or updates the consumer of a shared subscription, whose queue group has its name. */
-    public CompletableFuture<JsonNode> putGroupConsumer(String name, Collection<String> subjects) {
+    public CompletableFuture<ConsumerStatus> putGroupConsumer(String name, Collection<String> subjects) {
         return put(
                 name,
                 consumer(name, subjects).put("deliver_policy", "new").put("deliver_group", name),
@@ -194,7 +208,7 @@ public final class MessageStore {
     }
 
     /** The storage of a consumer cannot change, so one from before a reload keeps its own. */
-    private CompletableFuture<JsonNode> put(String name, ObjectNode config, String action) {
+    private CompletableFuture<ConsumerStatus> put(String name, ObjectNode config, String action) {
         Supplier<CompletableFuture<JsonNode>> create = () ->
                 call("CREATE", name, Map.of("stream_name", MqttStreams.MESSAGES, "config", config, "action", action));
         return create.get()
@@ -207,7 +221,8 @@ public final class MessageStore {
                                                         info.at("/config/mem_storage")
                                                                 .asBoolean(false))),
                                         missing -> {})
-                                .thenCompose(adjusted -> create.get())));
+                                .thenCompose(adjusted -> create.get())))
+                .thenApply(ConsumerStatus::of);
     }
 
     /** Whether all messages of a consumer are acknowledged. */
@@ -219,7 +234,7 @@ public final class MessageStore {
     }
 
     /** Makes a consumer deliver again, in order, from its first unacknowledged message. */
-    public CompletableFuture<JsonNode> resetConsumer(String name) {
+    public CompletableFuture<?> resetConsumer(String name) {
         return call("RESET", name, null);
     }
 

@@ -19,7 +19,6 @@ import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import dev.natsbroker.broker.jetstream.rules.StreamLookup;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoTime;
-import dev.natsbroker.broker.json.JsonWritable;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -28,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** The literal texts are those of nats-server 2.15.1. */
 class ModelJsonTest {
-    private static String json(JsonWritable value) {
+    private static String json(Object value) {
         return new String(GoJson.compact(value), StandardCharsets.UTF_8);
     }
 

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.model;
 
-import dev.natsbroker.broker.json.GoJsonReader.Unknown;
+import dev.natsbroker.broker.json.UnknownFields;
 import java.nio.charset.StandardCharsets;
 
 /** Configurations in which every field is set, as nats-server 2.15.1 shows them. */
@@ -39,13 +39,13 @@ public final class ModelSamples {
     }
 
     public static StreamConfig stream(String json) {
-        return StreamConfigRequest.read(json.getBytes(StandardCharsets.UTF_8), Unknown.REJECT)
+        return StreamConfigRequest.read(json.getBytes(StandardCharsets.UTF_8), UnknownFields.REJECT)
                 .config();
     }
 
     public static ConsumerConfig consumer(String json) {
         return CreateConsumerRequest.read(
-                        ("{\"config\":" + json + '}').getBytes(StandardCharsets.UTF_8), Unknown.REJECT)
+                        ("{\"config\":" + json + '}').getBytes(StandardCharsets.UTF_8), UnknownFields.REJECT)
                 .config();
     }
 }

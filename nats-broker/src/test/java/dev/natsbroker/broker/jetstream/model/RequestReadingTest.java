@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.json.GoJsonReader.Unknown;
+import dev.natsbroker.broker.json.UnknownFields;
 import dev.natsbroker.broker.runtime.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
@@ -19,7 +19,7 @@ class RequestReadingTest {
     }
 
     private static StreamConfigRequest stream(String json) {
-        return StreamConfigRequest.read(utf8(json), Unknown.REJECT);
+        return StreamConfigRequest.read(utf8(json), UnknownFields.REJECT);
     }
 
     private static String rejection(Runnable reading) {
@@ -102,7 +102,7 @@ class RequestReadingTest {
                     {"config":{"max_deliver":9223372036854775808}} ~ json: field "config.max_deliver" must be a 64-bit integer, not 9223372036854775808
                     """)
     void shouldRejectConsumersWithTheTextsOfTheReference(String json, String text) {
-        assertThat(rejection(() -> CreateConsumerRequest.read(utf8(json), Unknown.REJECT)))
+        assertThat(rejection(() -> CreateConsumerRequest.read(utf8(json), UnknownFields.REJECT)))
                 .isEqualTo(text);
     }
 
@@ -154,11 +154,11 @@ class RequestReadingTest {
 
     @Test
     void shouldIgnoreUnknownFieldsWhenLenientButNotWrongTypes() {
-        assertThat(StreamConfigRequest.read(utf8("{\"bogus\":[{}],\"name\":\"A\"}"), Unknown.IGNORE)
+        assertThat(StreamConfigRequest.read(utf8("{\"bogus\":[{}],\"name\":\"A\"}"), UnknownFields.IGNORE)
                         .config()
                         .name())
                 .isEqualTo("A");
-        assertThat(rejection(() -> StreamConfigRequest.read(utf8("{\"name\":1}"), Unknown.IGNORE)))
+        assertThat(rejection(() -> StreamConfigRequest.read(utf8("{\"name\":1}"), UnknownFields.IGNORE)))
                 .contains("must be a string");
     }
 
@@ -176,7 +176,7 @@ class RequestReadingTest {
         byte[] json = utf8("{\"name\":\"\\ud800x?\"}");
         json[json.length - 3] = (byte) 0xff;
 
-        assertThat(StreamConfigRequest.read(json, Unknown.REJECT).config().name())
+        assertThat(StreamConfigRequest.read(json, UnknownFields.REJECT).config().name())
                 .isEqualTo("\ufffdx\ufffd");
     }
 
@@ -195,7 +195,7 @@ class RequestReadingTest {
                         (random.nextInt(3) == 0 ? random.nextInt(256) : "{}[]\",:0-tn\\u ".charAt(random.nextInt(14)));
             }
             try {
-                StreamConfigRequest.read(json, random.nextBoolean() ? Unknown.IGNORE : Unknown.REJECT);
+                StreamConfigRequest.read(json, random.nextBoolean() ? UnknownFields.IGNORE : UnknownFields.REJECT);
             } catch (JetStreamException e) {
                 assertThat(e.error().errCode()).as("seed %d", seed).isEqualTo(10025);
             } catch (RuntimeException e) {

@@ -142,7 +142,7 @@ class ConsumerStateTest {
         state.deliver(3, 100, true);
         state.deliverAgain(state.pending().find(3), 200);
 
-        String json = new String(GoJson.streamed(ConsumerStateJson.of(state)), StandardCharsets.UTF_8);
+        String json = new String(GoJson.compact(ConsumerStateJson.of(state)), StandardCharsets.UTF_8);
 
         assertThat(json).contains("\"redelivered\":{\"1\":2,\"2\":1,\"3\":1}");
         assertThat(describe(ConsumerStateJson.read(json.getBytes(StandardCharsets.UTF_8))
@@ -316,7 +316,7 @@ class ConsumerStateTest {
 
         ConsumerState moved = new ConsumerState();
         moved.restore(state.transferSnapshot());
-        byte[] backup = GoJson.streamed(ConsumerStateJson.of(moved));
+        byte[] backup = GoJson.compact(ConsumerStateJson.of(moved));
         ConsumerState restored = ConsumerStateJson.read(backup).toState();
 
         assertThat(GoJson.tree(backup).at("/delivered/stream_seq").asInt()).isZero();

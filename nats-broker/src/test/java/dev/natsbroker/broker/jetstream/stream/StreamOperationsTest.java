@@ -7,7 +7,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.stream.message.MessageCopy;
 import dev.natsbroker.broker.jetstream.stream.read.MessageGetRequest;
-import dev.natsbroker.broker.json.GoJsonReader;
+import dev.natsbroker.broker.json.UnknownFields;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -39,8 +39,7 @@ class StreamOperationsTest {
     }
 
     private static MessageCopy get(StreamFixture s, String json) {
-        MessageGetRequest request =
-                MessageGetRequest.read(json.getBytes(StandardCharsets.UTF_8), GoJsonReader.Unknown.REJECT);
+        MessageGetRequest request = MessageGetRequest.read(json.getBytes(StandardCharsets.UTF_8), UnknownFields.REJECT);
         return s.lane().ask(() -> s.stream().operations().get(request));
     }
 

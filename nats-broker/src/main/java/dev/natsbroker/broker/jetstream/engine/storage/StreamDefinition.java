@@ -2,13 +2,8 @@ package dev.natsbroker.broker.jetstream.engine.storage;
 
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.json.GoJsonReader;
-import dev.natsbroker.broker.json.GoTime;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.OmitEmpty;
 import java.time.Instant;
-import tools.jackson.core.JsonGenerator;
 
 /**
  * A stream's stored metadata, as JSON.
@@ -18,21 +13,13 @@ import tools.jackson.core.JsonGenerator;
  * @param config its configuration
  * @param assignment under which name a cluster knows this copy of the stream; empty if none does
  */
-public record StreamDefinition(String account, Instant created, StreamConfig config, String assignment)
-        implements JsonWritable {
+public record StreamDefinition(
+        String account,
+        Instant created,
+        StreamConfig config,
+        @OmitEmpty String assignment) {
     /** The assignment of a store until its restore is complete. A start deletes such a store. */
     public static final String RESTORING = "restoring";
-
-    private static final JsonFields<StreamDefinition, Draft> FIELDS = JsonFields.<StreamDefinition, Draft>of()
-            .field("account", JsonType.TEXT, StreamDefinition::account, (draft, value) -> draft.account = value)
-            .field("created", JsonType.TIME, StreamDefinition::created, (draft, value) -> draft.created = value)
-            .field("config", StreamConfig.jsonType(), StreamDefinition::config, (draft, value) -> draft.config = value)
-            .optional(
-                    "assignment",
-                    JsonType.TEXT,
-                    StreamDefinition::assignment,
-                    (draft, value) -> draft.assignment = value)
-            .build();
 
     /**
      * Reads what {@link #toBytes} has written.
@@ -40,8 +27,7 @@ public record StreamDefinition(String account, Instant created, StreamConfig con
      * @throws dev.natsbroker.broker.json.GoJsonException if the JSON is invalid
      */
     public static StreamDefinition fromBytes(byte[] bytes) {
-        Draft draft = GoJsonReader.read(bytes, GoJsonReader.Unknown.IGNORE, FIELDS, new Draft());
-        return new StreamDefinition(draft.account, draft.created, draft.config, draft.assignment);
+        return GoJson.read(bytes, StreamDefinition.class);
     }
 
     /** The same stream with another configuration. */
@@ -57,17 +43,5 @@ public record StreamDefinition(String account, Instant created, StreamConfig con
     /** The bytes to store. */
     public byte[] toBytes() {
         return GoJson.compact(this);
-    }
-
-    @Override
-    public void writeTo(JsonGenerator json) {
-        FIELDS.write(json, this);
-    }
-
-    private static final class Draft {
-        private String account = "";
-        private String assignment = "";
-        private Instant created = GoTime.ZERO;
-        private StreamConfig config = StreamConfig.builder().build();
     }
 }

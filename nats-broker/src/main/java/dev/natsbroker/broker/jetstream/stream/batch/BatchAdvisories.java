@@ -4,7 +4,7 @@ import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.core.StreamHost;
 import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.message.Publisher;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -37,24 +37,15 @@ final class BatchAdvisories {
         if (!publisher.hasInterest(subject, 0, subject.length)) {
             return;
         }
-        JsonWritable advisory = json -> {
-            json.writeStartObject();
-            json.writeStringProperty("type", "io.nats.jetstream.advisory.v1.stream_batch_abandoned");
-            json.writeStringProperty("id", new Nuid(context.services().random()).next());
-            json.writeStringProperty(
-                    "timestamp", GoJson.text(context.services().clock().now()));
-            if (account != null) {
-                json.writeStringProperty("account", account);
-            }
-            json.writeStringProperty("stream", context.config().name());
-            String domain = host.domain();
-            if (domain != null) {
-                json.writeStringProperty("domain", domain);
-            }
-            json.writeStringProperty("batch", batch);
-            json.writeStringProperty("reason", reason.reason());
-            json.writeEndObject();
-        };
+        JsonObject advisory = new JsonObject()
+                .with("type", "io.nats.jetstream.advisory.v1.stream_batch_abandoned")
+                .with("id", new Nuid(context.services().random()).next())
+                .with("timestamp", context.services().clock().now())
+                .withNonNull("account", account)
+                .with("stream", context.config().name())
+                .withNonNull("domain", host.domain())
+                .with("batch", batch)
+                .with("reason", reason.reason());
         publisher.publish(host.outbound().to(subject).body(NO_HEADERS, GoJson.compact(advisory)));
     }
 }

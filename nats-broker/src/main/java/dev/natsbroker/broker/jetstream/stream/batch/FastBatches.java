@@ -202,7 +202,7 @@ final class FastBatches {
         if (!duplicate) {
             send(
                     "{\"type\":\"err\",\"seq\":" + Long.toUnsignedString(reply.number()) + ",\"error\":"
-                            + json(rejection) + '}',
+                            + GoJson.compactText(rejection) + '}',
                     incoming);
             if (batch.gapOk && !commits) {
                 return;
@@ -251,10 +251,6 @@ final class FastBatches {
     private void send(String payload, IncomingMessage incoming) {
         byte[] bytes = payload.getBytes(StandardCharsets.UTF_8);
         commit.send(bytes, incoming.reply(), incoming.replyOffset(), incoming.replyLength());
-    }
-
-    private static String json(ApiError error) {
-        return new String(GoJson.compact(error), StandardCharsets.UTF_8);
     }
 
     private void arm(FastBatch batch, long delayNanos) {

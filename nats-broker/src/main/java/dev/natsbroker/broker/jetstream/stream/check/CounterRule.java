@@ -10,10 +10,8 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.IncomingMessage;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
+import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonException;
-import dev.natsbroker.broker.json.GoJsonReader;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -33,14 +31,8 @@ final class CounterRule {
         PublishHeader.EXPECTED_LAST_SUBJECT_SEQUENCE
     };
 
-    private static final JsonFields<Value, Value> VALUE = JsonFields.<Value, Value>of()
-            .field("val", JsonType.TEXT, value -> value.text, (value, text) -> value.text = text)
-            .build();
-
     /** A stored total. */
-    private static final class Value {
-        private String text = "";
-    }
+    private record Value(String val) {}
 
     private final StreamContext context;
     private final StoredMessage last = new StoredMessage();
@@ -136,17 +128,16 @@ final class CounterRule {
         if (length == 0) {
             return null;
         }
-        Value value = new Value();
+        String text;
         try {
-            GoJsonReader.read(
-                    Arrays.copyOfRange(payload, offset, offset + length), GoJsonReader.Unknown.IGNORE, VALUE, value);
+            text = GoJson.read(Arrays.copyOfRange(payload, offset, offset + length), Value.class).val;
         } catch (GoJsonException e) {
             return null;
         }
-        if (value.text.isEmpty()) {
+        if (text.isEmpty()) {
             return BigInteger.ZERO;
         }
-        return isInteger(value.text) ? new BigInteger(value.text) : null;
+        return isInteger(text) ? new BigInteger(text) : null;
     }
 
     private static boolean isInteger(String text) {

@@ -3,9 +3,6 @@ package dev.natsbroker.broker.jetstream.stream.check;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonException;
-import dev.natsbroker.broker.json.GoJsonReader;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -20,15 +17,7 @@ final class CounterSources {
     private static final int ORIGIN_SUBJECT_FIELD = 4;
 
     /** The header's value is an object with arbitrary keys; it is read as the value of a field. */
-    private static final JsonFields<CounterSources, CounterSources> WRAPPED =
-            JsonFields.<CounterSources, CounterSources>of()
-                    .field(
-                            "s",
-                            JsonType.mapOf(JsonType.TEXT_MAP),
-                            sources -> sources.totals,
-                            (sources, totals) ->
-                                    totals.forEach((stream, each) -> sources.totals.put(stream, new TreeMap<>(each))))
-                    .build();
+    private record Wrapped(Map<String, Map<String, String>> s) {}
 
     private final Map<String, Map<String, String>> totals = new TreeMap<>();
 
@@ -40,7 +29,10 @@ final class CounterSources {
         }
         byte[] json = ("{\"s\":" + header + "}").getBytes(StandardCharsets.UTF_8);
         try {
-            return GoJsonReader.read(json, GoJsonReader.Unknown.IGNORE, WRAPPED, sources);
+            GoJson.read(json, Wrapped.class)
+                    .s
+                    .forEach((stream, each) -> sources.totals.put(stream, new TreeMap<>(each)));
+            return sources;
         } catch (GoJsonException e) {
             return null;
         }
@@ -65,6 +57,6 @@ final class CounterSources {
     /** The header's value. */
     @Override
     public String toString() {
-        return new String(GoJson.compact(totals), StandardCharsets.UTF_8);
+        return GoJson.compactText(totals);
     }
 }

@@ -7,8 +7,6 @@ import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /**
  * A message being ingested by a stream: the content to store, the publisher's reply subject, and the results of the checks. Reused; owned by
@@ -161,17 +159,13 @@ public final class IncomingMessage {
         return false;
     }
 
+    /** A client may have written the header. */
     private static byte @Nullable [] batchReplyIn(String requestInfo) {
-        try {
-            JsonNode reply =
-                    GoJson.tree(requestInfo.getBytes(StandardCharsets.UTF_8)).path("reply");
-            return reply.isString() && reply.asString().endsWith(FastBatchSubject.SUFFIX)
-                    ? reply.asString().getBytes(StandardCharsets.UTF_8)
-                    : null;
-        } catch (JacksonException e) {
-            return null; // a client has written the header
-        }
+        String reply = GoJson.pick(requestInfo, ImportedRequest.class).reply;
+        return reply.endsWith(FastBatchSubject.SUFFIX) ? reply.getBytes(StandardCharsets.UTF_8) : null;
     }
+
+    private record ImportedRequest(String reply) {}
 
     /** Whether it belongs to a fast batch. */
     public boolean isOfFastBatch() {

@@ -10,7 +10,7 @@ import dev.natsbroker.broker.jetstream.model.StreamConsumerSource;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
 import dev.natsbroker.broker.jetstream.model.SubjectTransformConfig;
 import dev.natsbroker.broker.json.GoJson;
-import dev.natsbroker.broker.json.JsonWritable;
+import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.message.OutboundMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -124,16 +124,10 @@ record OriginRequest(StreamSource source, ConsumerConfig config, int level, Stri
     }
 
     private byte[] body() {
-        if (isDurable()) {
-            return NOTHING;
-        }
-        return GoJson.compact((JsonWritable) json -> {
-            json.writeStartObject();
-            json.writeStringProperty("stream_name", source.name());
-            json.writeName("config");
-            config.writeTo(json);
-            json.writeEndObject();
-        });
+        return isDurable()
+                ? NOTHING
+                : GoJson.compact(
+                        new JsonObject().with("stream_name", source.name()).with("config", config));
     }
 
     private static byte[] bytes(String text) {

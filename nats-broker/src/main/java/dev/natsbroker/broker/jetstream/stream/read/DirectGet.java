@@ -9,7 +9,7 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamContext;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
 import dev.natsbroker.broker.json.GoJsonException;
-import dev.natsbroker.broker.json.GoJsonReader;
+import dev.natsbroker.broker.json.UnknownFields;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.subject.Subjects;
@@ -285,7 +285,7 @@ public final class DirectGet {
         int start = message.bodyOffset() + message.headersLength();
         byte[] json = Arrays.copyOfRange(message.buffer(), start, message.bodyOffset() + message.bodyLength());
         try {
-            return MessageGetRequest.read(json, GoJsonReader.Unknown.IGNORE);
+            return MessageGetRequest.read(json, UnknownFields.IGNORE);
         } catch (GoJsonException e) {
             return null;
         }

@@ -1,72 +1,46 @@
 package dev.natsbroker.broker.jetstream.stream.read;
 
-import dev.natsbroker.broker.json.GoJsonReader;
-import dev.natsbroker.broker.json.JsonFields;
-import dev.natsbroker.broker.json.JsonType;
+import dev.natsbroker.broker.json.GoJson;
+import dev.natsbroker.broker.json.JsonName;
+import dev.natsbroker.broker.json.UnknownFields;
+import dev.natsbroker.broker.json.Unsigned;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The body of a {@code STREAM.MSG.GET} or {@code DIRECT.GET} request (ADR-31). Filled by the parser, then not changed. */
-public final class MessageGetRequest {
-    private static final JsonFields<MessageGetRequest, MessageGetRequest> FIELDS =
-            JsonFields.<MessageGetRequest, MessageGetRequest>of()
-                    .optional("seq", JsonType.UINT64, request -> request.sequence, (r, value) -> r.sequence = value)
-                    .optional(
-                            "last_by_subj",
-                            JsonType.TEXT,
-                            request -> request.lastBySubject,
-                            (r, value) -> r.lastBySubject = value)
-                    .optional(
-                            "next_by_subj",
-                            JsonType.TEXT,
-                            request -> request.nextBySubject,
-                            (r, value) -> r.nextBySubject = value)
-                    .optional("batch", JsonType.INT, request -> request.batch, (r, value) -> r.batch = value)
-                    .optional("max_bytes", JsonType.INT, request -> request.maxBytes, (r, value) -> r.maxBytes = value)
-                    .optional(
-                            "start_time",
-                            JsonType.pointerTo(JsonType.TIME),
-                            request -> request.startTime,
-                            (r, value) -> r.startTime = value)
-                    .optional(
-                            "multi_last",
-                            JsonType.TEXTS,
-                            request -> request.multiLast,
-                            (r, value) -> r.multiLast = value)
-                    .optional(
-                            "up_to_seq",
-                            JsonType.UINT64,
-                            request -> request.upToSequence,
-                            (r, value) -> r.upToSequence = value)
-                    .optional(
-                            "up_to_time",
-                            JsonType.pointerTo(JsonType.TIME),
-                            request -> request.upToTime,
-                            (r, value) -> r.upToTime = value)
-                    .optional("no_hdr", JsonType.BOOL, request -> request.noHeaders, (r, value) -> r.noHeaders = value)
-                    .build();
-
-    private long sequence;
-    private String lastBySubject = "";
-    private String nextBySubject = "";
-    private long batch;
-    private long maxBytes;
-    private @Nullable Instant startTime;
-    private List<String> multiLast = List.of();
-    private long upToSequence;
-    private @Nullable Instant upToTime;
-    private boolean noHeaders;
-
-    private MessageGetRequest() {}
+/**
+ * The body of a {@code STREAM.MSG.GET} or {@code DIRECT.GET} request (ADR-31). What is not given is 0, empty or null.
+ *
+ * @param sequence the sequence to start at
+ * @param lastBySubject the subject whose last message is requested
+ * @param nextBySubject the subject whose next message is requested
+ * @param batch the maximum number of messages, 0 for a single message that is not sent as a batch
+ * @param maxBytes the maximum number of bytes, 0 for the server's default
+ * @param startTime the time to start at
+ * @param multiLast the subjects whose last messages are requested
+ * @param upToSequence the highest sequence to consider
+ * @param upToTime the latest timestamp to consider
+ * @param isWithoutHeaders whether payloads are requested without headers
+ */
+public record MessageGetRequest(
+        @JsonName("seq") @Unsigned long sequence,
+        @JsonName("last_by_subj") String lastBySubject,
+        @JsonName("next_by_subj") String nextBySubject,
+        long batch,
+        long maxBytes,
+        @Nullable Instant startTime,
+        List<String> multiLast,
+        @JsonName("up_to_seq") @Unsigned long upToSequence,
+        @Nullable Instant upToTime,
+        @JsonName("no_hdr") boolean isWithoutHeaders) {
 
     /**
      * Parses a request.
      *
      * @throws dev.natsbroker.broker.json.GoJsonException with the message for the client
      */
-    public static MessageGetRequest read(byte[] json, GoJsonReader.Unknown unknown) {
-        return GoJsonReader.read(json, unknown, FIELDS, new MessageGetRequest());
+    public static MessageGetRequest read(byte[] json, UnknownFields unknown) {
+        return GoJson.read(json, MessageGetRequest.class, unknown);
     }
 
     /** Whether it selects nothing. */
@@ -105,57 +79,5 @@ public final class MessageGetRequest {
     /** Whether it has fields that are not allowed in a direct get whose subject selects the message. */
     boolean isBadForLastBySubject() {
         return !isEmpty() || batch != 0 || upToSequence != 0 || upToTime != null;
-    }
-
-    /** The sequence to start at, 0 if not given. */
-    long sequence() {
-        return sequence;
-    }
-
-    /** The subject whose last message is requested, or empty. */
-    String lastBySubject() {
-        return lastBySubject;
-    }
-
-    /** The subject whose next message is requested, or empty. */
-    String nextBySubject() {
-        return nextBySubject;
-    }
-
-    /** The maximum number of messages, 0 for a single message that is not sent as a batch. */
-    long batch() {
-        return batch;
-    }
-
-    /** The maximum number of bytes, 0 for the server's default. */
-    long maxBytes() {
-        return maxBytes;
-    }
-
-    /** The time to start at. */
-    @Nullable
-    Instant startTime() {
-        return startTime;
-    }
-
-    /** The subjects whose last messages are requested. */
-    List<String> multiLast() {
-        return multiLast;
-    }
-
-    /** The highest sequence to consider, 0 for no bound. */
-    long upToSequence() {
-        return upToSequence;
-    }
-
-    /** The latest timestamp to consider. */
-    @Nullable
-    Instant upToTime() {
-        return upToTime;
-    }
-
-    /** Whether payloads are requested without headers. */
-    public boolean isWithoutHeaders() {
-        return noHeaders;
     }
 }

@@ -5,67 +5,49 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 
-/**
- * Reads JSON with the semantics of Go's decoder: names are case-insensitive, later documents in the input override earlier
- * ones, and JSON null either leaves a field unchanged or clears it. The syntax of a document is validated before any value is applied.
- * Recursion is bounded by the depth of the field tables.
- *
- * @see JsonFields
- */
-public final class GoJsonReader {
+/** A position in JSON, whose syntax is validated a document ahead. Its errors name the path to the value. Used by one thread. */
+final class JsonCursor {
     private static final String UNSIGNED = "an unsigned 64-bit integer";
 
     private final byte[] b;
-    private final boolean isStrict;
 
     /** Names and positions from the root to the current value; the innermost comes first. */
     private final Deque<Object> path = new ArrayDeque<>();
 
     private int at;
 
-    private GoJsonReader(byte[] b, Unknown unknown) {
+    JsonCursor(byte[] b) {
         this.b = b;
-        this.isStrict = unknown == Unknown.REJECT;
     }
 
-    /** The policy for unknown fields. */
-    public enum Unknown {
-        /** Fail, as nats-server does by default. */
-        REJECT,
-        /** Skip them, as it does with {@code strict: false}. */
-        IGNORE
+    /** Validates the document that begins here. */
+    void beginDocument() {
+        skipBlanks();
+        JsonSyntax.end(b, at);
     }
 
-    /**
-     * Reads all documents of the input into one target; empty input leaves the target unchanged.
-     *
-     * @return the target
-     * @throws GoJsonException that names the field; the target may then be partially filled
-     */
-    public static <B> B read(byte[] json, Unknown unknown, JsonFields<?, B> fields, B target) {
-        GoJsonReader in = new GoJsonReader(json, unknown);
-        for (in.skipBlanks(); in.at < json.length; in.skipBlanks()) {
-            int end = JsonSyntax.end(json, in.at);
-            if (in.isNull()) {
-                in.at = end;
-            } else {
-                fields.read(in, target);
-            }
-        }
-        return target;
+    /** Whether anything but blanks follows. */
+    boolean hasMore() {
+        skipBlanks();
+        return at < b.length;
     }
 
-    boolean isStrict() {
-        return isStrict;
+    /** A cursor at the next value, which this one skips: an error in that value leaves this one usable. */
+    JsonCursor split() {
+        JsonCursor value = new JsonCursor(b);
+        value.at = at;
+        skipValue();
+        return value;
     }
 
     boolean isNull() {
         return b[at] == 'n';
+    }
+
+    void skipNull() {
+        at += "null".length();
     }
 
     boolean readBoolean() {
@@ -131,26 +113,20 @@ public final class GoJsonReader {
         return new String(b, start, at - start, StandardCharsets.UTF_8);
     }
 
-    <V> List<V> readArray(List<V> target, Function<GoJsonReader, V> element) {
+    void beginArray() {
         if (b[at] != '[') {
             throw mismatch("an array");
         }
-        for (at++; next(']'); ) {
-            path.push(target.size());
-            target.add(element.apply(this));
-            path.pop();
-        }
-        return target;
+        at++;
     }
 
-    <V> Map<String, V> readMap(Map<String, V> target, Function<GoJsonReader, V> element) {
-        beginObject();
-        while (nextName()) {
-            String name = String.valueOf(path.peek());
-            target.put(name, element.apply(this));
-            endMember();
+    /** Moves to the next element, whose index is on the path until {@link #endValue}. */
+    boolean nextElement(int index) {
+        boolean hasNext = next(']');
+        if (hasNext) {
+            path.push(index);
         }
-        return target;
+        return hasNext;
     }
 
     void beginObject() {
@@ -160,7 +136,7 @@ public final class GoJsonReader {
         at++;
     }
 
-    /** Moves to the value of the next member, whose name is on the path until {@link #endMember}. */
+    /** Moves to the value of the next member, whose name is on the path until {@link #endValue}. */
     boolean nextName() {
         if (!next('}')) {
             return false;
@@ -176,7 +152,7 @@ public final class GoJsonReader {
         return String.valueOf(path.peek());
     }
 
-    void endMember() {
+    void endValue() {
         path.pop();
     }
 
@@ -197,22 +173,14 @@ public final class GoJsonReader {
     /** The syntax has been checked, so a number or a literal ends at the first byte that cannot belong to one. */
     void skipValue() {
         if (b[at] == '"') {
-            skipString();
+            at = JsonStrings.end(b, at);
         } else if (b[at] == '{' || b[at] == '[') {
             at = JsonSyntax.end(b, at);
         } else {
-            while (b[at] > ' ' && b[at] != ',' && b[at] != '}' && b[at] != ']') {
+            while (at < b.length && b[at] > ' ' && b[at] != ',' && b[at] != '}' && b[at] != ']') {
                 at++;
             }
         }
-    }
-
-    private void skipString() {
-        int next = at + 1;
-        while (b[next] != '"') {
-            next += b[next] == '\\' ? 2 : 1;
-        }
-        at = next + 1;
     }
 
     private void skipBlanks() {
@@ -225,10 +193,6 @@ public final class GoJsonReader {
         return JsonStrings.unquote(b, start + 1, at - 1);
     }
 
-    GoJsonException unknownField() {
-        return new GoJsonException("json: unknown field " + GoQuote.quote(name()));
-    }
-
     private GoJsonException mismatch(String expected) {
         return mismatch(kind(), expected);
     }
@@ -239,10 +203,9 @@ public final class GoJsonReader {
     }
 
     private String dottedPath() {
-        return path.stream().map(String::valueOf).collect(Collectors.collectingAndThen(Collectors.toList(), names -> {
-            java.util.Collections.reverse(names);
-            return String.join(".", names);
-        }));
+        StringJoiner names = new StringJoiner(".");
+        path.descendingIterator().forEachRemaining(name -> names.add(name.toString()));
+        return names.toString();
     }
 
     private String kind() {
