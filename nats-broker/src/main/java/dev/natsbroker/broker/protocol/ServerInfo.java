@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.protocol;
 
+import dev.natsbroker.broker.json.JavaJson;
+import dev.natsbroker.broker.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -106,45 +109,37 @@ public record ServerInfo(
                 xkey);
     }
 
-    /** The INFO line for one connection. */
+    /** The INFO line for one connection. Markup in its names is not escaped. */
     public byte[] encode(Personal personal) {
-        InfoLine line = new InfoLine();
-        writeServer(line, personal);
-        writeConnection(line, personal);
-        return line.end();
-    }
-
-    private void writeServer(InfoLine line, Personal personal) {
-        line.text("server_id", serverId)
-                .text("server_name", serverName)
-                .text("version", version)
-                .number("proto", 1)
-                .text("go", runtime)
-                .text("host", host)
-                .number("port", port)
-                .flag("headers", headers)
-                .optional("auth_required", authRequired && !personal.hideAuthRequired())
-                .optional("tls_required", tlsRequired)
-                .optional("tls_verify", tlsVerify)
-                .optional("tls_available", tlsAvailable)
-                .number("max_payload", personal.maxPayload())
-                .optional("jetstream", jetStream);
-    }
-
-    private void writeConnection(InfoLine line, Personal personal) {
-        line.number("client_id", personal.clientId())
-                .optional("client_ip", personal.clientIp())
-                .optional("nonce", personal.nonce())
-                .optional("cluster", cluster)
-                .optional("domain", domain)
-                .optional("connect_urls", connectUrls)
-                .optional("ldm", lameDuck);
+        JsonObject line = new JsonObject()
+                .with("server_id", serverId)
+                .with("server_name", serverName)
+                .with("version", version)
+                .with("proto", 1)
+                .with("go", runtime)
+                .with("host", host)
+                .with("port", port)
+                .with("headers", headers)
+                .withNonEmpty("auth_required", authRequired && !personal.hideAuthRequired())
+                .withNonEmpty("tls_required", tlsRequired)
+                .withNonEmpty("tls_verify", tlsVerify)
+                .withNonEmpty("tls_available", tlsAvailable)
+                .with("max_payload", personal.maxPayload())
+                .withNonEmpty("jetstream", jetStream)
+                .with("client_id", personal.clientId())
+                .withNonEmpty("client_ip", personal.clientIp())
+                .withNonEmpty("nonce", personal.nonce())
+                .withNonEmpty("cluster", cluster)
+                .withNonEmpty("domain", domain)
+                .withNonEmpty("connect_urls", connectUrls)
+                .withNonEmpty("ldm", lameDuck);
         ConnectInfo connectInfo = personal.connectInfo();
         if (connectInfo != null) {
-            line.flag("connect_info", true)
-                    .text("remote_account", connectInfo.account())
-                    .optional("acc_is_sys", connectInfo.systemAccount());
+            line.with("connect_info", true)
+                    .with("remote_account", connectInfo.account())
+                    .withNonEmpty("acc_is_sys", connectInfo.systemAccount());
         }
-        line.number("api_lvl", API_LEVEL).optional("xkey", xkey);
+        line.with("api_lvl", API_LEVEL).withNonEmpty("xkey", xkey);
+        return ("INFO " + JavaJson.text(line) + " \r\n").getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -196,7 +196,6 @@ class PackageDependenciesTest {
                 entry("jetstream.takeover.format", "it searches the files of all versions of nats-server"),
                 entry("monitoring.meters", "each number of a page becomes a metric, whatever its name"),
                 entry("ConnectReader", "it streams through the CONNECT of each client"),
-                entry("InfoLine", "it quotes the strings of each client's INFO"),
                 entry("MigrationStep", "the migrating client writes it with Jackson"),
                 entry("MigrationTarget", "its errors are those of Jackson"),
                 entry("SubjectLimitRules", "its syntax errors are those of Jackson"),

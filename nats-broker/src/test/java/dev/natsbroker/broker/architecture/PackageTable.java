@@ -38,7 +38,7 @@ final class PackageTable {
         row("log", "text");
         row("runtime", "log", "text");
         row("message", "json", "subject");
-        row("protocol", "message", "subject");
+        row("protocol", "json", "message", "subject");
         row("config.conf", "runtime", "text");
         row("config.flags", "config.conf", "text");
         row("config.value", "config.conf", "subject", "runtime", "text");

@@ -96,11 +96,6 @@ public final class ConsumerConfigBuilder {
         return this;
     }
 
-    public ConsumerConfigBuilder description(String value) {
-        this.description = value;
-        return this;
-    }
-
     public ConsumerConfigBuilder deliverPolicy(DeliverPolicy value) {
         this.deliverPolicy = value;
         return this;
@@ -218,11 +213,6 @@ public final class ConsumerConfigBuilder {
 
     public ConsumerConfigBuilder numReplicas(int value) {
         this.numReplicas = value;
-        return this;
-    }
-
-    public ConsumerConfigBuilder memoryStorage(boolean value) {
-        this.memoryStorage = value;
         return this;
     }
 

@@ -94,11 +94,6 @@ public final class StreamConfigBuilder {
         return this;
     }
 
-    public StreamConfigBuilder description(String value) {
-        this.description = value;
-        return this;
-    }
-
     public StreamConfigBuilder subjects(List<String> value) {
         this.subjects = value;
         return this;
@@ -231,11 +226,6 @@ public final class StreamConfigBuilder {
 
     public StreamConfigBuilder allowRollup(boolean value) {
         this.allowRollup = value;
-        return this;
-    }
-
-    public StreamConfigBuilder consumerLimits(StreamConsumerLimits value) {
-        this.consumerLimits = value;
         return this;
     }
 
