@@ -181,32 +181,36 @@ class LostServersTest {
         assertThat(app.contents("s")).isEqualTo(texts(1, 10));
     }
 
+    /** Of three replicas, because a group of two would continue by itself after a moment, and the move would end. */
     @Test
     void shouldCancelAMoveThatCannotEnd() {
-        app.create("pair", 2, "'placement':{'tags':['!is:S1']}");
-        app.publish("pair", 1, 2);
-        cluster.stop("S3");
+        List<String> lost = List.of("S4", "S5");
+        lost.forEach(cluster::start);
+        cluster.awaitHealthy();
+        app.create("trio", 3, "'placement':{'tags':['!is:S1','!is:S2']}");
+        app.publish("trio", 1, 2);
+        lost.forEach(cluster::stop);
         cluster.await("the move to begin", () -> {
             app.connection()
                     .publish(
-                            "$JS.API.STREAM.UPDATE.pair",
-                            ClusterClient.config("pair", 1, "")
+                            "$JS.API.STREAM.UPDATE.trio",
+                            ClusterClient.config("trio", 1, "")
                                     .replace('\'', '"')
                                     .getBytes(StandardCharsets.UTF_8));
-            return app.api("STREAM.INFO.pair", "")
+            return app.api("STREAM.INFO.trio", "")
                             .at("/cluster/desired/origin/replicas")
                             .asInt(0)
-                    == 2;
+                    == 3;
         });
 
         cluster.await("the move to end", () -> {
-            app.connection().publish("$JS.API.STREAM.CANCEL_MOVE.pair", null);
-            return !app.ok("STREAM.INFO.pair", "").path("cluster").has("desired");
+            app.connection().publish("$JS.API.STREAM.CANCEL_MOVE.trio", null);
+            return !app.ok("STREAM.INFO.trio", "").path("cluster").has("desired");
         });
-        cluster.start("S3");
+        lost.forEach(cluster::start);
 
-        assertThat(app.serversOf("pair")).containsExactly("S2", "S3");
-        assertThat(app.contents("pair")).isEqualTo(texts(1, 2));
+        assertThat(app.serversOf("trio")).containsExactly("S3", "S4", "S5");
+        assertThat(app.contents("trio")).isEqualTo(texts(1, 2));
     }
 
     @Test
