@@ -26,6 +26,6 @@ enum Dialect {
 
     /** Whether a value of this type is a string with its JSON in Go's dialect. */
     boolean embeds(Class<?> type) {
-        return this == JAVA && type.isAnnotationPresent(AlwaysGoJson.class);
+        return this == JAVA && type.getSuperclass() == Record.class && type.isAnnotationPresent(AlwaysGoJson.class);
     }
 }

@@ -8,7 +8,7 @@ import java.util.Deque;
 import java.util.StringJoiner;
 
 /** A position in JSON, whose syntax is validated a document ahead. Its errors name the path to the value. Used by one thread. */
-final class JsonCursor {
+public final class JsonCursor {
     private static final String UNSIGNED = "an unsigned 64-bit integer";
 
     private final byte[] b;
@@ -18,18 +18,18 @@ final class JsonCursor {
 
     private int at;
 
-    JsonCursor(byte[] b) {
+    public JsonCursor(byte[] b) {
         this.b = b;
     }
 
     /** Validates the document that begins here. */
-    void beginDocument() {
+    public void beginDocument() {
         skipBlanks();
         JsonSyntax.end(b, at);
     }
 
     /** Whether anything but blanks follows. */
-    boolean hasMore() {
+    public boolean hasMore() {
         skipBlanks();
         return at < b.length;
     }
@@ -50,7 +50,7 @@ final class JsonCursor {
         at += "null".length();
     }
 
-    boolean readBoolean() {
+    public boolean readBoolean() {
         if (b[at] != 't' && b[at] != 'f') {
             throw mismatch("true or false");
         }
@@ -59,18 +59,40 @@ final class JsonCursor {
         return value;
     }
 
-    String readText() {
+    public String readText() {
         if (b[at] != '"') {
             throw mismatch("a string");
         }
         return string();
     }
 
-    Instant readTime() {
+    public Instant readTime() {
         if (b[at] != '"') {
             throw mismatch("a time in a string");
         }
         return GoTime.parse(string());
+    }
+
+    public <E> E readConstant(E[] constants) {
+        String json = readRaw();
+        if (json.startsWith("\"")) {
+            String text = json.substring(1, json.length() - 1);
+            for (E constant : constants) {
+                if (constant instanceof WireName named ? named.isNamedBy(text) : text.equals(constant.toString())) {
+                    return constant;
+                }
+            }
+        }
+        throw new GoJsonException(
+                constants[0] instanceof WireName named ? named.rejectionOf(json) : "json: unknown constant " + json);
+    }
+
+    public long readLong() {
+        return readInt("a 64-bit integer", Long.MIN_VALUE, Long.MAX_VALUE);
+    }
+
+    public int readInt32() {
+        return (int) readInt("a 32-bit integer", Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
     long readInt(String expected, long min, long max) {
@@ -88,7 +110,7 @@ final class JsonCursor {
         throw mismatch(digits, expected);
     }
 
-    long readUnsigned() {
+    public long readUnsigned() {
         int start = at;
         String digits = number(UNSIGNED);
         try {
@@ -107,13 +129,13 @@ final class JsonCursor {
     }
 
     /** The raw text of the value. */
-    String readRaw() {
+    public String readRaw() {
         int start = at;
         skipValue();
         return new String(b, start, at - start, StandardCharsets.UTF_8);
     }
 
-    void beginArray() {
+    public void beginArray() {
         if (b[at] != '[') {
             throw mismatch("an array");
         }
@@ -121,7 +143,7 @@ final class JsonCursor {
     }
 
     /** Moves to the next element, whose index is on the path until {@link #endValue}. */
-    boolean nextElement(int index) {
+    public boolean nextElement(int index) {
         boolean hasNext = next(']');
         if (hasNext) {
             path.push(index);
@@ -129,7 +151,7 @@ final class JsonCursor {
         return hasNext;
     }
 
-    void beginObject() {
+    public void beginObject() {
         if (b[at] != '{') {
             throw mismatch("an object");
         }
@@ -137,7 +159,7 @@ final class JsonCursor {
     }
 
     /** Moves to the value of the next member, whose name is on the path until {@link #endValue}. */
-    boolean nextName() {
+    public boolean nextName() {
         if (!next('}')) {
             return false;
         }
@@ -148,11 +170,11 @@ final class JsonCursor {
         return true;
     }
 
-    String name() {
+    public String name() {
         return String.valueOf(path.peek());
     }
 
-    void endValue() {
+    public void endValue() {
         path.pop();
     }
 

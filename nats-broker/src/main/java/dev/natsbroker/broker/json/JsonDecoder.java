@@ -146,7 +146,7 @@ final class JsonDecoder {
 
     private Object readDeclared(Class<?> type, @Nullable Member member) {
         if (type.isEnum()) {
-            return readConstant(type.getEnumConstants());
+            return in.readConstant(type.getEnumConstants());
         } else if (type.isArray()) {
             Object[] elements = readArray(new ArrayList<>(), type.getComponentType(), member)
                     .toArray();
@@ -168,28 +168,15 @@ final class JsonDecoder {
         if (member != null && member.isUnsigned) {
             return in.readUnsigned();
         }
-        String expected = member != null && member.isDuration ? "a 64-bit integer of nanoseconds" : "a 64-bit integer";
-        return in.readInt(expected, Long.MIN_VALUE, Long.MAX_VALUE);
+        return member != null && member.isDuration
+                ? in.readInt("a 64-bit integer of nanoseconds", Long.MIN_VALUE, Long.MAX_VALUE)
+                : in.readLong();
     }
 
     private int readInt(@Nullable Member member) {
         return member != null && member.isInt32
-                ? (int) in.readInt("a 32-bit integer", Integer.MIN_VALUE, Integer.MAX_VALUE)
-                : (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, readLong(null)));
-    }
-
-    private Object readConstant(Object[] constants) {
-        String json = in.readRaw();
-        if (json.startsWith("\"")) {
-            String text = json.substring(1, json.length() - 1);
-            for (Object constant : constants) {
-                if (constant instanceof WireName named ? named.isNamedBy(text) : text.equals(constant.toString())) {
-                    return constant;
-                }
-            }
-        }
-        throw new GoJsonException(
-                constants[0] instanceof WireName named ? named.rejectionOf(json) : "json: unknown constant " + json);
+                ? in.readInt32()
+                : (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, in.readLong()));
     }
 
     private static Collection<@Nullable Object> collectionOf(Type type) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class JsonEncoder {
 
     private final Dialect dialect;
-    private final JsonOutput out = new JsonOutput(512);
+    private final JsonOutput out = new JsonOutput(1024);
 
     private JsonEncoder(Dialect dialect) {
         this.dialect = dialect;
@@ -45,13 +45,13 @@ final class JsonEncoder {
         if (value instanceof String text) {
             out.quote(text, dialect);
         } else if (value instanceof Long number && isUnsigned) {
-            out.put(Long.toUnsignedString(number));
+            out.putAscii(Long.toUnsignedString(number));
         } else if (value == null
                 || value instanceof Long
                 || value instanceof Boolean
                 || value instanceof Integer
                 || value instanceof BigInteger) {
-            out.put(String.valueOf(value));
+            out.putAscii(String.valueOf(value));
         } else if (value instanceof Double number) {
             out.put(BigDecimal.valueOf(number).stripTrailingZeros().toPlainString());
         } else if (value instanceof RawJson raw) {

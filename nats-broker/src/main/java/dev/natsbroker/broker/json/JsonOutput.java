@@ -35,6 +35,13 @@ final class JsonOutput {
         put(json.getBytes(StandardCharsets.UTF_8));
     }
 
+    void putAscii(String text) {
+        reserve(text.length());
+        for (int i = 0; i < text.length(); i++) {
+            bytes[length++] = (byte) text.charAt(i);
+        }
+    }
+
     /** Begins a member or an element. */
     void separate() {
         if (bytes[length - 1] != '{' && bytes[length - 1] != '[') {

@@ -96,6 +96,11 @@ public final class ConsumerConfigBuilder {
         return this;
     }
 
+    public ConsumerConfigBuilder description(String value) {
+        this.description = value;
+        return this;
+    }
+
     public ConsumerConfigBuilder deliverPolicy(DeliverPolicy value) {
         this.deliverPolicy = value;
         return this;
@@ -213,6 +218,11 @@ public final class ConsumerConfigBuilder {
 
     public ConsumerConfigBuilder numReplicas(int value) {
         this.numReplicas = value;
+        return this;
+    }
+
+    public ConsumerConfigBuilder memoryStorage(boolean value) {
+        this.memoryStorage = value;
         return this;
     }
 

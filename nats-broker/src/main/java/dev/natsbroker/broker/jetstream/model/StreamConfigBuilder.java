@@ -94,6 +94,11 @@ public final class StreamConfigBuilder {
         return this;
     }
 
+    public StreamConfigBuilder description(String value) {
+        this.description = value;
+        return this;
+    }
+
     public StreamConfigBuilder subjects(List<String> value) {
         this.subjects = value;
         return this;

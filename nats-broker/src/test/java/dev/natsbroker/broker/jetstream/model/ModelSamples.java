@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 
 /** Configurations in which every field is set, as nats-server 2.15.1 shows them. */
 public final class ModelSamples {
-    static final String FULL_STREAM = "{\"name\":\"F\",\"description\":\"d\",\"subjects\":[\"f.\\u003e\"],"
+    public static final String FULL_STREAM = "{\"name\":\"F\",\"description\":\"d\",\"subjects\":[\"f.\\u003e\"],"
             + "\"retention\":\"interest\",\"max_consumers\":10,\"max_msgs\":5,\"max_bytes\":100,\"max_age\":100000000000,"
             + "\"max_msgs_per_subject\":3,\"max_msg_size\":77,\"discard\":\"new\",\"storage\":\"memory\",\"num_replicas\":1,"
             + "\"no_ack\":true,\"duplicate_window\":1000000000,\"placement\":{\"cluster\":\"c\",\"tags\":[\"a\"]},"
@@ -21,7 +21,7 @@ public final class ModelSamples {
             + "\"allow_msg_counter\":true,\"allow_atomic\":true,\"allow_msg_schedules\":true,\"persist_mode\":\"async\","
             + "\"allow_batched\":true,\"metadata\":{\"_nats.req.level\":\"4\",\"a\":\"\\u003c\\u0026\\u003e\",\"z\":\"1\"}}";
 
-    static final String FULL_CONSUMER = "{\"durable_name\":\"P\",\"name\":\"P\",\"description\":\"d\","
+    public static final String FULL_CONSUMER = "{\"durable_name\":\"P\",\"name\":\"P\",\"description\":\"d\","
             + "\"deliver_policy\":\"by_start_time\",\"opt_start_seq\":3,\"opt_start_time\":\"2026-01-01T00:00:00Z\","
             + "\"ack_policy\":\"explicit\",\"ack_wait\":1000000000,\"max_deliver\":5,\"backoff\":[1000000000,2000000000],"
             + "\"filter_subject\":\"f\",\"filter_subjects\":[\"f.a\",\"f.b\"],\"replay_policy\":\"original\","

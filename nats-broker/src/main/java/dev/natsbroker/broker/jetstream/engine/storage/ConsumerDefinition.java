@@ -19,7 +19,8 @@ public record ConsumerDefinition(String name, Instant created, ConsumerConfig co
      * @throws dev.natsbroker.broker.json.GoJsonException if the JSON is invalid
      */
     public static ConsumerDefinition fromBytes(byte[] bytes) {
-        return GoJson.read(bytes, ConsumerDefinition.class);
+        ConsumerDefinition usual = UsualDefinitions.consumer(bytes);
+        return usual != null ? usual : GoJson.read(bytes, ConsumerDefinition.class);
     }
 
     /** The bytes to store. */

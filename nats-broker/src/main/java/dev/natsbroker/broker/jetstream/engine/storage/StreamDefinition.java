@@ -27,7 +27,8 @@ public record StreamDefinition(
      * @throws dev.natsbroker.broker.json.GoJsonException if the JSON is invalid
      */
     public static StreamDefinition fromBytes(byte[] bytes) {
-        return GoJson.read(bytes, StreamDefinition.class);
+        StreamDefinition usual = UsualDefinitions.stream(bytes);
+        return usual != null ? usual : GoJson.read(bytes, StreamDefinition.class);
     }
 
     /** The same stream with another configuration. */
