@@ -54,6 +54,8 @@
     <!-- Left out of `mvn verify`; the profile `full` runs them. See "Tests" in CONTRIBUTING.md. -->
     <excludedGroups>full</excludedGroups>
     <test.tier>quick</test.tier>
+    <!-- Formatting all sources takes a minute, so the full tier checks it. -->
+    <spotless.check.skip>true</spotless.check.skip>
     <forkCount>1C</forkCount>
     <!-- Seconds after which the JVM of a module's tests is ended. A long simulation lifts the limit with 0. -->
     <surefire.timeout>2400</surefire.timeout>
@@ -632,12 +634,13 @@
   </build>
 
   <profiles>
-    <!-- Adds the slow tests, whole sweeps, the samples, sources and Javadoc. -->
+    <!-- Adds the slow tests, whole sweeps, the samples, the check of the format, sources and Javadoc. -->
     <profile>
       <id>full</id>
       <properties>
         <excludedGroups/>
         <test.tier>full</test.tier>
+        <spotless.check.skip>false</spotless.check.skip>
       </properties>
       <build>
         <plugins>
@@ -651,6 +654,18 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- A test that is named runs, whatever its tier. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
     </profile>
     <!-- Who skips the tests wants the artifacts, and nothing else. -->
     <profile>

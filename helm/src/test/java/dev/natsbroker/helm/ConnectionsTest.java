@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
@@ -81,6 +82,7 @@ class ConnectionsTest {
     }
 
     @Test
+    @Tag("full")
     void shouldKeepRoutesAndMonitoringToThoseWhoNeedThem() {
         // given
         Map<String, Object> prometheus =
@@ -160,6 +162,7 @@ class ConnectionsTest {
     }
 
     @Test
+    @Tag("full")
     void shouldOpenTheConsoleOnlyToItsPeers() {
         String values = "config: {console: {enabled: true}, nats: {tls: {enabled: true, secretName: server}}}";
 

@@ -13,10 +13,12 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may connect, in values as people write them for the official chart; the server accepts what comes of them. */
+@Tag("full")
 class LoginsTest {
     private static final Map<String, String> ENVIRONMENT = Map.of("SERVER_NAME", "nats-0", "AUTH_PASSWORD", "s3cret");
 

@@ -27,12 +27,14 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
 
+@Tag("full")
 class MetricsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Pattern METRIC = Pattern.compile("\\b(?:nats_broker|jvm|process)_\\w+");

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whole releases, compared object by object with the files in {@code src/test/resources/expected}. */
+@Tag("full")
 class RenderedObjectsTest {
     private static final Path EXPECTED = Path.of("src/test/resources/expected");
     private static final String VERSION = System.getProperty("natsbroker.helm.version", "");

@@ -2,9 +2,11 @@ package dev.natsbroker.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a cluster with JetStream needs of Kubernetes to find its majority, and to keep it. */
+@Tag("full")
 class ReplicasTest {
     private final Release release = Chart.render("config: {cluster: {enabled: true}, jetstream: {enabled: true}}");
 

@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The server starts with what the chart puts into nats.conf, and understands it as the values mean it. */
+@Tag("full")
 class ServerConfigurationTest {
     private static final Map<String, String> ENVIRONMENT = Map.of("SERVER_NAME", "nats-0", "TOKEN", "s3cret");
 

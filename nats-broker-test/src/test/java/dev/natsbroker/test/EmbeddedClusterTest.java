@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Three servers in the JVM of the test, seen by clients of the official library. One election is the quick tier's smoke test. */
 @EmbeddedNats(servers = 3)
 @SuppressWarnings("try") // close() of a jnats connection may throw InterruptedException
+@Tag("full")
 class EmbeddedClusterTest {
 
     /** What a client tells of its connection. */
@@ -58,7 +59,6 @@ class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("full")
     void shouldLetAClientGoOnAtAnotherServer(NatsBroker broker, NatsFaults faults, NatsAssertions assertions)
             throws Exception {
         try (Connection stays = connect(broker, "stays");
@@ -109,7 +109,6 @@ class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("full")
     void shouldReachTheStreamsFromEachServer(NatsBroker broker, NatsFaults faults) throws Exception {
         try (Connection client = connect(broker, "one")) {
             try (NatsFault first = faults.stopServer(1)) {
@@ -124,7 +123,6 @@ class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("full")
     void shouldBreakThingsOnAllServers(NatsBroker broker, NatsFaults faults) throws Exception {
         try (Connection first = connect(broker, "one")) {
             NatsFault away = faults.stopServer(1);
@@ -139,7 +137,6 @@ class EmbeddedClusterTest {
     }
 
     @Test
-    @Tag("full")
     void shouldNameWhatCannotBeStopped(NatsFaults faults) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> faults.stopServer(4))
@@ -173,7 +170,6 @@ class EmbeddedClusterTest {
             config = "server_name: shop, cluster { name: east }, authorization { user: ann, password: secret }")
     class WithAConfiguration {
         @Test
-        @Tag("full")
         void shouldTakeItOnEachServer(NatsBroker broker, NatsFaults faults, NatsTestClock clock) throws Exception {
             Options.Builder options = SlowMachine.options(broker).userInfo("ann", "secret");
             clock.advance(Duration.ofDays(1));

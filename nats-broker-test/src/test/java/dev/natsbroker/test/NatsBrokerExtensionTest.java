@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.natsbroker.broker.NatsBroker;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("full")
 class NatsBrokerExtensionTest {
     @RegisterExtension
     static final NatsBrokerExtension SHARED = NatsBrokerExtension.builder()

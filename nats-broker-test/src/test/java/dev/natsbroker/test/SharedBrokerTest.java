@@ -14,9 +14,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("try") // close() of a jnats connection may throw InterruptedException
+@Tag("full")
 class SharedBrokerTest {
     private static final int CONTEXTS = 6;
     private static final EmbeddedSettings SETTINGS = EmbeddedSettings.DEFAULT;

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @EmbeddedNats(virtualTime = true)
@@ -123,6 +124,7 @@ class VirtualTimeTest {
     }
 
     @Test
+    @Tag("full")
     void shouldRemoveMessagesBeyondTheMaximumAge(NatsTestClock clock) throws Exception {
         for (StorageType storage : StorageType.values()) {
             // given
@@ -179,6 +181,7 @@ class VirtualTimeTest {
     }
 
     @Test
+    @Tag("full")
     void shouldKeepConnectionsWhileDaysPass(NatsTestClock clock) throws Exception {
         // given
         Instant before = clock.now();

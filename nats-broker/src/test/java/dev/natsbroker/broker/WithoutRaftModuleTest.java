@@ -16,10 +16,12 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application that has excluded {@code nats-broker-raft}, and with it Apache Ratis. MQTT is hidden too, but for its entry in the list of parts. */
+@Tag("full")
 class WithoutRaftModuleTest {
 
     private static final String STANDALONE =

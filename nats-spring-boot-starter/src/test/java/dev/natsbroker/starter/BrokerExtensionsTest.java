@@ -31,6 +31,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -62,6 +63,7 @@ import org.springframework.test.context.TestPropertySource;
             "nats.jetstream.streams.LIMITED.max-bytes-per-second=1KB"
         })
 @ContextConfiguration(initializers = Wait.Timeouts.class)
+@Tag("full")
 class BrokerExtensionsTest {
     @Autowired
     private JetStreamOperations jetStream;

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -31,6 +32,7 @@ import reactor.core.publisher.Flux;
             "nats.jetstream.streams.CONTINUATIONS.subjects=continuations.stored",
             "nats.jetstream.key-value-buckets.continuations.history=1"
         })
+@Tag("full")
 class ContinuationsTest {
     private static final int MANY = 40;
 

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -34,6 +35,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.messaging.handler.annotation.Header;
 
 /** What becomes of messages when something goes away in their midst. */
+@Tag("full")
 class FailuresTest {
 
     private static Set<String> texts(int first, int last) {

@@ -9,6 +9,7 @@ import dev.natsbroker.spring.core.NatsOperations;
 import io.nats.client.api.PublishAck;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -19,6 +20,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 
 /** An application that is up before its connection: what it does first finds its own listeners and streams. */
+@Tag("full")
 class LateConnectionTest {
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration

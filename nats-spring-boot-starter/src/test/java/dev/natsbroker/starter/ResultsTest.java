@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +33,7 @@ import org.springframework.messaging.handler.annotation.SendTo;
 
 /** What listeners derive from a message is stored once, whatever history its stream has. */
 @NatsApplicationTest
+@Tag("full")
 class ResultsTest {
     private static final String ORDERS = "RESULT_ORDERS";
     private static final String INVOICES = "RESULT_INVOICES";

@@ -16,6 +16,7 @@ import io.nats.client.Connection;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -36,6 +37,7 @@ import org.springframework.test.context.TestPropertySource;
             "nats.jetstream.streams.DEAD.subjects=dead"
         })
 @ContextConfiguration(initializers = Wait.Timeouts.class)
+@Tag("full")
 class VirtualTimeTest {
 
     @Autowired

@@ -8,9 +8,11 @@ import java.io.PrintStream;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A run ends or fails at each of its requests in turn. */
+@Tag("full")
 class InterruptedMigrationTest extends TwoSystems {
 
     /** The command catches no error, so it sends nothing more, as if it was killed. */

@@ -9,10 +9,12 @@ import dev.natsbroker.broker.jetstream.engine.MigrationStep;
 import io.nats.client.impl.Headers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** What the command and the new server refuse. */
+@Tag("full")
 class MigrationGuardsTest extends TwoSystems {
 
     private static final String MARK = ",'metadata':{'broker.migration':'{}'}";

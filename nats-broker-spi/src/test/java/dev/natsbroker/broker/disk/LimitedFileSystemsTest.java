@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class LimitedFileSystemsTest {
     }
 
     @Test
+    @Tag("full")
     void shouldStillFailToSyncAMissingFolder() {
         assumeThat(folder.getFileSystem().supportedFileAttributeViews()).contains("posix");
 

@@ -10,6 +10,7 @@ import dev.natsbroker.test.NatsAssertions;
 import dev.natsbroker.test.NatsTestClock;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -25,6 +26,7 @@ import org.springframework.test.context.DynamicPropertySource;
             "nats.connections.billing.servers=nats://127.0.0.1:1",
             "nats.connections.billing.username=elsewhere"
         })
+@Tag("full")
 class NatsTestTest {
     @DynamicPropertySource
     static void raiseTimeouts(DynamicPropertyRegistry properties) {

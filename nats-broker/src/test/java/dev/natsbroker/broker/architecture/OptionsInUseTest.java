@@ -22,9 +22,11 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What can be configured is read by a part of the server that acts on it, not only checked, stored or shown. */
+@Tag("full")
 class OptionsInUseTest {
 
     private static final String CONFIG = PackageTable.BASE + ".config";

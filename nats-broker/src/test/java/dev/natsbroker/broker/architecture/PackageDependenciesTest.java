@@ -15,11 +15,13 @@ import dev.natsbroker.broker.config.reader.OptionsReader;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Holds the engine's packages to {@link PackageTable} and keeps libraries where they belong. */
+@Tag("full")
 class PackageDependenciesTest {
 
     private static final int CLASS_CYCLE_MAX = 12;

@@ -14,9 +14,11 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apiguardian.api.API;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every public type is either API, which japicmp guards and Javadoc describes, or marked as internal. */
+@Tag("full")
 class PublicApiTest {
 
     private static final JavaClasses ENGINE = EngineClasses.ALL;

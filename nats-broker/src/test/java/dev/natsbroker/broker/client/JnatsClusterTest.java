@@ -18,10 +18,12 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The client in a cluster of three servers, of which it is given only the first. */
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
+@Tag("full")
 class JnatsClusterTest {
     private final List<NatsBroker> servers = new ArrayList<>();
 

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Management of consumers by the official client, on one stream of nine messages. */
@@ -159,6 +160,7 @@ class JnatsConsumersTest extends JetStreamClientTests {
     }
 
     @Test
+    @Tag("full")
     void shouldBeginWhereItIsTold() throws Exception {
         ZonedDateTime sevenths = jsm.getMessage("S", 7).getTime();
 
@@ -217,6 +219,7 @@ class JnatsConsumersTest extends JetStreamClientTests {
     }
 
     @Test
+    @Tag("full")
     void shouldGoOnByItselfWhenThePauseIsOver() throws Exception {
         jsm.createConsumer(
                 "S",
@@ -290,6 +293,7 @@ class JnatsConsumersTest extends JetStreamClientTests {
     }
 
     @Test
+    @Tag("full")
     void shouldGoAwayWhenNobodyUsesIt() throws Exception {
         Subscription advisories = connection.subscribe("$JS.EVENT.ADVISORY.CONSUMER.DELETED.S.fleeting");
         connection.flush(Await.LIMIT);

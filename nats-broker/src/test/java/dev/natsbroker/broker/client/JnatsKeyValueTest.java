@@ -30,6 +30,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Key-value buckets by the official client. */
@@ -188,6 +189,7 @@ class JnatsKeyValueTest extends JetStreamClientTests {
     }
 
     @Test
+    @Tag("full")
     void shouldForgetValuesInTime() throws Exception {
         KeyValue kv = bucket(named("ttl").limitMarker(Duration.ofSeconds(1)).maxHistoryPerKey(3));
         Watcher watcher = new Watcher();
@@ -207,6 +209,7 @@ class JnatsKeyValueTest extends JetStreamClientTests {
     }
 
     @Test
+    @Tag("full")
     void shouldForgetTheWholeBucketInTime() throws Exception {
         KeyValue kv = bucket(named("age").ttl(Duration.ofSeconds(1)).limitMarker(Duration.ofSeconds(2)));
         Watcher watcher = new Watcher();
@@ -284,6 +287,7 @@ class JnatsKeyValueTest extends JetStreamClientTests {
     }
 
     @Test
+    @Tag("full")
     void shouldWriteThroughAMirror() throws Exception {
         KeyValue origin = bucket(named("origin"));
         origin.put("k", "1");

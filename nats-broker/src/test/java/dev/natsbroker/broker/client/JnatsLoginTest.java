@@ -18,9 +18,11 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
+@Tag("full")
 class JnatsLoginTest {
     /** The client looks at the reason of a refusal only when this time is over, so it is short. */
     private static final Duration REJECTION = Duration.ofMillis(800);

@@ -28,6 +28,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Object stores by the official client. */
@@ -73,6 +74,7 @@ class JnatsObjectStoreTest extends JetStreamClientTests {
     }
 
     @Test
+    @Tag("full")
     void shouldReturnALargeObjectAsItWas() throws Exception {
         ObjectStore store = bucket("large");
         long size = 120L << 20;
@@ -139,6 +141,7 @@ class JnatsObjectStoreTest extends JetStreamClientTests {
     }
 
     @Test
+    @Tag("full")
     void shouldChangeMetaData() throws Exception {
         ObjectStore store = bucket("meta");
         store.put(

@@ -35,10 +35,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every way in which the official client pulls messages and acknowledges them. */
 @SuppressWarnings("try") // close() declares Exception or InterruptedException
+@Tag("full")
 class JnatsPullTest extends JetStreamClientTests {
     private StreamContext stream(String name, int messages) throws Exception {
         jsm.addStream(stream(name).storageType(StorageType.Memory).build());

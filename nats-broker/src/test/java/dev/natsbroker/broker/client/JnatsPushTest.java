@@ -24,6 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the official client is pushed. */
@@ -166,6 +167,7 @@ class JnatsPushTest extends JetStreamClientTests {
     }
 
     @Test
+    @Tag("full")
     void shouldHearTheHeartBeatOfAQuietConsumer() throws Exception {
         Semaphore alarms = new Semaphore(0);
         try (Connection other = server.connect(options -> options.errorListener(new ErrorListener() {
@@ -195,6 +197,7 @@ class JnatsPushTest extends JetStreamClientTests {
     }
 
     @Test
+    @Tag("full")
     void shouldPushInOrderEvenWhenTheConsumerGoes() throws Exception {
         stream("ORDERED", 2000);
         JetStreamSubscription subscription = js.subscribe(
@@ -213,6 +216,7 @@ class JnatsPushTest extends JetStreamClientTests {
     }
 
     @Test
+    @Tag("full")
     void shouldPushAtARate() throws Exception {
         // What may go at once is the largest message that the stream takes.
         jsm.addStream(StreamConfiguration.builder()

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A redrive where it meets limits, other readers, restarts and the dead letters of clients. */
+@Tag("full")
 class JnatsRedriveTest {
     private static final String DEAD_LETTERS = ",'metadata':{'broker.dead_letter':'dead.c'}";
     private static final String START = "$BROKER.API.REDRIVE.START.DEAD";
@@ -175,7 +176,6 @@ class JnatsRedriveTest {
     }
 
     @Test
-    @Tag("full")
     void shouldTakeOneLargeMessageAtATime() throws InterruptedException {
         create(",'retention':'workqueue'", DEAD_LETTERS);
         String large = "x".repeat(9 << 20);
@@ -192,7 +192,6 @@ class JnatsRedriveTest {
     }
 
     @Test
-    @Tag("full")
     void shouldBoundTheCopiesOfAllConsumersOfAnAccount() throws InterruptedException {
         client.stream("CREATE", "DEAD", "");
         client.stream("CREATE", "S", DEAD_LETTERS);

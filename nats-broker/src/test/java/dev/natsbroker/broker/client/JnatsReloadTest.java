@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -81,6 +82,7 @@ class JnatsReloadTest {
     }
 
     @Test
+    @Tag("full")
     void shouldServeTheStreamsOfAnAccountThatComesBack()
             throws IOException, JetStreamApiException, InterruptedException {
         try (NatsBroker broker = Brokers.start(conf(WITH))) {

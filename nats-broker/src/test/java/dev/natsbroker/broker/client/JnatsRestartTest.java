@@ -30,10 +30,12 @@ import java.io.ByteArrayOutputStream;
 import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the official client finds after a restart, in another account and in a domain. */
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
+@Tag("full")
 class JnatsRestartTest {
     private static StreamConfiguration stream(String name) {
         return StreamConfiguration.builder().name(name).subjects(name + ".>").build();

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the official client can publish to a stream. */
@@ -147,6 +148,7 @@ class JnatsStreamPublishTest extends JetStreamClientTests {
     }
 
     @Test
+    @Tag("full")
     void shouldForgetAMessageWhenItsTimeIsOver() throws Exception {
         jsm.addStream(stream("TTL")
                 .allowMessageTtl()

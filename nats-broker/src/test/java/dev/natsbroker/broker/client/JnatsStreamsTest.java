@@ -31,6 +31,7 @@ import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Management of streams and their messages by the official client. */
@@ -140,6 +141,7 @@ class JnatsStreamsTest extends JetStreamClientTests {
     }
 
     @Test
+    @Tag("full")
     void shouldListByPagesAndBySubject() throws Exception {
         List<String> names = new ArrayList<>();
         for (int i = 1000; i < 1270; i++) {

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
@@ -276,6 +277,7 @@ class JnatsTest {
     }
 
     @Test
+    @Tag("full")
     void shouldServeManyConnections() throws Exception {
         List<Connection> connections = new ArrayList<>();
         CountDownLatch received = new CountDownLatch(100);

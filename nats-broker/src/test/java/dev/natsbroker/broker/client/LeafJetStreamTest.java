@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -91,6 +92,7 @@ class LeafJetStreamTest {
     }
 
     @Test
+    @Tag("full")
     void shouldMirrorAStreamOfTheEdgeInTheHub() throws Exception {
         try (Connection there = Brokers.connect(hub);
                 Connection here = Brokers.connect(edge)) {

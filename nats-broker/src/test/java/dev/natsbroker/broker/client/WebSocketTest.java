@@ -27,10 +27,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that others have written, by WebSocket. */
 @SuppressWarnings("try") // Connection.close() declares InterruptedException
+@Tag("full")
 class WebSocketTest {
     private static final String PLAIN = "websocket { listen: \"127.0.0.1:-1\", no_tls: true }";
 

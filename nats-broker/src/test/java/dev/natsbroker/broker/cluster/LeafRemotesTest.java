@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** How a leaf node reaches its hub, signs in there, and what it hears of other leaf nodes. */
+@Tag("full")
 class LeafRemotesTest {
     private static final NKey OPERATOR = Tokens.key(NKey.Type.OPERATOR);
     private static final NKey ACCOUNT = Tokens.key(NKey.Type.ACCOUNT);

@@ -3,12 +3,14 @@ package dev.natsbroker.broker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.runtime.Sweep;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Servers that are connected in all ways, and clients at each of them, do what chance says: see {@link Simulation}.
  *
  * <p>One seed again, with every byte and log line: {@code -Dtest.seed=<seed> -Dsimulation.trace=true}.
  */
+@Tag("full")
 class RandomNetworkTest {
     private static final int ROUNDS = 6;
     /** One of so many seeds runs twice. */

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 
 /**
  * A good file with words exchanged at random: options or a {@link ConfigException}, nothing else.
  */
+@Tag("full")
 class ConfigLoaderFuzzTest {
     private static final int ITERATIONS = 5_000;
     private static final String GOOD = """

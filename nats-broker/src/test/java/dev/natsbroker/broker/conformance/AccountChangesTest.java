@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a new token of their account does to those who are connected, as with nats-server 2.15.1. */
+@Tag("full")
 class AccountChangesTest {
     private static final NKey ACCOUNT = Tokens.key(NKey.Type.ACCOUNT);
 

@@ -10,11 +10,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** How resolvers ask for accounts, and their limits. A client of the system account plays the other servers. */
+@Tag("full")
 class AccountLookupTest {
     private static final String LOOKUPS = "$SYS.REQ.ACCOUNT.*.CLAIMS.LOOKUP";
     private static final String REJECTED = "-ERR 'Authorization Violation'\r\n";

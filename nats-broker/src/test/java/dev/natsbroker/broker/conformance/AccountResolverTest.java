@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Accounts that operators send to a running server, as {@code nsc push} does, and take away. */
+@Tag("full")
 class AccountResolverTest {
     private static final NKey OPERATOR = Tokens.key(NKey.Type.OPERATOR);
     private static final NKey SYSTEM = Tokens.key(NKey.Type.ACCOUNT);

@@ -31,12 +31,14 @@ import java.util.concurrent.Executors;
 import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Accounts that a web server has, as with nats-server 2.15.1. */
+@Tag("full")
 class AccountUrlTest {
     private static final NKey OPERATOR = Tokens.key(NKey.Type.OPERATOR);
     private static final NKey SYSTEM = Tokens.key(NKey.Type.ACCOUNT);

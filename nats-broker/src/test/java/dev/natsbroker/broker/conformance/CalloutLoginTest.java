@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -71,6 +72,7 @@ class CalloutLoginTest {
     }
 
     @Test
+    @Tag("full")
     void shouldTellOfTlsAndOfTheServer() throws IOException {
         start(
                 conf(
@@ -209,6 +211,7 @@ class CalloutLoginTest {
     }
 
     @Test
+    @Tag("full")
     void shouldAskAgainAboutEachUserAfterAReloadAndKeepThoseWhomTheServiceKeeps() throws IOException {
         assumeFalse(TestServer.isReference(), "nats-server closes them all");
         start(conf(""), TO_APP);

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +89,7 @@ class GatewayLinesTest {
     }
 
     @Test
+    @Tag("full")
     void shouldDeliverMoreThanItsOwnClientsMayPublish() {
         String body = "x".repeat(2 << 20);
         client.send("SUB big 1\r\n").expectSilenceUntilPong();

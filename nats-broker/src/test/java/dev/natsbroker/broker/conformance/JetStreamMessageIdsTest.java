@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who publishes again because the answer was lost, publishes once, whatever has become of the message and of the server. */
+@Tag("full")
 class JetStreamMessageIdsTest {
     private static final List<String> STREAMS =
             List.of("ACKED", "PURGED", "LIMITED", "EXPIRED", "DELETED", "UNWANTED", "STORED");

@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The streams of an account that loses JetStream stop, and go on when it gets it back. */
+@Tag("full")
 class JetStreamWithdrawnTest {
     private static final String STORAGE =
             OperatedServer.limits("'disk_storage':-1,'mem_storage':-1,'streams':-1,'consumer':-1");

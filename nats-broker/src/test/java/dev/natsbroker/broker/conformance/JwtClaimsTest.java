@@ -8,6 +8,7 @@ import dev.natsbroker.broker.auth.NKey;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How the claims of JWTs are read: versions, letter case, repetitions and scopes, as with nats-server 2.15.1. */
+@Tag("full")
 class JwtClaimsTest {
     private static final String REJECTED = "-ERR 'Authorization Violation'";
     private static final String DENIED = "-ERR 'Permissions Violation for Publish to \"a\"'";

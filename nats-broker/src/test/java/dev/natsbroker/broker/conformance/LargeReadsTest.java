@@ -8,11 +8,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A publisher that fills the socket is read in growing pieces, which cut its messages anywhere. */
+@Tag("full")
 class LargeReadsTest {
     @AutoClose
     private final TestServer server = TestServer.start("");

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +60,7 @@ class LeafProxyTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LEAF", "TLS_LEAF", "WS_LEAF", "WSS_LEAF"})
+    @Tag("full")
     void shouldConnectThroughTheTunnel(Kind kind) throws IOException {
         try (TestServer hub = TestServer.start(kind.accepting(""));
                 LoopbackProxy tunnel = new LoopbackProxy(kind.portOf(hub));

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ class LinkCompressionTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void shouldCompressEachDirectionAtItsOwnLevel(Kind kind) {
         try (TestServer first = start(true, kind.accepting(FAST));
                 TestServer second = start(true, kind.soliciting(first, "compression: best"))) {
@@ -45,6 +47,7 @@ class LinkCompressionTest {
     }
 
     @Test
+    @Tag("full")
     void shouldSendFewerBytesAtEachLevel() throws IOException {
         long before = Long.MAX_VALUE;
         for (String mode : List.of("off", "s2_fast", "s2_better", "s2_best")) {
@@ -80,6 +83,7 @@ class LinkCompressionTest {
     }
 
     @Test
+    @Tag("full")
     void shouldNegotiateAgainWhenAReloadTurnsItOffOrOn() {
         try (TestServer hub = start(true, Kind.LEAF.accepting(FAST));
                 TestServer leaf = start(true, Kind.LEAF.soliciting(hub, FAST))) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +27,7 @@ import tools.jackson.databind.JsonNode;
  * Every port, in every configuration, with everything that a peer may show, and a change while it is connected. Our server has to do exactly
  * what {@link LoginModel} says. A nats-server may be more open than that, and the rows where it is are printed; it must never be less open.
  */
+@Tag("full")
 class LoginTableTest {
     /** A connection that is admitted. */
     private record Row(Port port, Shown shown, Who who, LoginPeer peer) {}

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A removal that takes many turns of a lane is complete when a client can rely on it. */
+@Tag("full")
 class LongRemovalsTest {
     private static final int MANY = 20_000;
     private static final String ONE_MINUTE = "'max_age':60000000000";

@@ -12,6 +12,7 @@ import dev.natsbroker.broker.runtime.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,6 +20,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Each kind of login at the MQTT port. */
+@Tag("full")
 class MqttLoginTest extends MqttPortFixture {
     private static final int MAXIMUM_CONNECT_TIME = 0xa0;
     private static final String USERS = """

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How long a device may take for its CONNECT, and that the server's own time does not count. */
@@ -77,6 +78,7 @@ class MqttLoginTimeTest extends MqttPortFixture {
     }
 
     @Test
+    @Tag("full")
     void shouldAskACalloutAboutFewDevicesAtATimeAndNotAboutThoseThatHaveLeft() throws IOException {
         start("", """
                 accounts { AUTH { users: [{user: auth, password: auth}] }, APP { jetstream: enabled } }

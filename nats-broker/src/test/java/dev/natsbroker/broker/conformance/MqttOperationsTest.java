@@ -19,6 +19,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -107,6 +108,7 @@ class MqttOperationsTest extends MqttPortFixture {
     }
 
     @Test
+    @Tag("full")
     void shouldApplyTheLimitsOfAnAccount() {
         start("", ACCOUNTS);
 
@@ -118,6 +120,7 @@ class MqttOperationsTest extends MqttPortFixture {
     }
 
     @Test
+    @Tag("full")
     void shouldNotApplyTheDefaultLimitOfConsumers() {
         server = keep(
                 EmbeddedServer.start(conf("").replace("store_dir", "limits { default_max_consumers: 1 }, store_dir")));
@@ -137,6 +140,7 @@ class MqttOperationsTest extends MqttPortFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
+    @Tag("full")
     void shouldDelayWhatExceedsARateLimit(int qos) {
         start("", ACCOUNTS);
         JetStreamWire reader = nats("a");

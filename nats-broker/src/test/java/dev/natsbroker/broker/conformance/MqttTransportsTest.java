@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.util.Arrays;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +41,7 @@ class MqttTransportsTest extends MqttPortFixture {
     }
 
     @Test
+    @Tag("full")
     void shouldMapACertificateToItsUser() throws IOException {
         String name = "CN=alice,O=NATS broker tests";
         start(
@@ -56,6 +58,7 @@ class MqttTransportsTest extends MqttPortFixture {
     }
 
     @Test
+    @Tag("full")
     void shouldReloadCertificatesAndPins() throws IOException {
         String tls =
                 pinning(Files.readString(TlsFiles.path("client-key.sha256")).strip());

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -97,6 +98,7 @@ class PackedDeliveryTest extends JetStreamConformance {
                 "'ack_policy':'all'",
                 "'ack_policy':'none'"
             })
+    @Tag("full")
     void shouldShowTheSameWithAndWithoutPacks(String config) {
         long seed = config.hashCode();
         Random random = new Random(seed);

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Routes and gateways that go wrong: the others go on, and the log names the server. The texts are our own, so no nats-server is asked. */
@@ -98,6 +99,7 @@ class PeerLogTest {
     }
 
     @Test
+    @Tag("full")
     void shouldCutOffAStalledRouteAndServeTheOthers() {
         String body = "x".repeat(60_000) + "\r\n";
         try (RawClient publisher = server.connect();

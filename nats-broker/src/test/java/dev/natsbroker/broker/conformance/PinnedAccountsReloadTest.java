@@ -11,11 +11,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reloads that change {@code cluster.accounts}, server by server. */
+@Tag("full")
 class PinnedAccountsReloadTest {
     private static final String ACCOUNTS = "accounts { AC { users: [{ user: a, password: a }] } }\nno_auth_user: a\n";
 

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,7 @@ class PushedAccountTest {
     }
 
     @Test
+    @Tag("full")
     void shouldEndTheAuthCalloutWhenTheAccountNamesNone() {
         String service = Tokens.key(NKey.Type.USER).publicKey();
         operated.logIn(ACCOUNT).close();
@@ -89,6 +91,7 @@ class PushedAccountTest {
     }
 
     @Test
+    @Tag("full")
     void shouldStoreAgainWhenAnExpiredAccountIsRenewed() {
         try (JetStreamWire client = connect()) {
             client.stream("S", "");
@@ -107,6 +110,7 @@ class PushedAccountTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1L << 31, 1L << 32, (1L << 32) + 1})
+    @Tag("full")
     void shouldNotTruncateLimitsBeyond32Bits(long limit) {
         String sizes = "'subs':" + limit + ",'payload':" + limit;
         operated.push(ACCOUNT, limits(sizes + ",'conn':" + limit + ",'leaf':" + limit));

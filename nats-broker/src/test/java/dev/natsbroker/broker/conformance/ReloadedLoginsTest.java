@@ -8,6 +8,7 @@ import dev.natsbroker.broker.transport.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a reload means for open connections beside other users, as with nats-server 2.15.1. */
@@ -23,6 +24,7 @@ class ReloadedLoginsTest {
     }
 
     @Test
+    @Tag("full")
     void shouldCloseThoseWhoseCertificateIsNoLongerPinned() throws IOException {
         String pinned = Files.readString(TlsFiles.path("client-key.sha256")).strip();
         String conf = LoginSetup.tls("pinned_certs: [ \"" + pinned + "\" ], verify");

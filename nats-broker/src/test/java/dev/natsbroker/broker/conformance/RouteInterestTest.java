@@ -8,11 +8,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What servers of a cluster tell each other of those who listen, and the messages that follow from it. */
+@Tag("full")
 class RouteInterestTest {
     @AutoClose
     private final TestServer server = TestServer.start(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +91,7 @@ class RouteLinesTest {
     }
 
     @Test
+    @Tag("full")
     void shouldDeliverMoreThanItsOwnClientsMayPublish() {
         String body = "x".repeat(2 << 20);
         client.send("SUB big 1\r\n").expectSilenceUntilPong();

@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The JWTs of a leaf node's user and account hold for it as for a client, as with nats-server 2.15.1. */
+@Tag("full")
 class SignedLeafNodesTest {
     private static final NKey TENANT = Tokens.key(NKey.Type.ACCOUNT);
     private static final NKey SIGNER = Tokens.key(NKey.Type.ACCOUNT);

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ class SignedSharingTest {
             'token_req':false | 'token_req':true           | false
             'token_req':false | 'account_token_position':2 | false
             """)
+    @Tag("full")
     void shouldLetTheNarrowExportDecide(String wide, String narrow, boolean isImported) throws IOException {
         assumeFalse(TestServer.isReference(), "nats-server refuses an account whose exports contain each other");
         NKey exporter = stored("'exports':[" + export("svc.>", wide) + ',' + export("svc.admin", narrow) + "]");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.runtime.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that do not read what is sent to them. */
@@ -71,6 +72,7 @@ class SlowConsumerTest {
     }
 
     @Test
+    @Tag("full")
     void shouldDeliverEverythingToAClientThatReadsLate() {
         try (TestServer server = TestServer.start();
                 RawClient late = RawClient.dial(server.port(), SMALL_BUFFER);
@@ -90,6 +92,7 @@ class SlowConsumerTest {
     }
 
     @Test
+    @Tag("full")
     void shouldDeliverEverythingOfAPublisherThatClosesItsSide() {
         try (TestServer server = TestServer.start();
                 RawClient late = RawClient.dial(server.port(), SMALL_BUFFER);

@@ -18,12 +18,14 @@ import java.util.List;
 import javax.net.ssl.ExtendedSSLSession;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whether a server shows that its certificate was not revoked (OCSP stapling), as nats-server 2.15.1 does. */
+@Tag("full")
 class StapledCertificatesTest {
 
     private final TestAuthority authority = new TestAuthority();

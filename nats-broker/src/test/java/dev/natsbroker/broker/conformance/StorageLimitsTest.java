@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import dev.natsbroker.broker.runtime.Await;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ class StorageLimitsTest {
 
     @ParameterizedTest
     @CsvSource({"10000, 1000000, 10002", "-1, 10000, 10023"})
+    @Tag("full")
     void shouldLetAMirrorWaitAtTheLimitAndGoOnWithoutAGap(int ofAccount, int ofServer, int error) {
         try (TestServer server = TestServer.start(conf(ofAccount, ofServer));
                 JetStreamWire js = new JetStreamWire(server)) {

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.conformance.JetStreamWire.Message;
 import dev.natsbroker.broker.runtime.Await;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -121,6 +122,7 @@ class SystemEventsTest {
     }
 
     @Test
+    @Tag("full")
     void shouldTellHowItDoes() {
         int figures = operator.listen("$SYS.SERVER.*.STATSZ");
 

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,7 @@ class UserClaimEdgesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"x", "tag(", "unknown()"})
+    @Tag("full")
     void shouldRejectAnUnknownFunctionInADeny(String function) {
         assertThat(knockWithTemplate("'pub':{'deny':['a.{{" + function + "}}']}", "")
                         .readLine())
@@ -95,6 +97,7 @@ class UserClaimEdgesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"allow", "deny"})
+    @Tag("full")
     void shouldRejectAListThatExpandsToMoreThan4096Subjects(String list) {
         String tags = IntStream.range(0, 50)
                 .mapToObj(i -> "'a:" + i + "','b:" + i + "'")
@@ -113,6 +116,7 @@ class UserClaimEdgesTest {
             'sub':{'deny':[' ','a']}  | SUB a 1
             'pub':{'deny':['a queue']} | PUB a 0
             """)
+    @Tag("full")
     void shouldNotAllowMoreForAMalformedEntry(String permissions, String operation) {
         RawClient client = operated.knock(Tokens.user(ACCOUNT, USER, "", permissions));
 

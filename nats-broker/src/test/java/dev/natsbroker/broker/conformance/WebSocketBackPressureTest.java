@@ -9,6 +9,7 @@ import dev.natsbroker.broker.runtime.Await;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -60,6 +61,7 @@ class WebSocketBackPressureTest {
     }
 
     @Test
+    @Tag("full")
     void shouldDeliverEverythingToAClientThatReadsLate() {
         try (TestServer server = TestServer.start(WEB_SOCKET);
                 WebSocketClient late = WebSocketClient.dialSlowly(server.webSocketPort(), SMALL_BUFFER);
@@ -95,6 +97,7 @@ class WebSocketBackPressureTest {
     }
 
     @Test
+    @Tag("full")
     void shouldServeOthersBesideAConnectionThatIsFullOfAnswersToPings() {
         byte[] ping = WebSocketClient.frame(FINAL | PING, new byte[125]);
         ByteArrayOutputStream pings = new ByteArrayOutputStream();

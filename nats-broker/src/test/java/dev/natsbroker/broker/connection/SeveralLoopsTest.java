@@ -16,11 +16,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Connections on several event loops, with deliveries handed over between them. */
 @Timeout(300) // against a standstill; how long it takes depends on what else the machine does
+@Tag("full")
 class SeveralLoopsTest {
     private static final int LOOPS = 3;
     private static final int VISITS = 200;

@@ -25,11 +25,13 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Causes the failures of one server, on a clock that stands still, and expects exactly their findings. */
+@Tag("full")
 class FindingsTest {
     private static final String ACCOUNTS = """
             accounts {

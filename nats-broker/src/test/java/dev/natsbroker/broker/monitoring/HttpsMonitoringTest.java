@@ -20,9 +20,11 @@ import java.security.cert.CertificateFactory;
 import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Monitoring over HTTPS, with the certificate of the {@code tls} block. */
+@Tag("full")
 class HttpsMonitoringTest {
     private static Path resource(String name) {
         try {

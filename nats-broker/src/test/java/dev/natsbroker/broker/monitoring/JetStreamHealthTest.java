@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** {@code /healthz} of a server with JetStream; texts and codes of what nats-server knows are those of nats-server 2.15.1. */
+@Tag("full")
 class JetStreamHealthTest {
     private static final String STREAM = "{\"name\":\"S\",\"subjects\":[\"s\"]}";
 

@@ -6,12 +6,14 @@ import dev.natsbroker.broker.config.AccountOptions;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.UserOptions;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Names may hold quotation marks: all that is written about them must still be JSON. */
+@Tag("full")
 class QuotedNamesTest {
     private static final JsonMapper JSON = new JsonMapper();
     private static final String ACCOUNT = "a\"c";

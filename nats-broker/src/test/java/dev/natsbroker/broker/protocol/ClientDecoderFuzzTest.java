@@ -6,11 +6,13 @@ import dev.natsbroker.broker.runtime.Sweep;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Random connections: the decoder never throws, makes the same calls however the bytes are split, and keeps no more than what
  * may still become an operation.
  */
+@Tag("full")
 class ClientDecoderFuzzTest {
     private static final int ITERATIONS = 30_000;
     private final ClientDecoder decoder = new ClientDecoder();

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A program for a released version runs on this one, both as it was compiled then and compiled again. The programs are the resources
  * {@code VERSION/Program.java}; that they compile against the API in {@code src/api} proves that they could have been written then.
  */
+@Tag("full")
 class ReleasedProgramsTest {
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Stores that released servers have left, stopped or killed, open whole. {@link StoreRecorder} made them. */
+@Tag("full")
 class ReleasedStoresTest {
     private final List<NatsBroker> servers = new ArrayList<>();
     private final Queue<String> errors = new ConcurrentLinkedQueue<>();
@@ -57,7 +58,6 @@ class ReleasedStoresTest {
         openAndContinue(release, kind);
     }
 
-    @Tag("full")
     @ParameterizedTest
     @CsvSource({
         "0.2.0, CLUSTER_STOPPED",

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -181,6 +182,7 @@ class SubjectIndexTest {
     }
 
     @Test
+    @Tag("full")
     void shouldHoldOneMillionLiteralSubjects() {
         SubjectIndex<Integer> tested = new SubjectIndex<>(42);
         List<SubjectIndex.Entry<Integer>> entries = new ArrayList<>();

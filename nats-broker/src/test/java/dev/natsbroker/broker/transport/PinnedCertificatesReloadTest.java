@@ -14,10 +14,12 @@ import java.time.Instant;
 import java.util.Objects;
 import java.util.Set;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A reload that takes a key out of {@code pinned_certs} ends the connections that were made with it. */
+@Tag("full")
 class PinnedCertificatesReloadTest {
     private static final String OTHER_KEY = "0".repeat(64);
 

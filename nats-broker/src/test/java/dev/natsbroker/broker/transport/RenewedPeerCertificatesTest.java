@@ -11,11 +11,13 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.Objects;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Other servers see the certificates of the last reload, as clients do. */
+@Tag("full")
 class RenewedPeerCertificatesTest {
     private enum Port {
         CLUSTER(NatsBroker::clusterUri, false),

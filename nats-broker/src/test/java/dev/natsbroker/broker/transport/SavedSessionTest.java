@@ -9,10 +9,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client that takes up the TLS session of an earlier connection is checked like one that comes for the first time. */
+@Tag("full")
 class SavedSessionTest {
     private static final Duration LIFE_OF_CERTIFICATES = Duration.ofDays(365 * 40);
 

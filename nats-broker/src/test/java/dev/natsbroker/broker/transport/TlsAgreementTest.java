@@ -21,6 +21,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What server and client agree on: certificates of both sides, versions, cipher suites, key exchange. */
 @WithEachTlsProvider
+@Tag("full")
 class TlsAgreementTest {
     // ---- the server's certificate ----
 

@@ -10,10 +10,12 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What comes first on a connection: INFO, the handshake, or either; and what a client gets that does something else. */
 @WithEachTlsProvider
+@Tag("full")
 class TlsModesTest {
     private static final Duration SHORT = Duration.ofMillis(100);
     private static final String HANDSHAKE_FAILURE = "TLS Handshake Failure";

@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Messages through TLS: whatever way the bytes are cut, all of them arrive in their order. */
 @SuppressWarnings("try") // closing a client of jnats may be interrupted
 @WithEachTlsProvider
+@Tag("full")
 class TlsTransferTest {
 
     @ParameterizedTest

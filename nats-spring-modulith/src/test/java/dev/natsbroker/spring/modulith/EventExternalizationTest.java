@@ -18,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +46,7 @@ import org.springframework.transaction.support.TransactionTemplate;
             "nats.jetstream.streams.ORDERS.subjects=orders.>"
         })
 @ContextConfiguration(initializers = Wait.Timeouts.class)
+@Tag("full")
 class EventExternalizationTest {
     private static final UUID TENANT = UUID.fromString("7f0f1d9e-0000-4000-8000-000000000001");
 

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.messaging.handler.annotation.DestinationVariable;
@@ -159,6 +160,7 @@ class KeyValueListenerTest {
     }
 
     @Test
+    @Tag("full")
     void shouldGoOnAfterARestartOfTheBroker() throws Exception {
         // given
         connection.keyValueManagement().delete("settings");

@@ -30,11 +30,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.event.EventListener;
 
 /** Listeners of all kinds on a connection that is stopped and started, with the application or without it. */
+@Tag("full")
 class ListenerRestartTest {
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();

@@ -13,6 +13,7 @@ import dev.natsbroker.spring.support.converter.PayloadConverters;
 import io.nats.client.KeyValueOptions;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.cache.annotation.CacheEvict;
@@ -27,6 +28,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.util.backoff.FixedBackOff;
 
+@Tag("full")
 class CacheableTest {
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();

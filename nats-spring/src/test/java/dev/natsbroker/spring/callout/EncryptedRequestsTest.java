@@ -6,11 +6,13 @@ import dev.natsbroker.spring.LogCapture;
 import io.nats.client.impl.Headers;
 import io.nats.client.support.JsonValueUtils;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.context.annotation.Bean;
 
 /** The test plays the server, which encrypts what it asks. */
+@Tag("full")
 class EncryptedRequestsTest {
     private static final Xkey SERVICE = Xkey.create();
     private static final String HEADER = "Nats-Server-Xkey";

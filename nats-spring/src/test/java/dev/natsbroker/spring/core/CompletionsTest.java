@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
@@ -40,6 +41,7 @@ class CompletionsTest {
     }
 
     @Test
+    @Tag("full")
     void shouldCompleteInOrderOnAnExecutorWithoutThreads() {
         List<StreamMessage> messages = messages(PublishWindow.MAX, Runnable::run);
         List<String> completed = new ArrayList<>();

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -69,6 +70,7 @@ public class ReaderTest {
     }
 
     @Test
+    @Tag("full")
     void shouldReplaceAReaderThatHasEndedSilently() throws Exception {
         assertReplacedAfter(() -> Thread.currentThread().interrupt());
     }

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.Parameter;
@@ -37,11 +38,13 @@ class StreamPublisherTest {
     boolean isAsync;
 
     @Test
+    @Tag("full")
     void shouldPublishAgainWithAMessageId() throws Throwable {
         assertThat(publish(withId, DEPOSED, DEPOSED, STORED).getSeqno()).isEqualTo(7);
     }
 
     @Test
+    @Tag("full")
     void shouldGiveUpAfterThreeAttempts() {
         assertInDoubt(withId, DEPOSED, DEPOSED, DEPOSED, STORED);
     }
@@ -57,6 +60,7 @@ class StreamPublisherTest {
     }
 
     @Test
+    @Tag("full")
     void shouldStayInDoubtWhenNobodyAnswersAnyMore() {
         assertInDoubt(withId, DEPOSED);
     }

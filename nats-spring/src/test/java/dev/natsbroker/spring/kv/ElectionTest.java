@@ -26,11 +26,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Calls to a server of a cluster while nobody answers for a stream, as during an election, and for longer than two retries. */
+@Tag("full")
 class ElectionTest {
     private static final String SUBJECT = "$KV.b.key";
     private static final KeyValueConfiguration BUCKET =

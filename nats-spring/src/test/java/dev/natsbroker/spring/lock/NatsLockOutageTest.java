@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.util.backoff.FixedBackOff;
 
+@Tag("full")
 class NatsLockOutageTest {
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();

@@ -1,5 +1,8 @@
 package dev.natsbroker.spring.outbox;
 
+import org.junit.jupiter.api.Tag;
+
+@Tag("full")
 class H2OutboxTest extends OutboxContract {
     @Override
     String url() {

@@ -21,6 +21,7 @@ import io.nats.client.api.StorageType;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -29,6 +30,7 @@ import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** What does not depend on the kind of database. */
+@Tag("full")
 class OutboxRelayTest extends OutboxFixture {
     @RegisterExtension
     final LogCapture log = new LogCapture();

@@ -19,6 +19,7 @@ import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import reactor.core.publisher.Flux;
@@ -81,6 +82,7 @@ class ReactiveJetStreamTemplateTest {
     }
 
     @Test
+    @Tag("full")
     void shouldPublish() {
         StepVerifier.create(template.publish("orders.published", new Order("pen", 1), "id-1"))
                 .assertNext(ack -> assertThat(ack.isDuplicate()).isFalse())
@@ -124,6 +126,7 @@ class ReactiveJetStreamTemplateTest {
     }
 
     @Test
+    @Tag("full")
     void shouldAcknowledge() throws Exception {
         // given
         consumer("acked");
@@ -181,6 +184,7 @@ class ReactiveJetStreamTemplateTest {
     }
 
     @Test
+    @Tag("full")
     void shouldGoOnAfterTheServerWasAway() throws Exception {
         // given
         consumer("resumed");

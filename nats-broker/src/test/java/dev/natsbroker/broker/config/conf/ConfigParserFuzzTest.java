@@ -8,10 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Random bytes and damaged files: the parser gives values or a {@link ConfigException}, nothing else.
  */
+@Tag("full")
 class ConfigParserFuzzTest {
     private static final int ITERATIONS = 20_000;
     private static final List<String> GOOD = List.of(

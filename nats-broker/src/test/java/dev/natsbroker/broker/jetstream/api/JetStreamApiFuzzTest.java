@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -15,6 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Requests with something wrong, over all subjects: each gets an answer that is JSON with the right type, nothing throws, and what is
  * refused changes nothing.
  */
+@Tag("full")
 class JetStreamApiFuzzTest {
     private static final int ITERATIONS = 200;
     private static final List<String> SUBJECTS = List.of(

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Encryption at rest as an operator uses it, on real files. */
+@Tag("full")
 class EncryptedServersTest {
     private static final String STREAM = "CONFIDENTIAL";
 
@@ -80,7 +81,6 @@ class EncryptedServersTest {
     }
 
     @Test
-    @Tag("full")
     void shouldReplicateBetweenMembersWithDifferentKeysOrNone() throws IOException {
         try (ReplicatedCluster servers = new ReplicatedCluster(folder)) {
             start(servers, "S1", "key: first-secret", servers.clusterBlock());

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The disk becomes full at each possible moment of a burst: whatever is asked then is answered, and making room always works. */
+@Tag("full")
 class DiskFullAtAnyMomentTest {
     private static final EngineLife.Shape SHAPE = new EngineLife.Shape(
             1,
@@ -127,7 +128,6 @@ class DiskFullAtAnyMomentTest {
     }
 
     @Test
-    @Tag("full")
     void shouldDoSoWhenEncrypted() throws IOException {
         isEncrypted = true;
         shouldAnswerMakeSpaceAndGoOn(true);

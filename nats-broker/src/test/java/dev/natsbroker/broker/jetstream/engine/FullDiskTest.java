@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An operator gets out of a full disk by the commands of NATS alone. */
+@Tag("full")
 class FullDiskTest {
     private static final EngineLife.Shape SHAPE = new EngineLife.Shape(
             1,

@@ -2,8 +2,10 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.runtime.Sweep;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 
 /** The rules of {@link KeyedWorkModel} and {@link AllFeaturesModel} on one server that crashes. */
+@Tag("full")
 class KeyedWorkSimulationTest {
     @Sweep(20)
     void shouldKeepOrderAndEachPoisonMessageInOnePlace(long seed) throws IOException {

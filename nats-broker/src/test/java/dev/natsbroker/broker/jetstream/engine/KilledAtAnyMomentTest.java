@@ -11,10 +11,12 @@ import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A kill leaves nothing that a start takes for damage, also not between two files of the journal. */
+@Tag("full")
 class KilledAtAnyMomentTest {
     private static final EngineLife.Shape SHAPE = new EngineLife.Shape(
             1,

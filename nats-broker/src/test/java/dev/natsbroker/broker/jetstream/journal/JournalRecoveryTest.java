@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class JournalRecoveryTest {
@@ -71,6 +72,7 @@ class JournalRecoveryTest {
     }
 
     @Test
+    @Tag("full")
     void shouldFindTheOneBitThatIsWrong() throws IOException {
         for (int bit = 0; bit < 8 * 269; bit++) {
             for (int block = 2; block <= 5; block += 3) {

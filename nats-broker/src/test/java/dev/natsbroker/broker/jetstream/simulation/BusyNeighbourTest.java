@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A stream that is flooded, or has much to repair, gets its share of a group and no more. */
+@Tag("full")
 class BusyNeighbourTest {
     private static final int FLOOD = 64;
     private static final String LARGE = "x".repeat(64 << 10);

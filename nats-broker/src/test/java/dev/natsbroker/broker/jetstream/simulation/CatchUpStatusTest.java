@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a returning server tells its operator. */
+@Tag("full")
 class CatchUpStatusTest {
 
     private final ClusterSimulation cluster = new ClusterSimulation(761, List.of(3));

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
+@Tag("full")
 class ClusterSimulationTest {
 
     private static final int STORY_LINES = Integer.getInteger("simulation.lines", 60);
@@ -25,7 +26,6 @@ class ClusterSimulationTest {
         run(new ClusterSimulation(seed), seed);
     }
 
-    @Tag("full")
     @Sweep(4)
     void shouldKeepItWhenSomeServersEncrypt(long seed) {
         ClusterSimulation simulation = new ClusterSimulation(seed);

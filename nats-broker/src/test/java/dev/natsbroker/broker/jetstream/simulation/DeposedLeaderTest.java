@@ -9,9 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader has applied what may never be committed. Once deposed it drops its stores, and loads them from its checkpoint and the log. */
+@Tag("full")
 class DeposedLeaderTest {
 
     private final SharedGroup group = new SharedGroup(1, 3, 4_000);

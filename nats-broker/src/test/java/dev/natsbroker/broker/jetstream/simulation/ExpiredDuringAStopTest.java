@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
         'max_age':600000000000 | Key: value
         'allow_msg_ttl':true   | Nats-TTL: 10m
         """)
+@Tag("full")
 class ExpiredDuringAStopTest {
     private static final int MESSAGES = 1_500;
     private static final String GET = SimulatedClient.DIRECT_GET + "s";

@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Direct gets at a follower, in simulated time. There are no routes: a request that is passed on finds no other server. */
+@Tag("full")
 class FollowerGetTest {
 
     private static final String GET = SimulatedClient.DIRECT_GET + "s";

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.disk.SimulatedDisk;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cluster outlives the servers that have founded it. */
+@Tag("full")
 class GoneFoundersTest {
     /** Long enough for a checkpoint, after which a newcomer needs a copy. */
     private static final Duration SETTLING = Duration.ofSeconds(70);

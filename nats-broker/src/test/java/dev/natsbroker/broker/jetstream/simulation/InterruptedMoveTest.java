@@ -6,10 +6,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Something happens to a stream with one replica at each moment of its move. */
+@Tag("full")
 class InterruptedMoveTest {
 
     private final ClusterSimulation cluster = new ClusterSimulation(2).found();

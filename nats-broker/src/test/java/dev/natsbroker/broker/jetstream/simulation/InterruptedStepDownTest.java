@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.natsbroker.broker.runtime.Sweep;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** Servers end in the middle of a step-down, or before a checkpoint has followed it. The seed chooses the moment. */
+@Tag("full")
 class InterruptedStepDownTest {
     private static final int MESSAGES = 20;
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Groups that go on from one replica. Several seeds vary who leads, and what each disk has when its server ends. */
+@Tag("full")
 class LostMajorityTest {
 
     private static final Duration UNTIL_CHECKPOINT = Duration.ofSeconds(70);
@@ -198,7 +199,6 @@ class LostMajorityTest {
     }
 
     /** The stream has just stepped down, so that its files wait for the log to import them again. */
-    @Tag("full")
     @ParameterizedTest
     @MethodSource("diskOperations")
     void shouldRecoverIfTheSurvivorLosesPowerWhileItsReplicaIsTakenOver(int operations) {
@@ -354,7 +354,6 @@ class LostMajorityTest {
     }
 
     /** A request that has had no effect yet is forgotten, and sent again. */
-    @Tag("full")
     @ParameterizedTest
     @MethodSource("diskOperations")
     void shouldContinueIfTheLastServerLosesPowerDuringTheRescues(int operations) {
@@ -385,7 +384,6 @@ class LostMajorityTest {
         return PowerCut.statesOf("cluster.MetaRescue$Step");
     }
 
-    @Tag("full")
     @ParameterizedTest
     @MethodSource("metaRescueStates")
     void shouldForgetALoweredQuorumButNotANewEpochAtAPowerCut(String state) {
@@ -411,7 +409,6 @@ class LostMajorityTest {
         return PowerCut.statesOf("cluster.StreamRescue$Step");
     }
 
-    @Tag("full")
     @ParameterizedTest
     @MethodSource("rescueStates")
     void shouldRescueAStreamOrLeaveItAsItWasIfTheMetaLeaderLosesPower(String state) {

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** A replica that has missed a step-down starts from the copy that it has, and fetches the rest. */
+@Tag("full")
 class MissedStepDownTest {
 
     private static final int MESSAGES = 60;
@@ -113,7 +114,6 @@ class MissedStepDownTest {
                 .isEqualTo(4);
     }
 
-    @Tag("full")
     @ParameterizedTest
     @ValueSource(ints = {4_000, 100_000_000})
     void shouldFetchLittleAfterSeveralStepDowns(int checkpointBytes) {
@@ -129,7 +129,6 @@ class MissedStepDownTest {
         absence.assertNothingLeft();
     }
 
-    @Tag("full")
     @Test
     void shouldFetchLittleIfTheOldGroupHasEnded() {
         Absence absence = new Absence(7, 4_000, false);
@@ -198,7 +197,6 @@ class MissedStepDownTest {
                 .isZero();
     }
 
-    @Tag("full")
     @Sweep(4)
     void shouldSurviveACrashWhileItStartsFromItsCopy(long seed) {
         Absence absence = new Absence(seed, seed % 2 == 0 ? 4_000 : Integer.MAX_VALUE, false);

@@ -12,6 +12,7 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -21,6 +22,7 @@ import tools.jackson.databind.JsonNode;
 /** Followers have stores and no streams: a new leader has to rebuild the timers and the state of each feature from them. */
 @ParameterizedClass
 @EnumSource(NewLeaderTest.Change.class)
+@Tag("full")
 class NewLeaderTest {
 
     enum Change {

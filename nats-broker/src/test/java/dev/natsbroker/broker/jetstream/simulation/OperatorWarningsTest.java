@@ -8,11 +8,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Lines of the log that ask the operator to act. */
+@Tag("full")
 class OperatorWarningsTest {
 
     private final ClusterSimulation cluster = new ClusterSimulation(761).found(); // three servers

@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gets of the API from a replicated stream, in simulated time. */
+@Tag("full")
 class PipelinedGetTest {
     private static final String GET = "$JS.API.STREAM.MSG.GET.s";
     private static final String LAST = "{'last_by_subj':'s'}";

@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client publishes numbers without message ids and never retries, while the stream changes its leader. Only even ones have a reply subject. */
@@ -93,6 +94,7 @@ class PublishHandoverTest {
     }
 
     @Test
+    @Tag("full")
     void shouldTellTheTrueOutcomeOfWhatADeposedLeaderHasLogged() {
         for (int election = 0; election < 6; election++) {
             world.commitDelay = Duration.ofMillis(100);

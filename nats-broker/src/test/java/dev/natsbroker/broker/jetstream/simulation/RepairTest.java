@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas that were away or are damaged get what they lack from the others, and no more. */
+@Tag("full")
 class RepairTest {
     private static final String PADDING = ".".repeat(1_000);
     private static final Duration SETTLING = Duration.ofSeconds(70);

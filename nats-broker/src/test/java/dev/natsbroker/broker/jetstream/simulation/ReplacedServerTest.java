@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The servers that keep a stream through a move share its files with the target, and only new servers fetch it. */
+@Tag("full")
 class ReplacedServerTest {
 
     private static final int MESSAGES = 40;

@@ -3,8 +3,10 @@ package dev.natsbroker.broker.jetstream.simulation;
 import dev.natsbroker.broker.jetstream.engine.AllFeaturesModel;
 import dev.natsbroker.broker.jetstream.engine.KeyedWorkModel;
 import dev.natsbroker.broker.runtime.Sweep;
+import org.junit.jupiter.api.Tag;
 
 /** The rules of {@link KeyedWorkModel} and {@link AllFeaturesModel} on replicas. */
+@Tag("full")
 class ReplicatedKeyedWorkTest {
     @Sweep(6)
     void shouldKeepOrderAndEachPoisonMessageInOnePlace(long seed) {

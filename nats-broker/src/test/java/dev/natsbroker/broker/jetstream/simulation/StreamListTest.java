@@ -3,10 +3,12 @@ package dev.natsbroker.broker.jetstream.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** What lists and infos show of streams on other servers. */
+@Tag("full")
 class StreamListTest {
     private final ClusterSimulation cluster = new ClusterSimulation(1).found();
     private final SimulatedClient client = cluster.client;

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** A stream that steps down leaves its group, without its neighbours and without a copy of its messages. */
+@Tag("full")
 class StreamStepDownTest {
     private static final int MESSAGES = 200;
     private static final int PAYLOAD_BYTES = 2_000;

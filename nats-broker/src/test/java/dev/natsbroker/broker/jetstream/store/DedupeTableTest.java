@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -100,6 +101,7 @@ class DedupeTableTest {
     }
 
     @Test
+    @Tag("full")
     void shouldHoldManyLongIds() {
         DedupeTable table = new DedupeTable(1);
         String tail = "y".repeat(3_000);

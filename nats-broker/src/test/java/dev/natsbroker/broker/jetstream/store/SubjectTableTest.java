@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SubjectTableTest {
@@ -183,6 +184,7 @@ class SubjectTableTest {
     }
 
     @Test
+    @Tag("full")
     void shouldBehaveLikeAMapWhateverIsDone() {
         long seed = Seeds.chosen();
         System.out.println("SubjectTableTest seed " + seed);

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Restores the archives of nats-server before 2.15. */
+@Tag("full")
 class OldArchiveTest {
     private static final String CONFIG = "{'name':'ORDERS','subjects':['orders.*']}";
 
@@ -44,7 +45,6 @@ class OldArchiveTest {
         deployment.close();
     }
 
-    @Tag("full")
     @Test
     void shouldKeepOnlyCompleteRestoresOverARestart() throws Exception {
         KeptStore kept = KeptStore.named("2.10.27");

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** This server starts on stores that nats-server has written. */
+@Tag("full")
 class StandaloneTakeoverTest {
     private static final String KEYS = "key: second, prev_key: first";
 
@@ -174,7 +175,6 @@ class StandaloneTakeoverTest {
     }
 
     @Test
-    @Tag("full")
     void shouldContinueInTheMiddleOfAStreamWhenAFullDiskHasGrown() throws Exception {
         disk.capacity(500 << 20);
         Path stream = givenStream("'duplicate_window':" + History.CENTURY_NANOS);

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.monitoring.WireClient;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** {@code /jsz}, and JetStream in {@code /varz} and {@code /accountz}; expectations as nats-server 2.15.1 answered. */
+@Tag("full")
 class JszTest {
     @TempDir
     private static Path folder;

@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -132,6 +133,7 @@ class JetStreamMetersTest {
     }
 
     @Test
+    @Tag("full")
     void shouldBeLimitedToTheLargest() {
         try (MonitoredBroker broker = start(new JetStreamMeterOptions(true, 2, 1));
                 BrokerMeters meters = new BrokerMeters(broker.view())) {
@@ -163,6 +165,7 @@ class JetStreamMetersTest {
     }
 
     @Test
+    @Tag("full")
     void shouldCountDeadLetters() {
         try (MonitoredBroker broker = start(JetStreamMeterOptions.defaults());
                 BrokerMeters meters = new BrokerMeters(broker.view());

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -51,6 +52,7 @@ class AnnouncedSizeTest extends MqttWire {
 
     @ParameterizedTest
     @ValueSource(strings = {"", LEAF_NODES})
+    @Tag("full")
     void shouldDeliverAndRetainAPacketOfThatSize(String block) {
         startWith(block);
         MqttTestClient subscriber = subscriber(V5, "a", 2);

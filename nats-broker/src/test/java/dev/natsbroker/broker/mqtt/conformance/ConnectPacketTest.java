@@ -26,9 +26,11 @@ import dev.natsbroker.broker.mqtt.TestPacket.Type;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** CONNECT, CONNACK and keep-alive. */
+@Tag("full")
 class ConnectPacketTest extends MqttWire {
 
     private static final String USERS = "authorization { users: [{user: zoë, password: pw}] }";

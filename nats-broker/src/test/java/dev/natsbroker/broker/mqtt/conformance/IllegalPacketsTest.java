@@ -29,9 +29,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Packets that the standards forbid, and the reason codes that they get. */
+@Tag("full")
 class IllegalPacketsTest extends MqttWire {
 
     private static final int TOPIC_INVALID = 0x90;

@@ -13,6 +13,7 @@ import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.TestBytes;
 import dev.natsbroker.broker.mqtt.TestPacket;
 import dev.natsbroker.broker.mqtt.TestPacket.Type;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,6 +65,7 @@ class ProtocolLevelsTest extends MqttWire {
 
     @ParameterizedTest
     @CsvSource({"0x83, 1", "0x84, 0", "0x84, 1", "0x84, 2"})
+    @Tag("full")
     void shouldNotEchoToABridge(int level, int granted) {
         MqttTestClient other = subscriber(V3, "a/#", 2);
         MqttTestClient bridge = subscriber(level, "a/#", granted);
@@ -92,6 +94,7 @@ class ProtocolLevelsTest extends MqttWire {
 
     @ParameterizedTest
     @CsvSource({"0, 0", "0, 1", "1, 0", "1, 1", "2, 2"})
+    @Tag("full")
     void shouldKeepTheRetainFlagForABridge(int published, int granted) {
         MqttTestClient bridge = subscriber(V3 | BRIDGE, "a", granted);
 

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,7 @@ class PublishPropertiesTest extends MqttWire {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     @Normative(v5 = "3.3.2-4 3.3.2-15..18 3.3.2-20")
+    @Tag("full")
     void shouldForwardAndRetainPropertiesUnchanged(int qos) {
         Map<TestProperty, Object> single = Map.of(
                 PAYLOAD_FORMAT,
@@ -177,6 +179,7 @@ class PublishPropertiesTest extends MqttWire {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
+    @Tag("full")
     void shouldDeliverAMessageWithExpiry0ToConnectedClientsOnly(int qos) {
         subscribed(connect(V5, kept("absent")), "a", 1).disconnect();
         MqttTestClient client = subscriber(V5, "a", 1);

@@ -21,11 +21,13 @@ import dev.natsbroker.broker.mqtt.TestPublish;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Acknowledgements, order and flow control. */
+@Tag("full")
 class QualityOfServiceTest extends MqttWire {
 
     @BothVersions

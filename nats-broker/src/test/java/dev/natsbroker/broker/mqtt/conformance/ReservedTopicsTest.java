@@ -15,6 +15,7 @@ import dev.natsbroker.broker.mqtt.TestPublish;
 import io.nats.client.Connection;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ class ReservedTopicsTest extends MqttWire {
                 "subscribe: {deny: 'spBv1//0.other.>'}",
                 "subscribe: ['spBv1//0.own.>', '$sparkplug.>', '$marker.*']"
             })
+    @Tag("full")
     void shouldSendOnlyTheCertificatesOfPermittedBirths(String permissions) {
         MqttTestClient device = device(permissions);
         publish(V5, message("spBv1.0/other/NBIRTH/n", "other"), message("spBv1.0/own/NBIRTH/n", "own"));

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.TestBytes;
 import dev.natsbroker.broker.mqtt.TestPacket;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ class RetainFlagTest extends MqttWire {
 
     @BothVersions
     @Normative(v3 = "3.1.2-7 3.3.1-5..8 3.3.1-12", v5 = "3.3.1-5 3.3.1-8..9")
+    @Tag("full")
     void shouldSendTheLastRetainedMessageOfEachTopic(int version) {
         publish(
                 version,
@@ -37,6 +39,7 @@ class RetainFlagTest extends MqttWire {
 
     @BothVersions
     @Normative(v3 = "3.3.1-9..11", v5 = "3.3.1-6..7 3.3.1-12")
+    @Tag("full")
     void shouldForwardAnEmptyMessageAndRemoveTheRetainedOne(int version) {
         MqttTestClient live = subscriber(version, "a", 1);
         for (int qos = 0; qos <= 1; qos++) {

@@ -14,6 +14,7 @@ import dev.natsbroker.broker.mqtt.TestProperty;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +47,7 @@ class RetainedOrderTest extends MqttWire {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 100})
+    @Tag("full")
     void shouldSendWhatWaitsForASlowClientFirst(int maxAckPending) {
         start("max_ack_pending: " + maxAckPending);
         MqttTestClient dashboard = subscribed(connect(V5, kept("id").with(TestProperty.RECEIVE_MAXIMUM, 1)), "plug", 1);

@@ -16,9 +16,11 @@ import dev.natsbroker.broker.mqtt.TestConnect;
 import dev.natsbroker.broker.mqtt.TestPacket;
 import dev.natsbroker.broker.mqtt.TestPacket.Type;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a session keeps between connections, and for how long. */
+@Tag("full")
 class SessionStateTest extends MqttWire {
 
     @BothVersions

@@ -11,6 +11,7 @@ import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.TestConnect;
 import dev.natsbroker.broker.mqtt.TestPacket;
 import dev.natsbroker.broker.mqtt.TestProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A session belongs to its user. */
@@ -42,6 +43,7 @@ class SessionUserTest extends MqttWire {
     }
 
     @BothVersions
+    @Tag("full")
     void shouldRefuseAnotherUserAndKeepTheSession(int version) {
         start("", users(SENSOR, BACKEND, RENAMED));
         leaveAnOrderFor(as("backend"));

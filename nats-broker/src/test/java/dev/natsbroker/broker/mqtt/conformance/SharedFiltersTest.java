@@ -18,6 +18,7 @@ import dev.natsbroker.broker.runtime.Await;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,7 @@ class SharedFiltersTest extends MqttWire {
     @ParameterizedTest
     @CsvSource({"0, 0, 0", "0, 0, 1", "1, 1, 0", "1, 1, 1", "0, 1, 0"})
     @Normative(v5 = "4.8.2-3")
+    @Tag("full")
     void shouldGiveEachMessageToOneMemberOfEachGroup(int firstQos, int secondQos, int published) {
         publish(V5, message("a", "retained").retain());
         MqttTestClient first = subscriber(V3, "$share/my group/a/#", firstQos);

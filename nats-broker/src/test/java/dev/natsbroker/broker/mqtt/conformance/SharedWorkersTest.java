@@ -18,9 +18,11 @@ import io.nats.client.api.ConsumerInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How the members of a shared subscription divide jobs with QoS 1. */
+@Tag("full")
 class SharedWorkersTest extends MqttWire {
 
     private static final String JOBS = "$share/g/jobs";

@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** SUBSCRIBE, UNSUBSCRIBE, and which topics a filter matches. */
+@Tag("full")
 class TopicFiltersTest extends MqttWire {
 
     private static final List<String> TOPICS = List.of(

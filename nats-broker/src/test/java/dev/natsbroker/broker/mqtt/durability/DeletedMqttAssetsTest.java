@@ -11,11 +11,13 @@ import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.runtime.Await;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator deletes streams or consumers: no device stays connected without getting its messages, and all works again afterwards. */
+@Tag("full")
 class DeletedMqttAssetsTest {
 
     private final RestartableServer server = RestartableServer.onManualClock(1).start();

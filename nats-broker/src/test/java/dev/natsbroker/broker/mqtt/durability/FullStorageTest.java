@@ -10,11 +10,13 @@ import dev.natsbroker.broker.mqtt.MqttTestClient;
 import dev.natsbroker.broker.mqtt.durability.RestartableServer.Ending;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Whoever fetches or gives up the messages that fill the storage gets in. */
+@Tag("full")
 class FullStorageTest {
     private static final String MESSAGES = "$MQTT_msgs";
     private static final int LIMIT_BYTES = 1 << 20;

@@ -12,12 +12,14 @@ import dev.natsbroker.broker.runtime.Await;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 
 /** A session with thousands of filters, as Home Assistant has one. */
+@Tag("full")
 class LargeSessionTest {
 
     @AutoClose

@@ -22,10 +22,12 @@ import io.nats.client.Nats;
 import io.nats.client.Subscription;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Messages that get lost on the way to their stream, as those to a failed leader do. Here the stream does not listen to them for a while. */
+@Tag("full")
 class LostWritesTest {
 
     private final RestartableServer server = RestartableServer.onManualClock(1)

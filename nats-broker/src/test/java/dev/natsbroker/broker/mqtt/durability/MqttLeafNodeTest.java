@@ -21,6 +21,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Devices on leaf nodes, whose state is in the hub's JetStream or in their own. */
+@Tag("full")
 class MqttLeafNodeTest {
 
     private static final String LEAF_PORT = "leafnodes { listen: '127.0.0.1:-1' }";
@@ -46,7 +47,6 @@ class MqttLeafNodeTest {
     }
 
     @Test
-    @Tag("full")
     @EnabledIfSystemProperty(named = "test.nats-server", matches = ".+")
     void shouldKeepSessionsInANatsServer() {
         try (ReferenceServer hub =
@@ -58,7 +58,6 @@ class MqttLeafNodeTest {
     }
 
     @Test
-    @Tag("full")
     @EnabledIfSystemProperty(named = "test.nats-server", matches = ".+")
     void shouldLeaveTheCleanSessionsOfARunningNatsServerAlone() {
         String conf = "server_name: H, mqtt { listen: '127.0.0.1:-1' }, jetstream { domain: hub, store_dir: '%s' }, %s";

@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What devices find after their server has stopped, was killed or has lost its power. */
+@Tag("full")
 class MqttRestartTest {
 
     private final RestartableServer server = RestartableServer.onManualClock(1).start();

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Devices return to this server after it has taken over a {@link RecordedMqttStore}. */
+@Tag("full")
 class MqttStoreTakeoverTest {
 
     private RestartableServer server = RestartableServer.onManualClock(1);
@@ -104,7 +105,6 @@ class MqttStoreTakeoverTest {
     }
 
     @Test
-    @Tag("full")
     void shouldSurviveAPowerCutAnywhereInTheConversion() throws IOException {
         boolean wasCut = true;
         for (int operations = 0; wasCut; operations += 2) {

@@ -14,9 +14,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The limits of an account's kept sessions and their filters. */
+@Tag("full")
 class SessionLimitsTest {
     private static final int QUOTA_EXCEEDED = 0x97;
     private static final int SERVER_UNAVAILABLE = 3;

@@ -4,8 +4,10 @@ import dev.natsbroker.broker.mqtt.durability.RestartableServer.Ending;
 import dev.natsbroker.broker.runtime.Sweep;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the {@link SessionModel} on one server. */
+@Tag("full")
 class SessionModelTest {
 
     @Sweep(4)

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SystemNetworkTest implements ServerLog {
@@ -78,6 +79,7 @@ class SystemNetworkTest implements ServerLog {
     }
 
     @Test
+    @Tag("full")
     void shouldCarryMessagesInTheirOrderBeyondTheLimitsOfTheRoute() {
         repeatUntilReceived(listen(a, "ready"), () -> b.send("a", "ready", new byte[0]));
         List<Received> received = listen(a, "data");

@@ -17,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.stream.binder.ExtendedProducerProperties;
 import org.springframework.integration.channel.QueueChannel;
@@ -27,6 +28,7 @@ import org.springframework.messaging.support.ErrorMessage;
 
 /** When a message counts as sent, and who learns that it was not. */
 @EmbeddedNats
+@Tag("full")
 class AsyncPublishingTest {
     private final ExtendedProducerProperties<NatsProducerProperties> properties = BinderFixture.producer();
     private BinderFixture fixture;

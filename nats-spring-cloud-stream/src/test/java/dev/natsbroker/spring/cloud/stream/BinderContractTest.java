@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.stream.binder.Binding;
 import org.springframework.cloud.stream.binder.ExtendedConsumerProperties;
@@ -32,6 +33,7 @@ import org.springframework.messaging.support.MessageBuilder;
 
 /** What Spring Cloud Stream's own binders are tested for. */
 @EmbeddedNats
+@Tag("full")
 class BinderContractTest {
     private BinderFixture fixture;
 

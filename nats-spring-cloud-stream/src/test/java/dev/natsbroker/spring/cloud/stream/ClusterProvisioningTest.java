@@ -6,11 +6,13 @@ import dev.natsbroker.broker.NatsBroker;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
 import dev.natsbroker.test.EmbeddedNats;
 import io.nats.client.JetStreamManagement;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.stream.binder.ExtendedConsumerProperties;
 
 /** What the binder creates outlasts one server. */
 @EmbeddedNats(servers = 3)
+@Tag("full")
 class ClusterProvisioningTest {
 
     private static int replicasOf(BinderFixture fixture, String subject) {

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -55,6 +56,7 @@ import reactor.core.publisher.Flux;
             "logging.level.root=warn"
         })
 @ContextConfiguration(initializers = Wait.Timeouts.class)
+@Tag("full")
 class ControlHeadersTest {
     private static final String SEND_TO = "spring.cloud.stream.sendto.destination";
 

@@ -26,6 +26,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +48,7 @@ import reactor.core.publisher.Flux;
 
 /** What functions cannot handle waits in its stream, or becomes a dead letter. */
 @EmbeddedNats
+@Tag("full")
 class FunctionFailuresTest {
 
     record Order(String article, int count) {}

@@ -11,6 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.WebApplicationType;
@@ -21,6 +22,7 @@ import org.springframework.context.annotation.Bean;
 
 /** An application that starts before its server. */
 @EmbeddedNats
+@Tag("full")
 class LateServerTest {
     @SpringBootConfiguration(proxyBeanMethods = false)
     @EnableAutoConfiguration

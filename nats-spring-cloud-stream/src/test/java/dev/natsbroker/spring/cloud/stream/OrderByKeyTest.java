@@ -14,6 +14,7 @@ import dev.natsbroker.spring.listener.jetstream.AckMode;
 import dev.natsbroker.test.EmbeddedNats;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.stream.binder.ExtendedConsumerProperties;
 import org.springframework.cloud.stream.provisioning.ProvisioningException;
@@ -21,6 +22,7 @@ import org.springframework.integration.channel.QueueChannel;
 import org.springframework.messaging.Message;
 
 @EmbeddedNats
+@Tag("full")
 class OrderByKeyTest {
     private final ExtendedConsumerProperties<NatsConsumerProperties> properties = BinderFixture.consumer();
     private BinderFixture fixture;

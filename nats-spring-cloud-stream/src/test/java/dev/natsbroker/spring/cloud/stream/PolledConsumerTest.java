@@ -23,6 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.stream.binder.Binding;
 import org.springframework.cloud.stream.binder.DefaultPollableMessageSource;
@@ -36,6 +37,7 @@ import org.springframework.messaging.converter.MessageConversionException;
 
 /** Bindings whose application asks for messages. */
 @EmbeddedNats
+@Tag("full")
 class PolledConsumerTest {
     private final ExtendedConsumerProperties<NatsConsumerProperties> properties = BinderFixture.consumer();
     private final DefaultPollableMessageSource source = new DefaultPollableMessageSource(null);

@@ -19,6 +19,7 @@ import io.nats.client.api.StreamConfiguration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +32,7 @@ import org.springframework.messaging.MessageHandlingException;
 
 /** Which streams bindings use, and which they create. */
 @EmbeddedNats
+@Tag("full")
 class ProvisioningTest {
     private final ExtendedConsumerProperties<NatsConsumerProperties> consumer = consumer();
     private final ExtendedProducerProperties<NatsProducerProperties> producer = producer();

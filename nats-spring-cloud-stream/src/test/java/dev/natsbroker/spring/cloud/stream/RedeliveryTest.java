@@ -24,6 +24,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.cloud.stream.annotation.StreamRetryTemplate;
 import org.springframework.cloud.stream.binder.ExtendedConsumerProperties;
@@ -41,6 +42,7 @@ import org.springframework.messaging.support.ErrorMessage;
 
 /** What becomes of messages that the application fails on. */
 @EmbeddedNats
+@Tag("full")
 class RedeliveryTest {
     private final BlockingQueue<String> handled = new LinkedBlockingQueue<>();
     private final ExtendedConsumerProperties<NatsConsumerProperties> properties = consumer();

@@ -11,11 +11,13 @@ import dev.natsbroker.test.NatsFaults;
 import io.nats.client.Connection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.integration.channel.DirectChannel;
 
 /** Spring Cloud Stream binds again only after half a minute, so provisioning outlasts a request that gets no answer. */
 @EmbeddedNats
+@Tag("full")
 class SlowStartTest {
 
     @Test

@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -71,6 +72,7 @@ import reactor.core.publisher.Flux;
             "logging.level.root=warn"
         })
 @ContextConfiguration(initializers = Wait.Timeouts.class)
+@Tag("full")
 class StreamApplicationTest {
     @Autowired
     private StreamBridge bridge;

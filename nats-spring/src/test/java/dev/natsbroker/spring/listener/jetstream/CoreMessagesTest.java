@@ -9,11 +9,13 @@ import dev.natsbroker.spring.BrokerFixture;
 import io.nats.client.Subscription;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Any client can publish to the subject on which a listener gets its deliveries. */
+@Tag("full")
 class CoreMessagesTest {
     @RegisterExtension
     static final BrokerFixture nats = new BrokerFixture();

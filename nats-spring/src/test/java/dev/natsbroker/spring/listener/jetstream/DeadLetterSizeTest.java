@@ -17,6 +17,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -87,6 +88,7 @@ class DeadLetterSizeTest {
     }
 
     @Test
+    @Tag("full")
     void shouldKeepAwayFromTheLimitByItsOwnMessageId() throws Exception {
         // given: sizes around that at which everything but the message id would fit
         fixture.createStream().createDeadLetterStream();

@@ -10,6 +10,7 @@ import io.nats.client.api.StreamConfiguration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +81,7 @@ class OrderedListenerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("full")
     void shouldNoticeAMessageThatHasNotArrived(boolean isFollowed) throws Exception {
         fixture.createStream();
         CountDownLatch taken = new CountDownLatch(1);

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +91,7 @@ class ProblemAndLagTest {
 
     @ParameterizedTest
     @EnumSource(DeliveryMode.class)
+    @Tag("full")
     void shouldCountWhatWaitsWhileItsHandlerHangsAndWhileItIsStopped(DeliveryMode mode) throws Exception {
         fixture.createStream().publish("a", "before its start");
         JetStreamListenerContainer listener = start(fixture.consumerSettings()
@@ -115,6 +117,7 @@ class ProblemAndLagTest {
     }
 
     @Test
+    @Tag("full")
     void shouldNotKnowItsLagWhileTheServerDoesNotAnswer() throws Exception {
         fixture.createStream();
         JetStreamListenerContainer listener = start(fixture.consumerSettings());

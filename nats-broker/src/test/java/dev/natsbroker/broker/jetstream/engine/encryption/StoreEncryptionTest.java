@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -107,6 +108,7 @@ class StoreEncryptionTest {
 
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    @Tag("full")
     void shouldFinishAConversionThatWasInterruptedAtAnyMoment(boolean rotates, boolean powerCut) throws IOException {
         boolean isInterrupted = true;
         for (int moment = 0; isInterrupted; moment++) {

@@ -8,10 +8,12 @@ import dev.natsbroker.broker.jetstream.store.file.format.SegmentHeader;
 import dev.natsbroker.broker.jetstream.store.file.format.StreamFiles;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A segment is named by its first sequence, so the successor of one without messages must not take its file. */
+@Tag("full")
 class EmptySegmentTest {
     private final FileStoreRig rig = new FileStoreRig(1);
     private final FileStreamStore store = rig.create();

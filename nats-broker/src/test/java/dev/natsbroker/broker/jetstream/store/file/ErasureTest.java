@@ -11,9 +11,11 @@ import dev.natsbroker.broker.jetstream.store.StoredMessage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What was deleted with its content is overwritten, whenever the power is cut; a record that is overwritten in part is no damage. */
+@Tag("full")
 class ErasureTest {
     private static final String SECRET = "secret-";
     private static final int OPERATIONS = 12;

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,6 +84,7 @@ class LargeStreamTest {
     }
 
     @Test
+    @Tag("full")
     void shouldStayWithinTheBudgetAndSayThatItIsLarge() {
         AtomicBoolean isLarge = new AtomicBoolean();
         store.whenLarge(() -> isLarge.set(true));
@@ -251,6 +253,7 @@ class LargeStreamTest {
     }
 
     @Test
+    @Tag("full")
     void shouldPurgeMostMessagesInOneStepAndNotSearchManyForIds() throws IOException {
         rig.options = new FileStoreOptions(
                 256 << 10, 4 << 10, 1 << 20, 2, new DiskIndexOptions(4 << 20, 1 << 10, 1 << 10, 42));

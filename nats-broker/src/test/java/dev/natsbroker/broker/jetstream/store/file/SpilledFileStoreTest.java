@@ -2,8 +2,10 @@ package dev.natsbroker.broker.jetstream.store.file;
 
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.jetstream.store.StreamStoreContract;
+import org.junit.jupiter.api.Tag;
 
 /** The contract with the subjects on disk. Between closing and opening, a loss of power follows a checkpoint every other time. */
+@Tag("full")
 class SpilledFileStoreTest extends StreamStoreContract {
     private FileStoreRig rig = new FileStoreRig(1);
     private int reopened;

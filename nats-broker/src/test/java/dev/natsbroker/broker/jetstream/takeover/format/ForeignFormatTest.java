@@ -17,8 +17,10 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class ForeignFormatTest {
     @Test
     void shouldHashAsNatsServerDoesInPiecesOfAnySize() {

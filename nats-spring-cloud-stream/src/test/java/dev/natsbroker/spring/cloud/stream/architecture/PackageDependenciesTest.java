@@ -5,9 +5,11 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** From the set-up down to the properties; input and output bindings know nothing of each other. */
+@Tag("full")
 class PackageDependenciesTest {
     private static final String BASE = "dev.natsbroker.spring.cloud.stream";
 

@@ -8,6 +8,7 @@ import dev.natsbroker.spring.cloud.stream.outbound.Unconfirmed;
 import dev.natsbroker.spring.cloud.stream.properties.NatsConsumerProperties;
 import dev.natsbroker.spring.core.NatsConnectionFactory;
 import dev.natsbroker.spring.listener.jetstream.AckMode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
@@ -17,6 +18,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
+@Tag("full")
 class NatsBinderConfigurationTest {
     /** An application, whose connection nobody needs. */
     private final ApplicationContextRunner application = new ApplicationContextRunner()

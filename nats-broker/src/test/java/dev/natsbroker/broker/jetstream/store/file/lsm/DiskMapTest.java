@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A map on disk against a {@link TreeMap}, with background work that runs at random moments. */
+@Tag("full")
 class DiskMapTest {
     private static final Path DIRECTORY = Path.of("/stream/map").toAbsolutePath();
 

@@ -8,10 +8,12 @@ import dev.natsbroker.broker.jetstream.store.file.format.RecordCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("full")
 class ReadCacheTest {
     private static final int LARGEST_RING = 4 << 20;
 

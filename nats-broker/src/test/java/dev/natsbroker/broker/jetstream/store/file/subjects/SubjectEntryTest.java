@@ -7,10 +7,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An entry against the set of its sequences, stored and read again after each change. */
+@Tag("full")
 class SubjectEntryTest {
 
     @ParameterizedTest
