@@ -170,6 +170,7 @@
               <sourceFileInclude>dev/natsbroker/broker/*.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/config/*.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/config/conf/*.java</sourceFileInclude>
+              <sourceFileInclude>dev/natsbroker/broker/config/option/Option.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/monitoring/meters/*.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/runtime/*.java</sourceFileInclude>
               <sourceFileInclude>dev/natsbroker/broker/jetstream/info/ApiStats.java</sourceFileInclude>
@@ -211,6 +212,7 @@
               <include>dev.natsbroker.broker</include>
               <include>dev.natsbroker.broker.config</include>
               <include>dev.natsbroker.broker.config.conf</include>
+              <include>dev.natsbroker.broker.config.option.Option</include>
               <include>dev.natsbroker.broker.disk</include>
               <include>dev.natsbroker.broker.monitoring.meters</include>
               <include>dev.natsbroker.broker.runtime</include>

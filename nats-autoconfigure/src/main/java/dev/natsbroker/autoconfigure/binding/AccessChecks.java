@@ -31,7 +31,8 @@ final class AccessChecks {
         if (!isOfBroker && !setting.isBelow(Names.OIDC)) {
             return;
         }
-        if (isOfBroker && type.isRecord()) {
+        // A block that has no record is bound as an object.
+        if (isOfBroker && (type.isRecord() || type == Object.class)) {
             requirePermissions(setting);
             requireCallout(setting);
             return;

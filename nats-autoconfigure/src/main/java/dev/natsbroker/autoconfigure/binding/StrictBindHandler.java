@@ -26,7 +26,8 @@ final class StrictBindHandler extends AbstractBindHandler {
     @Override
     public <T> @Nullable Bindable<T> onStart(ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
         Class<?> type = target.getType().toClass();
-        if (context.getDepth() == 0) {
+        // The broker binds properties that its record lacks one by one, within the binding of that record.
+        if (context.getDepth() == 0 && !Names.BROKER.isAncestorOf(name)) {
             active = (name.equals(Names.CLIENT) || name.equals(Names.BROKER))
                     && type.getName().startsWith(MODULE);
         } else if (active) {

@@ -1,7 +1,12 @@
 package dev.natsbroker.autoconfigure.broker;
 
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,9 +16,10 @@ import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PlaceholdersResolver;
-import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.util.ObjectUtils;
 
 /**
  * All properties of the broker, from one binding.
@@ -21,12 +27,10 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
  * @param sources the property sources, with the names and short forms of {@code nats.conf} translated
  * @param binder reads these sources
  */
-record BoundProperties(
-        NatsBrokerProperties properties,
-        AdditionalProperties additional,
-        List<ConfigurationPropertySource> sources,
-        Binder binder) {
+record BoundProperties(OptionProperties values, List<ConfigurationPropertySource> sources, Binder binder) {
+
     private static final Logger LOGGER = LoggerFactory.getLogger(NatsBrokerOptionsMapper.class);
+
     private static final List<String> OF_THE_PROCESS = List.of(
             "pid-file",
             "ports-file-dir",
@@ -38,43 +42,76 @@ record BoundProperties(
             "log.syslog",
             "log.remote-syslog");
 
-    /** @param handler checks the properties; it treats both records as one binding, so a name is unknown only if neither has it */
+    /** @param handler checks the properties; to it they are one binding, so a name is unknown if neither a declaration nor the record has it */
     static BoundProperties bind(
             Iterable<ConfigurationPropertySource> written, PlaceholdersResolver placeholders, BindHandler handler) {
         List<ConfigurationPropertySource> sources = new ArrayList<>();
         written.forEach(source -> sources.add(TranslatedSource.of(source, placeholders)));
         Binder binder = new Binder(sources, placeholders, ValueForms.converters());
-        BindHandler whole = new ValueForms(handler, placeholders);
-        BindHandler firstPart = new AbstractBindHandler(whole) {
-            @Override
-            public void onFinish(
-                    ConfigurationPropertyName name, Bindable<?> target, BindContext context, @Nullable Object result)
-                    throws Exception {
-                if (context.getDepth() > 0) {
-                    super.onFinish(name, target, context, result);
+        OtherProperties others = new OtherProperties(new ValueForms(handler, placeholders));
+        NatsBrokerProperties released =
+                binder.bindOrCreate(WrittenName.ROOT, Bindable.of(NatsBrokerProperties.class), others);
+        return new BoundProperties(
+                new OptionProperties(released, Map.copyOf(others.bound)), List.copyOf(sources), binder);
+    }
+
+    /** Binds the declared properties that the released record lacks, before the binding of that record is finished. */
+    private static final class OtherProperties extends AbstractBindHandler {
+
+        private final Map<String, Object> bound = new HashMap<>();
+
+        OtherProperties(BindHandler parent) {
+            super(parent);
+        }
+
+        @Override
+        public void onFinish(
+                ConfigurationPropertyName name, Bindable<?> target, BindContext context, @Nullable Object result)
+                throws Exception {
+            if (name.equals(WrittenName.ROOT)) {
+                bindAll(context);
+            } else if (context.getDepth() == 0) {
+                return; // one of the other properties, whose end must not start the search for unknown names
+            }
+            super.onFinish(name, target, context, result);
+        }
+
+        private void bindAll(BindContext context) {
+            Map<String, Set<String>> blocks = new LinkedHashMap<>();
+            for (DeclaredProperty property : DeclaredProperty.all()) {
+                if (OptionProperties.componentOf(property.name()) == null) {
+                    context.getBinder()
+                            .bind(WrittenName.ROOT.append(property.name()), Bindable.of(property.type()), this)
+                            .ifBound(value -> bound.put(property.name(), value));
+                    addToBlocks(property.name(), blocks);
                 }
             }
-        };
-        BindHandler secondPart = new AbstractBindHandler(whole) {
-            /**
-             * A user without a name or NKey leaves a gap in the lists of this record. The mapping of the main record rejects it with a clearer
-             * message.
-             */
-            @Override
-            public @Nullable Object onFailure(
-                    ConfigurationPropertyName name, Bindable<?> target, BindContext context, Exception error)
-                    throws Exception {
-                boolean isOfUsers = target.getType().asCollection().resolveGeneric() == AdditionalProperties.User.class;
-                return isOfUsers && error instanceof UnboundConfigurationPropertiesException
-                        ? null
-                        : super.onFailure(name, target, context, error);
+            blocks.forEach((block, keys) -> bindBlock(block, keys, context));
+        }
+
+        private static void addToBlocks(String name, Map<String, Set<String>> blocks) {
+            int dot = name.lastIndexOf('.');
+            String block = name.substring(0, Math.max(0, dot));
+            if (dot > 0 && OptionProperties.componentOf(block) == null) {
+                blocks.computeIfAbsent(block, key -> new LinkedHashSet<>()).add(name.substring(dot + 1));
+                addToBlocks(block, blocks);
             }
-        };
-        return new BoundProperties(
-                binder.bindOrCreate(WrittenName.ROOT, Bindable.of(NatsBrokerProperties.class), firstPart),
-                binder.bindOrCreate(WrittenName.ROOT, Bindable.of(AdditionalProperties.class), secondPart),
-                List.copyOf(sources),
-                binder);
+        }
+
+        /** A block has no value of its own, unless it is empty. */
+        private void bindBlock(String block, Set<String> keys, BindContext context) {
+            ConfigurationPropertyName name = WrittenName.ROOT.append(block);
+            ConfigurationProperty property = ValueForms.find(name, context);
+            if (property == null) {
+                return;
+            }
+            if (!ObjectUtils.isEmpty(context.getBinder()
+                    .bind(name, Bindable.of(Object.class), this)
+                    .orElse(""))) {
+                throw ValueForms.unreadable(name, property, "a block with " + String.join(", ", keys));
+            }
+            bound.put(block, true);
+        }
     }
 
     /** @param property a name without the prefix */

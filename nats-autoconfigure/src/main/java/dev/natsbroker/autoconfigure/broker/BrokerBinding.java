@@ -17,7 +17,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Creates the broker's properties beans from {@link BoundProperties}. Spring Boot's own binder cannot be given other sources, and registering
+ * Creates the broker's properties bean from {@link BoundProperties}. Spring Boot's own binder cannot be given other sources, and registering
  * converters with it would also change how the application's properties are read. Used by the thread that creates the beans.
  */
 final class BrokerBinding implements ConfigurationPropertiesBindHandlerAdvisor {
@@ -28,9 +28,14 @@ final class BrokerBinding implements ConfigurationPropertiesBindHandlerAdvisor {
         this.environment = environment;
     }
 
-    /** For beans that depend on one of the two records. */
+    /** For beans that depend on {@link NatsBrokerProperties}. */
     BoundProperties bound() {
         return Objects.requireNonNull(bound, "the properties of the broker have not been bound yet");
+    }
+
+    /** The values of all properties, with those of this bean for the released ones. */
+    OptionProperties valuesWith(NatsBrokerProperties bean) {
+        return new OptionProperties(bean, bound().values().others());
     }
 
     @Override
@@ -54,7 +59,7 @@ final class BrokerBinding implements ConfigurationPropertiesBindHandlerAdvisor {
                 if (!isOfBroker(name, target)) {
                     return super.onCreate(name, target, context, result);
                 }
-                return result instanceof NatsBrokerProperties ? bound().properties() : bound().additional();
+                return bound().values().released();
             }
 
             @Override
@@ -81,8 +86,6 @@ final class BrokerBinding implements ConfigurationPropertiesBindHandlerAdvisor {
     }
 
     private static boolean isOfBroker(ConfigurationPropertyName name, Bindable<?> target) {
-        Class<?> type = target.getType().toClass();
-        return name.equals(WrittenName.ROOT)
-                && (type == NatsBrokerProperties.class || type == AdditionalProperties.class);
+        return name.equals(WrittenName.ROOT) && target.getType().toClass() == NatsBrokerProperties.class;
     }
 }

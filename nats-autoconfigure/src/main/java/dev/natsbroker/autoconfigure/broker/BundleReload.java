@@ -1,9 +1,15 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import static dev.natsbroker.autoconfigure.broker.OptionProperties.textOrNull;
+
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.BrokerOptionsBuilder;
+import dev.natsbroker.broker.config.Declarations;
+import dev.natsbroker.broker.config.LeafNodeKeys;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.TlsKeyMaterial;
 import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.config.option.Declaration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,61 +21,57 @@ import org.springframework.boot.ssl.SslBundles;
 
 /** Applies a reloaded SSL bundle to all listeners and leaf node remotes that use it, in a single reload of the broker. Immutable. */
 final class BundleReload {
-    private final NatsBrokerProperties properties;
-    private final AdditionalProperties additional;
+    private final OptionProperties properties;
     private final String bundle;
     private final TlsKeyMaterial keys;
 
-    private BundleReload(
-            NatsBrokerProperties properties, AdditionalProperties additional, String bundle, SslBundle reloaded) {
+    private BundleReload(OptionProperties properties, String bundle, SslBundle reloaded) {
         this.properties = properties;
-        this.additional = additional;
         this.bundle = bundle;
         this.keys = TlsMapping.keyMaterial(reloaded);
     }
 
     static void watch(
-            NatsBrokerProperties properties,
-            AdditionalProperties additional,
+            OptionProperties properties,
             BrokerOptions options,
             Supplier<SslBundles> bundles,
             NatsBrokerLifecycle lifecycle) {
-        Stream<Optional<String>> ofPorts = Stream.of(
-                bundleOf(properties.tls(), options.tls()),
-                bundleOf(properties.websocket().tls(), options.webSocket().tls()),
-                bundleOf(additional.mqtt().tls(), options.mqtt().tls()),
-                bundleOf(additional.console().tls(), options.console().tls()),
-                bundleOf(properties.cluster().tls(), options.cluster().tls()),
-                bundleOf(properties.gateway().tls(), options.gateway().tls()),
-                bundleOf(properties.leafNodes().tls(), options.leafNodes().tls()));
+        Stream<Optional<String>> ofPorts =
+                Declarations.tlsOfPorts().stream().map(port -> bundleOf(tlsOf(properties, port), options.get(port)));
         Stream<Optional<String>> ofRemotes =
                 options.leafNodes().remotes().stream().map(remote -> bundleOf(tlsOf(properties, remote), remote.tls()));
-        Stream.concat(ofPorts, ofRemotes)
+        for (String name : Stream.concat(ofPorts, ofRemotes)
                 .flatMap(Optional::stream)
                 .distinct()
-                .forEach(name -> bundles.get()
-                        .addBundleUpdateHandler(
-                                name,
-                                reloaded -> lifecycle.useKeys(running ->
-                                        new BundleReload(properties, additional, name, reloaded).applyTo(running))));
+                .toList()) {
+            bundles.get()
+                    .addBundleUpdateHandler(
+                            name,
+                            reloaded -> lifecycle.useKeys(
+                                    running -> new BundleReload(properties, name, reloaded).applyTo(running)));
+        }
+    }
+
+    private static NatsBrokerProperties.@Nullable Tls tlsOf(OptionProperties properties, Declaration<?> port) {
+        return (NatsBrokerProperties.Tls) properties.get(Objects.requireNonNull(port.property()));
     }
 
     /** Also empty if the configuration file or a customizer has replaced the bundle with files. */
     private static Optional<String> bundleOf(NatsBrokerProperties.@Nullable Tls properties, @Nullable TlsOptions used) {
         return properties == null || used == null || used.keyMaterial() == null
                 ? Optional.empty()
-                : Optional.ofNullable(NatsBrokerOptionsMapper.textOrNull(properties.bundle()));
+                : Optional.ofNullable(textOrNull(properties.bundle()));
     }
 
     /** Does not match by list index, since remotes may be disabled, or added by a customizer. */
-    private static NatsBrokerProperties.@Nullable Tls tlsOf(
-            NatsBrokerProperties properties, LeafRemoteOptions options) {
-        for (LeafNodesProperties.Remote remote : properties.leafNodes().remotes()) {
+    private static NatsBrokerProperties.@Nullable Tls tlsOf(OptionProperties properties, LeafRemoteOptions options) {
+        for (LeafNodesProperties.Remote remote :
+                properties.released().leafNodes().remotes()) {
             if (!remote.disabled()
                     && ServersMapping.urlsOf(remote).equals(options.urls())
-                    && Objects.equals(NatsBrokerOptionsMapper.textOrNull(remote.account()), options.account())
+                    && Objects.equals(textOrNull(remote.account()), options.account())
                     && Objects.equals(remote.credentials(), options.credentials())
-                    && Objects.equals(NatsBrokerOptionsMapper.textOrNull(remote.nkey()), options.seed())) {
+                    && Objects.equals(textOrNull(remote.nkey()), options.seed())) {
                 return remote.tls();
             }
         }
@@ -80,23 +82,11 @@ final class BundleReload {
         List<LeafRemoteOptions> remotes = options.leafNodes().remotes().stream()
                 .map(remote -> remote.withTls(renewed(tlsOf(properties, remote), remote.tls())))
                 .toList();
-        return options.toBuilder()
-                .tls(renewed(properties.tls(), options.tls()))
-                .webSocket(port -> port.tls(renewed(
-                        properties.websocket().tls(), options.webSocket().tls())))
-                .mqtt(port ->
-                        port.tls(renewed(additional.mqtt().tls(), options.mqtt().tls())))
-                .console(port -> port.tls(
-                        renewed(additional.console().tls(), options.console().tls())))
-                .cluster(port -> port.tls(
-                        renewed(properties.cluster().tls(), options.cluster().tls())))
-                .gateway(port -> port.tls(
-                        renewed(properties.gateway().tls(), options.gateway().tls())))
-                .leafNodes(port -> port.tls(renewed(
-                                properties.leafNodes().tls(),
-                                options.leafNodes().tls()))
-                        .remotes(remotes))
-                .build();
+        BrokerOptionsBuilder renewed = options.toBuilder().set(LeafNodeKeys.REMOTES, remotes);
+        for (Declaration<@Nullable TlsOptions> port : Declarations.tlsOfPorts()) {
+            renewed.set(port, renewed(tlsOf(properties, port), options.get(port)));
+        }
+        return renewed.build();
     }
 
     private @Nullable TlsOptions renewed(NatsBrokerProperties.@Nullable Tls block, @Nullable TlsOptions used) {

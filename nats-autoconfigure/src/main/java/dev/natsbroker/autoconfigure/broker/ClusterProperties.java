@@ -9,30 +9,7 @@ import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.Name;
 
-/**
- * Cluster that the server belongs to. Its string form omits secrets.
- *
- * @param name Name of the cluster. Adopted from the other servers by default.
- * @param host Address to bind to.
- * @param port Route port. Use 0 to disable clustering, or -1 for a random port.
- * @param advertise Address advertised to other servers instead of the listen address, as host:port.
- * @param noAdvertise Whether to stop advertising the cluster's servers to clients.
- * @param routes URLs of other servers, such as nats://host:6222. The rest are discovered.
- * @param user User name for route authentication.
- * @param password Password for route authentication.
- * @param authTimeout Authentication timeout.
- * @param tls TLS settings of routes. Takes the same properties as the client listener.
- * @param permissions Subjects allowed on routes. All by default.
- * @param poolSize Number of pooled routes to each server. Use -1 for a single route.
- * @param accounts Accounts with a dedicated route to each server.
- * @param connectBackoff Whether to increase the delay between connection attempts.
- * @param pingInterval Interval between PINGs.
- * @param pingMax Number of unanswered PINGs before a connection is stale.
- * @param writeDeadline Timeout of a write. Defaults to the write deadline of clients.
- * @param connectRetries Number of retries for a discovered route. Use 0 for the default of 120.
- * @param writeTimeout Action when the write deadline passes. Routes always retry, so close only causes a warning.
- * @param compression Compression of routes.
- */
+/** Cluster that the server belongs to. Its string form omits secrets. */
 public record ClusterProperties(
         @Nullable String name,
         @DefaultValue("0.0.0.0") String host,

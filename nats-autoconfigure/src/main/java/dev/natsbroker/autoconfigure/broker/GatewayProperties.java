@@ -7,22 +7,7 @@ import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/**
- * Connections to other clusters, which form a super-cluster. Its string form omits secrets.
- *
- * @param name Name of the cluster that this server belongs to.
- * @param host Address to bind to.
- * @param port Gateway port. Use 0 to disable it, or -1 for a random port.
- * @param advertise Address advertised to other clusters instead of the listen address, as host:port.
- * @param user User name for gateway authentication.
- * @param password Password for gateway authentication.
- * @param authTimeout Authentication timeout.
- * @param tls TLS settings of gateways. Takes the same properties as the client listener.
- * @param rejectUnknownCluster Whether to accept only the configured clusters.
- * @param connectBackoff Whether to increase the delay between connection attempts.
- * @param gateways Remote clusters. The rest are discovered.
- * @param writeDeadline Timeout of a write. Defaults to the write deadline of clients.
- */
+/** Connections to other clusters, which form a super-cluster. Its string form omits secrets. */
 public record GatewayProperties(
         @Nullable String name,
         @DefaultValue("0.0.0.0") String host,

@@ -1,12 +1,12 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import static dev.natsbroker.autoconfigure.broker.OptionProperties.bytes;
+
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
-import dev.natsbroker.broker.config.EncryptionOptions;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
-import dev.natsbroker.broker.config.JetStreamBatchOptions;
-import dev.natsbroker.broker.config.JetStreamLimitOptions;
-import dev.natsbroker.broker.config.JetStreamOptions;
+import dev.natsbroker.broker.config.JetStreamKeys;
 import dev.natsbroker.broker.config.StoreCipher;
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -15,33 +15,19 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.util.unit.DataSize;
 
-/** Maps the JetStream properties to options. */
+/** Maps the JetStream properties that differ from their keys, and those of an account. */
 final class JetStreamMapping {
-    private static final String ALWAYS = "always";
     private static final ConfigurationPropertyName BLOCK =
             ConfigurationPropertyName.of(NatsBrokerProperties.PREFIX + ".jetstream");
 
     private JetStreamMapping() {}
 
-    static JetStreamOptions.Builder server(JetStreamOptions.Builder options, NatsBrokerProperties.JetStream jetStream) {
-        sync(options, jetStream.syncInterval());
-        return options.enabled(jetStream.enabled())
-                .storeDirectory(jetStream.storeDir())
-                .maxMemoryBytes(bytes("max-memory-store", jetStream.maxMemoryStore()))
-                .maxFileBytes(bytes("max-file-store", jetStream.maxFileStore()))
-                .domain(NatsBrokerOptionsMapper.textOrNull(jetStream.domain()))
-                .strict(jetStream.strict())
-                .limits(limits(jetStream.limits()))
-                .requestQueueLimit(jetStream.requestQueueLimit())
-                .infoQueueLimit(jetStream.infoQueueLimit())
-                .maxBufferedMessages(jetStream.maxBufferedMsgs())
-                .maxBufferedBytes(jetStream.maxBufferedSize().toBytes())
-                .uniqueTag(NatsBrokerOptionsMapper.textOrNull(jetStream.uniqueTag()))
-                .lanes(jetStream.lanes());
-    }
-
-    static EncryptionOptions encryption(AdditionalProperties.JetStream jetStream) {
-        return new EncryptionOptions(jetStream.key(), jetStream.prevKey(), cipher(jetStream.cipher()));
+    static void addTo(OptionValues values, OptionProperties properties) {
+        Duration interval = syncInterval(properties.released().jetstream().syncInterval());
+        if (!interval.isZero()) {
+            values.set(JetStreamKeys.SYNC_ALWAYS, false).set(JetStreamKeys.SYNC_INTERVAL, interval);
+        }
+        values.set(JetStreamKeys.CIPHER, cipher((String) properties.get("jetstream.cipher")));
     }
 
     private static @Nullable StoreCipher cipher(@Nullable String name) {
@@ -68,38 +54,16 @@ final class JetStreamMapping {
         }
     }
 
-    /** As in nats.conf: {@code always} or an interval, where zero means the default. */
-    private static void sync(JetStreamOptions.Builder options, String text) {
-        if (text.isBlank() || text.strip().equalsIgnoreCase(ALWAYS)) {
-            options.syncAlways(true);
-            return;
-        }
-        Duration interval;
+    /** As in nats.conf: an interval, or zero for {@code always}. */
+    private static Duration syncInterval(String text) {
         try {
-            interval = Quantities.duration(text);
+            return text.isBlank() || text.strip().equalsIgnoreCase("always")
+                    ? Duration.ZERO
+                    : Quantities.duration(text);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    NatsBrokerProperties.PREFIX + ".jetstream.sync-interval '" + text
-                            + "' is invalid: use always, or an interval such as 10s",
-                    e);
+                    BLOCK + ".sync-interval '" + text + "' is invalid: use always, or an interval such as 10s", e);
         }
-        if (interval.isZero()) {
-            options.syncAlways(true);
-        } else {
-            options.syncAlways(false).syncInterval(interval);
-        }
-    }
-
-    private static JetStreamLimitOptions limits(NatsBrokerProperties.JetStreamLimits limits) {
-        NatsBrokerProperties.JetStreamBatch batch = limits.batch();
-        return new JetStreamLimitOptions(
-                limits.maxAckPending(),
-                limits.maxRequestBatch(),
-                limits.duplicateWindow(),
-                limits.defaultMaxConsumers(),
-                limits.maxHaAssets(),
-                new JetStreamBatchOptions(
-                        batch.maxInflightPerStream(), batch.maxInflightTotal(), batch.maxMsgs(), batch.timeout()));
     }
 
     /** The JetStream options of an account; null if JetStream is not enabled for it. */
@@ -120,16 +84,10 @@ final class JetStreamMapping {
                 .build();
     }
 
-    private static long bytes(String name, @Nullable DataSize size) {
-        return size == null
-                ? JetStreamOptions.AUTOMATIC
-                : NatsBrokerOptionsMapper.bytes("jetstream." + name, size, Long.MAX_VALUE);
-    }
-
     /** As in nats.conf, -1 means no limit for an account. */
     private static long size(String name, @Nullable DataSize size) {
         return size == null || size.toBytes() == JetStreamAccountOptions.UNLIMITED
                 ? JetStreamAccountOptions.UNLIMITED
-                : NatsBrokerOptionsMapper.bytes(name, size, Long.MAX_VALUE);
+                : bytes(name, size, Long.MAX_VALUE);
     }
 }

@@ -8,25 +8,7 @@ import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
-/**
- * Inbound and outbound leaf node connections.
- *
- * @param host Address to bind to.
- * @param port Leaf node port. Use 0 to disable it, or -1 for a random port.
- * @param advertise Address advertised to leaf nodes instead of the listen address, as host:port.
- * @param noAdvertise Whether to stop advertising the cluster's servers to leaf nodes.
- * @param users Users that may connect as leaf nodes. Defaults to the client users.
- * @param authTimeout Authentication timeout.
- * @param tls TLS settings of the port. Takes the same properties as the client listener.
- * @param isolateLeafnodeInterest Whether to stop forwarding interest between leaf node connections.
- * @param reconnect Delay before reconnecting to a remote.
- * @param minVersion Minimum server version of a leaf node, such as 2.8.0. Any by default.
- * @param remotes Hubs that this server connects to as a leaf node.
- * @param account Account of leaf nodes that connect without authentication. The default account if not set.
- * @param dialTimeout Timeout of a connection attempt to a remote. One second by default.
- * @param writeDeadline Timeout of a write. Defaults to the write deadline of clients.
- * @param compression Compression of inbound connections.
- */
+/** Inbound and outbound leaf node connections. */
 public record LeafNodesProperties(
         @DefaultValue("0.0.0.0") String host,
         @DefaultValue("0") int port,

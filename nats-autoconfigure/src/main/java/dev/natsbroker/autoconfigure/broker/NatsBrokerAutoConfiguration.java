@@ -6,6 +6,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.BrokerOptionsBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.function.Consumer;
+import org.springframework.aot.hint.annotation.RegisterReflectionForBinding;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.AnyNestedCondition;
@@ -42,7 +43,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @ConditionalOnClass(NatsBroker.class)
 @Conditional(NatsBrokerAutoConfiguration.OnWish.class)
 @ConditionalOnMissingBean(NatsBroker.class)
-@EnableConfigurationProperties({NatsBrokerProperties.class, AdditionalProperties.class})
+@EnableConfigurationProperties(NatsBrokerProperties.class)
+@RegisterReflectionForBinding({NatsBrokerProperties.class, DeclaredProperty.Proxy.class})
 @Import({StrictBinding.class, BrokerBinding.class, EmbeddedBrokerConfiguration.class})
 public final class NatsBrokerAutoConfiguration {
 
@@ -50,7 +52,6 @@ public final class NatsBrokerAutoConfiguration {
     @ConditionalOnMissingBean
     BrokerOptions natsBrokerOptions(
             NatsBrokerProperties properties,
-            AdditionalProperties additional,
             BrokerBinding binding,
             ObjectProvider<SslBundles> sslBundles,
             ObjectProvider<EmbeddedBrokerOptions> embedded,
@@ -61,7 +62,7 @@ public final class NatsBrokerAutoConfiguration {
             JetStreamMapping.enableIfConfigured(builder, binding.bound().sources());
             embedded.ifAvailable(ofEmbedded -> ofEmbedded.applyTo(builder));
         };
-        BrokerOptionsBuilder builder = mapper.map(properties, additional, defaults).toBuilder();
+        BrokerOptionsBuilder builder = mapper.map(binding.valuesWith(properties), defaults).toBuilder();
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         BrokerOptions options = builder.build();
         new EmptyLogins(binding.bound().binder()).check(options);
@@ -75,11 +76,11 @@ public final class NatsBrokerAutoConfiguration {
             BrokerOptions options,
             ApplicationEventPublisher events,
             NatsBrokerProperties properties,
-            AdditionalProperties additional,
+            BrokerBinding binding,
             ObjectProvider<SslBundles> sslBundles) {
-        TrustMapping.requireInForce(additional, options);
+        TrustMapping.requireInForce(binding.valuesWith(properties), options);
         NatsBrokerLifecycle lifecycle = new NatsBrokerLifecycle(options, events);
-        BundleReload.watch(properties, additional, options, sslBundles::getObject, lifecycle);
+        BundleReload.watch(binding.valuesWith(properties), options, sslBundles::getObject, lifecycle);
         return lifecycle;
     }
 

@@ -20,55 +20,13 @@ import org.springframework.util.unit.DataSize;
  * Options of a broker that runs in the application. They are named after the keys of {@code nats.conf}, which have the same meaning, defaults
  * and limits. An unknown name is an error: a misspelled {@code authorization} must not leave the broker open.
  *
+ * <p>The classes {@code …Keys} beside {@code BrokerOptions} declare and describe the options, for editors and for the manual. Some properties
+ * have no component here: {@link NatsBrokerOptionsMapper#bind} reads all.
+ *
  * @param enabled Whether to run a broker in the application.
  * @param embeddedMode Whether to run a broker for the application's own use, on a random local port and with JetStream. Ignored if
  *     nats.servers is set, unless the value is always.
  * @param configFile Configuration file in nats.conf syntax. Its values override the properties.
- * @param host Address to bind to.
- * @param port Client port. Use 0 or -1 for a random port.
- * @param proxyProtocol Whether to accept a PROXY protocol header on client connections.
- * @param serverName Name of the server, without spaces. Defaults to the generated server id.
- * @param clientAdvertise Address advertised to clients instead of the listen address, as host:port.
- * @param serverTags Tags of the server.
- * @param serverMetadata Arbitrary metadata of the server.
- * @param featureFlags Feature flags by name.
- * @param maxConnections Maximum number of client connections. Use -1 to reject all.
- * @param maxControlLine Maximum size of a protocol line.
- * @param maxPayload Maximum size of a message, headers included.
- * @param maxPending Maximum amount of data buffered for a client before it is closed as a slow consumer.
- * @param maxSubscriptions Maximum number of subscriptions of a connection. No limit by default.
- * @param maxSubTokens Maximum number of tokens in the subject of a subscription, at most 255. No limit by default.
- * @param maxClosedClients Maximum number of closed connections kept for monitoring.
- * @param noHeaderSupport Whether to reject messages with headers.
- * @param noFastProducerStall Whether to drop messages for a client whose buffer is full, instead of stalling the publisher.
- * @param disableSublistCache Whether to disable the subscription cache. Accepted without effect.
- * @param ping Detection of stale connections.
- * @param writeDeadline Timeout of a write to a client.
- * @param writeTimeout Action when the write deadline passes.
- * @param lameDuck Lame duck mode settings.
- * @param log Logging settings.
- * @param httpHost Address that the monitoring endpoints bind to. Defaults to that of the client listener.
- * @param httpPort HTTP port of the monitoring endpoints. Use -1 for a random port. Disabled by default.
- * @param httpsPort HTTPS port of the monitoring endpoints. Use -1 for a random port. Disabled by default.
- * @param httpBasePath Path prefix of the monitoring endpoints.
- * @param httpStatusPage Whether the monitoring index page shows the live status of the server.
- * @param metrics Meters of the broker.
- * @param pidFile File to which the server process writes its id.
- * @param portsFileDir Directory to which the server process writes its ports file.
- * @param authorization Users of the default account.
- * @param noAuthUser User assigned to clients without credentials.
- * @param accounts Accounts by name.
- * @param mappings Subject mappings of the default account.
- * @param systemAccount Name of the system account. $SYS by default.
- * @param noSystemAccount Whether to run without a system account.
- * @param tls TLS settings of the client listener.
- * @param allowNonTls Whether to also accept clients without TLS when TLS is configured.
- * @param jetstream JetStream settings.
- * @param engine Threads and network transport.
- * @param websocket WebSocket listener.
- * @param cluster Cluster that the server belongs to.
- * @param leafNodes Leaf node connections.
- * @param gateway Gateways to other clusters.
  */
 @ConfigurationProperties(prefix = NatsBrokerProperties.PREFIX, ignoreUnknownFields = false)
 public record NatsBrokerProperties(
@@ -230,42 +188,17 @@ public record NatsBrokerProperties(
         return embeddedMode != EmbeddedMode.FALSE;
     }
 
-    /**
-     * Detection of stale connections.
-     *
-     * @param interval Interval between the server's PINGs.
-     * @param max Number of unanswered PINGs before a connection is stale.
-     */
+    /** Detection of stale connections. */
     public record Ping(
             @DefaultValue("2m") Duration interval,
             @DefaultValue("2") int max) {}
 
-    /**
-     * Graceful shutdown that gives clients time to reconnect elsewhere.
-     *
-     * @param duration Period over which lame duck mode closes the clients.
-     * @param gracePeriod Delay before the first client is closed.
-     */
+    /** Graceful shutdown that gives clients time to reconnect elsewhere. */
     public record LameDuck(
             @DefaultValue("2m") Duration duration,
             @DefaultValue("10s") Duration gracePeriod) {}
 
-    /**
-     * Logging settings. Destination and format apply only to the server process; in an application, the broker uses the application's log.
-     *
-     * @param debug Whether to log debug output.
-     * @param trace Whether to trace the protocol.
-     * @param traceVerbose Whether to trace the protocol. Same as trace, because internal messages are not traced.
-     * @param traceHeaders Whether to trace message headers.
-     * @param time Whether the server process logs timestamps.
-     * @param timeUtc Whether timestamps use UTC instead of local time.
-     * @param file Log file of the server process. Standard error by default.
-     * @param sizeLimit Size at which the log file is rotated. Never by default.
-     * @param maxFiles Maximum number of rotated log files. All are kept by default.
-     * @param syslog Whether the server process logs to syslog.
-     * @param remoteSyslog Address of a syslog server, such as udp://host:514.
-     * @param maxTracedMessageLength Maximum size of a payload in a trace line. No limit by default.
-     */
+    /** Logging settings. Destination and format apply only to the server process; in an application, the broker uses the application's log. */
     public record Log(
             @DefaultValue("false") boolean debug,
             @DefaultValue("false") boolean trace,
@@ -280,16 +213,7 @@ public record NatsBrokerProperties(
             @Nullable String remoteSyslog,
             @DefaultValue("0B") DataSize maxTracedMessageLength) {}
 
-    /**
-     * Users of the default account. Its string form omits secrets.
-     *
-     * @param user Name of the single user.
-     * @param password Password of the single user, plain or bcrypt.
-     * @param token Single token, plain or bcrypt.
-     * @param timeout Authentication timeout. Defaults to two seconds, or with TLS to the TLS timeout plus one second.
-     * @param users Users with names or NKeys, instead of a single user.
-     * @param defaultPermissions Permissions of users without their own.
-     */
+    /** Users of the default account. Its string form omits secrets. */
     public record Authorization(
             @Nullable String user,
             @Nullable String password,
@@ -312,13 +236,31 @@ public record NatsBrokerProperties(
      * @param nkey Public NKey.
      * @param permissions Permissions of the user.
      * @param allowedConnectionTypes Connection types that the user may use. All by default.
+     * @param proxyRequired Whether the user must connect through a trusted proxy.
+     * @param limits Rate limits of the user.
      */
     public record User(
             @Nullable String user,
             @Nullable String password,
             @Nullable String nkey,
             @Nullable Permissions permissions,
-            @DefaultValue Set<ConnectionType> allowedConnectionTypes) {
+            @DefaultValue Set<ConnectionType> allowedConnectionTypes,
+            @DefaultValue("false") boolean proxyRequired,
+            @Nullable UserLimitsProperties limits) {
+
+        /** The constructor that Spring Boot binds. */
+        @ConstructorBinding
+        public User {}
+
+        /** Creates a user that needs no proxy and has no rate limits. */
+        public User(
+                @Nullable String user,
+                @Nullable String password,
+                @Nullable String nkey,
+                @Nullable Permissions permissions,
+                Set<ConnectionType> allowedConnectionTypes) {
+            this(user, password, nkey, permissions, allowedConnectionTypes, false, null);
+        }
 
         @Override
         public String toString() {
@@ -367,6 +309,8 @@ public record NatsBrokerProperties(
      * @param exports Streams and services that the account exports.
      * @param imports Streams and services that the account imports.
      * @param msgTrace Tracing of messages with a sampled traceparent header. None by default.
+     * @param nkey Public NKey. Validated but ignored with a warning, because a configured account is identified by its name.
+     * @param verifiedSender Subjects on which the server names the publisher in the Nats-Request-Info header.
      */
     public record Account(
             @DefaultValue List<User> users,
@@ -376,11 +320,26 @@ public record NatsBrokerProperties(
             @Nullable AccountJetStream jetstream,
             @NestedConfigurationProperty @DefaultValue List<SharingProperties.Export> exports,
             @NestedConfigurationProperty @DefaultValue List<SharingProperties.Import> imports,
-            @NestedConfigurationProperty @Nullable MessageTraceProperties msgTrace) {
+            @NestedConfigurationProperty @Nullable MessageTraceProperties msgTrace,
+            @Nullable String nkey,
+            @DefaultValue List<String> verifiedSender) {
 
         /** The constructor that Spring Boot binds. */
         @ConstructorBinding
         public Account {}
+
+        /** Creates an account that verifies no senders. */
+        public Account(
+                List<User> users,
+                @Nullable Permissions defaultPermissions,
+                AccountLimits limits,
+                List<Mapping> mappings,
+                @Nullable AccountJetStream jetstream,
+                List<SharingProperties.Export> exports,
+                List<SharingProperties.Import> imports,
+                @Nullable MessageTraceProperties msgTrace) {
+            this(users, defaultPermissions, limits, mappings, jetstream, exports, imports, msgTrace, null, List.of());
+        }
 
         /** @deprecated creates an account as in version 0.1.0, without exports or imports; use the canonical constructor */
         @Deprecated(since = "0.3.0")
@@ -400,18 +359,29 @@ public record NatsBrokerProperties(
      * @param maxConnections Maximum number of client connections. No limit by default.
      * @param maxSubscriptions Maximum number of subscriptions of a connection. No limit by default.
      * @param maxPayload Maximum size of a message. Defaults to the server's limit.
+     * @param maxLeafnodes Maximum number of leaf node connections. No limit by default.
+     * @param msgsPerSecond Messages that all its connections together may publish per second. No limit by default.
+     * @param bytesPerSecond Headers and payload that all its connections together may publish per second. No limit by default.
      */
     public record AccountLimits(
             @DefaultValue("-1") int maxConnections,
             @DefaultValue("-1") int maxSubscriptions,
-            @Nullable DataSize maxPayload) {}
+            @Nullable DataSize maxPayload,
+            @DefaultValue("-1") int maxLeafnodes,
+            @DefaultValue("-1") long msgsPerSecond,
+            @Nullable DataSize bytesPerSecond) {
 
-    /**
-     * Meters of the broker.
-     *
-     * @param jetstream Meters of JetStream.
-     * @param exporter Meters with the names and labels of prometheus-nats-exporter.
-     */
+        /** The constructor that Spring Boot binds. */
+        @ConstructorBinding
+        public AccountLimits {}
+
+        /** Creates limits of client connections alone. */
+        public AccountLimits(int maxConnections, int maxSubscriptions, @Nullable DataSize maxPayload) {
+            this(maxConnections, maxSubscriptions, maxPayload, -1, -1, null);
+        }
+    }
+
+    /** Meters of the broker. */
     public record Metrics(
             @DefaultValue JetStreamMetrics jetstream,
             @DefaultValue @NestedConfigurationProperty ExporterMetricsProperties exporter) {
@@ -425,13 +395,7 @@ public record NatsBrokerProperties(
         }
     }
 
-    /**
-     * Meters of JetStream.
-     *
-     * @param enabled Whether to enable JetStream meters.
-     * @param maxStreams Maximum number of streams, and of accounts, with individual meters. Those with the most messages are chosen.
-     * @param maxConsumers Maximum number of consumers with individual meters. Those with the most pending messages are chosen.
-     */
+    /** Meters of JetStream. */
     public record JetStreamMetrics(
             @DefaultValue("true") boolean enabled,
             @DefaultValue("100") int maxStreams,
@@ -485,27 +449,7 @@ public record NatsBrokerProperties(
             @DefaultValue("100") int weight,
             @Nullable String cluster) {}
 
-    /**
-     * TLS settings of the client listener, from PEM files or an SSL bundle.
-     *
-     * @param bundle Name of the SSL bundle with the key and the trusted certificates, instead of files.
-     * @param certFile Certificate chain of the server, PEM.
-     * @param keyFile Private key of the certificate, PEM.
-     * @param caFile CA certificates for verifying clients, PEM. Defaults to the system's.
-     * @param certs Certificates with their keys, instead of a single certificate.
-     * @param verify Whether clients must present a valid certificate.
-     * @param verifyAndMap Whether to require a client certificate and map it to a user.
-     * @param insecure Whether to skip certificate verification.
-     * @param cipherSuites Cipher suites in order of preference. Defaults to those of the bundle or the JDK.
-     * @param allowInsecureCipherSuites Whether to allow weak cipher suites.
-     * @param curvePreferences Names of the key exchange groups in order of preference.
-     * @param minVersion Minimum protocol version, 1.2 or 1.3.
-     * @param timeout Handshake timeout.
-     * @param handshakeFirst Whether to perform the handshake before sending INFO. Use true, false, auto, or the delay before falling back to
-     *     INFO first.
-     * @param connectionRateLimit Maximum number of handshakes per second. No limit by default.
-     * @param pinnedCerts Hexadecimal SHA-256 fingerprints of accepted client public keys. Any by default.
-     */
+    /** TLS settings of the client listener, from PEM files or an SSL bundle. */
     public record Tls(
             @Nullable String bundle,
             @Nullable Path certFile,
@@ -532,24 +476,7 @@ public record NatsBrokerProperties(
      */
     public record Certificate(Path certFile, Path keyFile) {}
 
-    /**
-     * JetStream settings of the server: streams, consumers, key-value and object stores.
-     *
-     * @param enabled Whether JetStream is enabled. Defaults to true if any other JetStream property is set.
-     * @param storeDir Store directory, whose subdirectory jetstream holds the data. Defaults to a temporary directory.
-     * @param maxMemoryStore Maximum total size of memory streams. Defaults to what the Java heap can hold.
-     * @param maxFileStore Maximum total size of file streams. Defaults to 75% of the free disk space.
-     * @param domain Name of the JetStream domain. None by default.
-     * @param syncInterval Interval between syncs to disk. Use always to sync each message before it is acknowledged.
-     * @param strict Whether to reject API requests with unknown fields.
-     * @param limits Limits for streams and consumers.
-     * @param requestQueueLimit Maximum number of queued API requests.
-     * @param infoQueueLimit Maximum number of queued info requests. Defaults to the request queue limit.
-     * @param maxBufferedMsgs Maximum number of messages queued for a stream.
-     * @param maxBufferedSize Maximum size of the messages queued for a stream.
-     * @param uniqueTag Prefix of a server tag that must differ between the replicas of a stream.
-     * @param lanes Number of dedicated threads for streams. Use 0 to choose automatically.
-     */
+    /** JetStream settings of the server: streams, consumers, key-value and object stores. */
     public record JetStream(
             @DefaultValue("false") boolean enabled,
             @Nullable Path storeDir,
@@ -566,16 +493,7 @@ public record NatsBrokerProperties(
             @Nullable String uniqueTag,
             @DefaultValue("0") int lanes) {}
 
-    /**
-     * Limits for the streams and consumers of all accounts.
-     *
-     * @param maxAckPending Maximum number of unacknowledged messages of a consumer. No limit by default.
-     * @param maxRequestBatch Maximum batch size of a pull request. No limit by default.
-     * @param duplicateWindow Maximum duplicate window of a stream. No limit by default.
-     * @param defaultMaxConsumers Maximum number of consumers per stream if neither the stream nor its account sets a limit.
-     * @param maxHaAssets Maximum number of replicated streams and consumers. Accepted without effect.
-     * @param batch Limits for atomic batches.
-     */
+    /** Limits for the streams and consumers of all accounts. */
     public record JetStreamLimits(
             @DefaultValue("0") int maxAckPending,
             @DefaultValue("0") int maxRequestBatch,
@@ -584,26 +502,14 @@ public record NatsBrokerProperties(
             @DefaultValue("0") int maxHaAssets,
             @DefaultValue JetStreamBatch batch) {}
 
-    /**
-     * Limits for atomic batches.
-     *
-     * @param maxInflightPerStream Maximum number of open batches of a stream.
-     * @param maxInflightTotal Maximum number of open batches of the server.
-     * @param maxMsgs Maximum number of messages of a batch.
-     * @param timeout Idle time after which a batch is abandoned.
-     */
+    /** Limits for atomic batches. */
     public record JetStreamBatch(
             @DefaultValue("50") int maxInflightPerStream,
             @DefaultValue("1000") int maxInflightTotal,
             @DefaultValue("1000") int maxMsgs,
             @DefaultValue("10s") Duration timeout) {}
 
-    /**
-     * Threads and network transport.
-     *
-     * @param eventLoops Number of threads that serve connections. Use 0 to choose automatically.
-     * @param transport Network transport.
-     */
+    /** Threads and network transport. */
     public record Engine(
             @DefaultValue("0") int eventLoops,
             @DefaultValue("auto") EngineOptions.Transport transport) {}

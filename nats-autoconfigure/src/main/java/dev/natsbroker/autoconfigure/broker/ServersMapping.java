@@ -1,19 +1,20 @@
 package dev.natsbroker.autoconfigure.broker;
 
-import static dev.natsbroker.autoconfigure.broker.NatsBrokerOptionsMapper.durationOrNull;
-import static dev.natsbroker.autoconfigure.broker.NatsBrokerOptionsMapper.textOrNull;
+import static dev.natsbroker.autoconfigure.broker.OptionProperties.at;
+import static dev.natsbroker.autoconfigure.broker.OptionProperties.problem;
+import static dev.natsbroker.autoconfigure.broker.OptionProperties.textOrNull;
 
-import dev.natsbroker.broker.config.ClusterOptions;
+import dev.natsbroker.broker.config.ClusterKeys;
 import dev.natsbroker.broker.config.CompressionMode;
 import dev.natsbroker.broker.config.CompressionOptions;
+import dev.natsbroker.broker.config.GatewayKeys;
 import dev.natsbroker.broker.config.GatewayOptions;
 import dev.natsbroker.broker.config.HttpProxyOptions;
-import dev.natsbroker.broker.config.LeafNodeOptions;
+import dev.natsbroker.broker.config.LeafNodeKeys;
 import dev.natsbroker.broker.config.LeafRemoteOptions;
 import dev.natsbroker.broker.config.LeafUser;
-import dev.natsbroker.broker.config.ServerLogin;
 import dev.natsbroker.broker.config.ServerUrl;
-import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Maps the cluster, gateway and leaf node properties. */
+/** Maps the lists and blocks among the cluster, gateway and leaf node properties. */
 final class ServersMapping {
     private final TlsMapping tls;
 
@@ -29,66 +30,37 @@ final class ServersMapping {
         this.tls = tls;
     }
 
-    ClusterOptions.Builder cluster(
-            ClusterOptions.Builder options, ClusterProperties properties, AdditionalProperties.ServerPort additional) {
-        return options.name(textOrNull(properties.name()))
-                .host(properties.host())
-                .port(properties.port())
-                .advertise(textOrNull(properties.advertise()))
-                .noAdvertise(properties.noAdvertise())
-                .routes(urls("cluster.routes", properties.routes()))
-                .login(login("cluster", properties.user(), properties.password()))
-                .timeout(properties.authTimeout())
-                .tls(ofServers("cluster.tls", properties.tls(), additional.tls()))
-                .importSubjects(SecurityMapping.rules(properties.permissions().imported()))
-                .exportSubjects(SecurityMapping.rules(properties.permissions().exported()))
-                .poolSize(properties.poolSize())
-                .accounts(properties.accounts())
-                .compression(compression(
-                        "cluster", properties.compression(), CompressionMode.ACCEPT, CompressionMode.S2_FAST))
-                .connectBackoff(properties.connectBackoff())
-                .pingInterval(properties.pingInterval())
-                .pingMax(properties.pingMax())
-                .connectRetries(properties.connectRetries())
-                .writeTimeout(properties.writeTimeout())
-                .writeDeadline(properties.writeDeadline());
+    void addTo(OptionValues values, NatsBrokerProperties properties) {
+        ClusterProperties cluster = properties.cluster();
+        LeafNodesProperties leafNodes = properties.leafNodes();
+        requireUser("cluster", cluster.user(), cluster.password());
+        requireUser("gateway", properties.gateway().user(), properties.gateway().password());
+        values.set(ClusterKeys.ROUTES, urls("cluster.routes", cluster.routes()))
+                .set(
+                        ClusterKeys.IMPORTS,
+                        SecurityMapping.rules(cluster.permissions().imported()))
+                .set(
+                        ClusterKeys.EXPORTS,
+                        SecurityMapping.rules(cluster.permissions().exported()))
+                .set(
+                        ClusterKeys.COMPRESSION,
+                        compression("cluster", cluster.compression(), CompressionMode.ACCEPT, CompressionMode.S2_FAST))
+                .set(
+                        GatewayKeys.REMOTES,
+                        properties.gateway().gateways().stream()
+                                .map(ServersMapping::gateway)
+                                .toList())
+                .set(
+                        LeafNodeKeys.USERS,
+                        leafNodes.users().stream().map(ServersMapping::leafUser).toList())
+                .set(LeafNodeKeys.COMPRESSION, leafCompression("leaf-nodes", leafNodes.compression()))
+                .set(LeafNodeKeys.REMOTES, leafRemotes(leafNodes));
     }
 
-    GatewayOptions.Builder gateway(
-            GatewayOptions.Builder options, GatewayProperties properties, AdditionalProperties.ServerPort additional) {
-        return options.name(textOrNull(properties.name()))
-                .host(properties.host())
-                .port(properties.port())
-                .advertise(textOrNull(properties.advertise()))
-                .login(login("gateway", properties.user(), properties.password()))
-                .timeout(properties.authTimeout())
-                .tls(ofServers("gateway.tls", properties.tls(), additional.tls()))
-                .rejectsUnknown(properties.rejectUnknownCluster())
-                .connectBackoff(properties.connectBackoff())
-                .writeDeadline(durationOrNull(properties.writeDeadline()))
-                .remotes(properties.gateways().stream()
-                        .map(remote -> new GatewayOptions.Remote(
-                                Objects.requireNonNullElse(remote.name(), ""),
-                                urls("gateway.gateways." + remote.name() + ".urls", remote.urls())))
-                        .toList());
-    }
-
-    LeafNodeOptions.Builder leafNodes(
-            LeafNodeOptions.Builder options, LeafNodesProperties properties, AdditionalProperties.Port additional) {
-        return options.host(properties.host())
-                .port(properties.port())
-                .advertise(textOrNull(properties.advertise()))
-                .noAdvertise(properties.noAdvertise())
-                .users(properties.users().stream().map(ServersMapping::leafUser).toList())
-                .authTimeout(properties.authTimeout())
-                .tls(tls.ofPort("leaf-nodes.tls", properties.tls(), additional.tls()))
-                .isolates(properties.isolateLeafnodeInterest())
-                .reconnect(properties.reconnect())
-                .minVersion(textOrNull(properties.minVersion()))
-                .account(textOrNull(properties.account()))
-                .writeDeadline(durationOrNull(properties.writeDeadline()))
-                .compression(leafCompression("leaf-nodes", properties.compression()))
-                .remotes(leafRemotes(properties));
+    private static GatewayOptions.Remote gateway(GatewayProperties.Remote remote) {
+        return new GatewayOptions.Remote(
+                Objects.requireNonNullElse(remote.name(), ""),
+                urls("gateway.gateways." + remote.name() + ".urls", remote.urls()));
     }
 
     /** As in nats.conf, a disabled remote is validated and then skipped. */
@@ -107,17 +79,23 @@ final class ServersMapping {
     static List<ServerUrl> urlsOf(LeafNodesProperties.Remote remote) {
         String path = "leaf-nodes.remotes.urls";
         if (remote.urls().isEmpty()) {
-            throw problem(path, "no URL is set; use nats-leaf://host:port");
+            throw problem(path + ": no URL is set; use nats-leaf://host:port");
         }
-        return urls(path, remote.urls()).stream().map(ServersMapping::leafUrl).toList();
+        return urls(path, remote.urls()).stream()
+                .map(ServerUrl::withLeafNodePort)
+                .toList();
     }
 
     private static LeafUser leafUser(LeafNodesProperties.User user) {
-        NatsBrokerProperties.User login =
-                new NatsBrokerProperties.User(user.user(), user.password(), user.nkey(), user.permissions(), Set.of());
-        return new LeafUser(
-                SecurityMapping.user("leaf-nodes.users", login, user.proxyRequired(), user.limits()),
-                textOrNull(user.account()));
+        NatsBrokerProperties.User login = new NatsBrokerProperties.User(
+                user.user(),
+                user.password(),
+                user.nkey(),
+                user.permissions(),
+                Set.of(),
+                user.proxyRequired(),
+                user.limits());
+        return new LeafUser(SecurityMapping.user("leaf-nodes.users", login), textOrNull(user.account()));
     }
 
     private LeafRemoteOptions leafRemote(LeafNodesProperties.Remote remote, @Nullable Duration dialTimeoutOfAll) {
@@ -141,33 +119,6 @@ final class ServersMapping {
                 .build();
     }
 
-    private static ServerUrl leafUrl(ServerUrl url) {
-        if (url.port() != 0) {
-            return url;
-        }
-        int port = switch (url.scheme()) {
-            case "ws" -> 80;
-            case "wss" -> 443;
-            default -> LeafNodeOptions.DEFAULT_PORT;
-        };
-        return new ServerUrl(url.scheme(), url.host(), port, url.login(), url.path());
-    }
-
-    /** As in nats.conf, every server must present a certificate. */
-    private @Nullable TlsOptions ofServers(
-            String path, NatsBrokerProperties.@Nullable Tls properties, AdditionalProperties.ServerTls additional) {
-        TlsOptions options = tls.ofPort(path, properties, new AdditionalProperties.Tls(additional.ocspPeer()));
-        boolean checksUrls = additional.verifyCertAndCheckKnownUrls();
-        if (options == null && checksUrls) {
-            throw problem(
-                    path + ".verify-cert-and-check-known-urls",
-                    "it is set for a port without TLS; set " + path + ".bundle, or cert-file and key-file");
-        }
-        return options == null
-                ? null
-                : options.toBuilder().verify(true).checkKnownUrls(checksUrls).build();
-    }
-
     private static CompressionOptions leafCompression(String path, @Nullable CompressionProperties properties) {
         return compression(path, properties, CompressionMode.S2_AUTO, CompressionMode.S2_AUTO);
     }
@@ -181,13 +132,11 @@ final class ServersMapping {
             return CompressionOptions.of(byDefault);
         }
         String mode = textOrNull(properties.mode());
-        try {
-            return new CompressionOptions(
-                    mode == null ? byDefault : CompressionMode.parse(mode.replace('-', '_'), enabled),
-                    properties.rttThresholds());
-        } catch (IllegalArgumentException e) {
-            throw problem(path + ".compression", String.valueOf(e.getMessage()));
-        }
+        return at(
+                path + ".compression",
+                () -> new CompressionOptions(
+                        mode == null ? byDefault : CompressionMode.parse(mode.replace('-', '_'), enabled),
+                        properties.rttThresholds()));
     }
 
     private static @Nullable HttpProxyOptions proxy(LeafNodesProperties.@Nullable Proxy proxy) {
@@ -195,20 +144,16 @@ final class ServersMapping {
         if (proxy == null || url == null) {
             return null;
         }
-        try {
-            return HttpProxyOptions.of(
-                    url, textOrNull(proxy.username()), textOrNull(proxy.password()), proxy.timeout());
-        } catch (IllegalArgumentException e) {
-            throw problem("leaf-nodes.remotes.proxy", String.valueOf(e.getMessage()));
-        }
+        return at(
+                "leaf-nodes.remotes.proxy",
+                () -> HttpProxyOptions.of(
+                        url, textOrNull(proxy.username()), textOrNull(proxy.password()), proxy.timeout()));
     }
 
-    private static @Nullable ServerLogin login(String path, @Nullable String user, @Nullable String password) {
-        String name = textOrNull(user);
-        if (name == null && textOrNull(password) != null) {
-            throw problem(path + ".password", "it is set without a user; set " + path + ".user, too");
+    private static void requireUser(String path, @Nullable String user, @Nullable String password) {
+        if (textOrNull(user) == null && textOrNull(password) != null) {
+            throw problem(path + ".password: it is set without a user; set " + path + ".user, too");
         }
-        return name == null ? null : new ServerLogin(name, textOrNull(password));
     }
 
     /** The error message omits the URL, which may contain a password. */
@@ -219,13 +164,14 @@ final class ServersMapping {
                         return ServerUrl.parse(text.strip());
                     } catch (IllegalArgumentException e) {
                         String shown = text.substring(text.lastIndexOf('@') + 1);
-                        throw problem(path, "'" + shown + "' " + e.getMessage());
+                        throw problem(path + ": '" + shown + "' " + e.getMessage());
                     }
                 })
                 .toList();
     }
 
-    private static IllegalArgumentException problem(String path, String what) {
-        return new IllegalArgumentException(NatsBrokerProperties.PREFIX + "." + path + ": " + what);
+    /** As in nats.conf, zero means the default. */
+    private static @Nullable Duration durationOrNull(@Nullable Duration duration) {
+        return duration == null || duration.isZero() ? null : duration;
     }
 }

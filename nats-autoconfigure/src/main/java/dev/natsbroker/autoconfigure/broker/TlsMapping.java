@@ -1,15 +1,24 @@
 package dev.natsbroker.autoconfigure.broker;
 
+import static dev.natsbroker.autoconfigure.broker.OptionProperties.problem;
+import static dev.natsbroker.autoconfigure.broker.OptionProperties.textOrNull;
+
+import dev.natsbroker.broker.config.Declarations;
 import dev.natsbroker.broker.config.HandshakeFirst;
 import dev.natsbroker.broker.config.OcspPeerOptions;
+import dev.natsbroker.broker.config.OperatorKeys;
 import dev.natsbroker.broker.config.TlsCertificate;
 import dev.natsbroker.broker.config.TlsKeyMaterial;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.TlsVersion;
+import dev.natsbroker.broker.config.option.Declaration;
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -24,44 +33,51 @@ final class TlsMapping {
         this.bundles = bundles;
     }
 
-    /** The TLS options of a listener; null if it has no TLS. */
-    @Nullable
-    TlsOptions ofPort(String path, NatsBrokerProperties.@Nullable Tls tls, AdditionalProperties.Tls additional) {
-        OcspPeerOptions ocspPeer = ocspPeer(path + ".ocsp-peer", additional.ocspPeer());
-        if (tls == null && ocspPeer != null) {
-            throw new IllegalArgumentException(NatsBrokerProperties.PREFIX + "." + path
-                    + ".ocsp-peer is set for a port without TLS; set " + path + ".bundle, or cert-file and key-file");
+    void addTo(OptionValues values, OptionProperties properties) {
+        for (Declaration<@Nullable TlsOptions> port : Declarations.tlsOfPorts()) {
+            values.set(port, ofPort(port, properties));
         }
-        return tls == null
-                ? null
-                : map(path, tls).toBuilder().ocspPeer(ocspPeer).build();
+        if (properties.get("resolver-tls") instanceof NatsBrokerProperties.Tls tls) {
+            values.set(OperatorKeys.RESOLVER_TLS, map("resolver-tls", tls));
+        }
     }
 
-    private static @Nullable OcspPeerOptions ocspPeer(String path, AdditionalProperties.@Nullable OcspPeer peer) {
-        if (peer == null) {
+    /** The TLS options of a listener; null if it has no TLS. */
+    private @Nullable TlsOptions ofPort(Declaration<?> port, OptionProperties properties) {
+        String path = Objects.requireNonNull(port.property());
+        OcspPeerOptions ocspPeer = ocspPeer(
+                path + ".ocsp-peer", properties.get(DeclaredProperty.ocspPeerOf(port), DeclaredProperty.OCSP_PEER));
+        boolean checksUrls = Boolean.TRUE.equals(properties.get(DeclaredProperty.knownUrlsOf(port)));
+        if (properties.get(path) instanceof NatsBrokerProperties.Tls block) {
+            TlsOptions.Builder tls =
+                    map(path, block).toBuilder().ocspPeer(ocspPeer).checkKnownUrls(checksUrls);
+            // As in nats.conf, every server must present a certificate.
+            return DeclaredProperty.isForServers(port) ? tls.verify(true).build() : tls.build();
+        }
+        if (ocspPeer != null || checksUrls) {
+            String name = ocspPeer == null ? DeclaredProperty.knownUrlsOf(port) + ": it" : path + ".ocsp-peer";
+            throw problem(name + " is set for a port without TLS; set " + path + ".bundle, or cert-file and key-file");
+        }
+        return null;
+    }
+
+    private static @Nullable OcspPeerOptions ocspPeer(String path, @Nullable Object block) {
+        if (!(block instanceof Map<?, ?> fields)) {
             return null;
         }
-        Boolean verify = peer.verify();
-        if (verify == null) {
-            throw new IllegalArgumentException(NatsBrokerProperties.PREFIX + "." + path
-                    + " has no verify, so no certificate would be checked; set verify to true or false");
+        if (!fields.containsKey("verify")) {
+            throw problem(path + " has no verify, so no certificate would be checked; set verify to true or false");
         }
-        return verify
-                ? new OcspPeerOptions(
-                        peer.caTimeout(),
-                        peer.allowedClockskew(),
-                        peer.warnOnly(),
-                        peer.unknownIsGood(),
-                        peer.allowWhenCaUnreachable(),
-                        peer.cacheTtlWhenNextUpdateUnset())
-                : null;
+        OptionValues parsed = new OptionValues();
+        OptionProperties.parse(path, DeclaredProperty.OCSP_PEER, fields, parsed);
+        return (OcspPeerOptions) parsed.get(DeclaredProperty.OCSP_PEER);
     }
 
     /** @param path the name of the block, for error messages */
     TlsOptions map(String path, NatsBrokerProperties.Tls tls) {
         String prefix = NatsBrokerProperties.PREFIX + "." + path + ".";
         TlsOptions.Builder options = TlsOptions.builder();
-        String bundleName = NatsBrokerOptionsMapper.textOrNull(tls.bundle());
+        String bundleName = textOrNull(tls.bundle());
         if (bundleName != null) {
             requireNoFiles(prefix, bundleName, tls);
             addBundle(options, bundles.apply(bundleName));

@@ -119,7 +119,7 @@ final class ValueForms extends AbstractBindHandler {
         super.onFinish(name, target, context, result);
     }
 
-    private static @Nullable ConfigurationProperty find(ConfigurationPropertyName name, BindContext context) {
+    static @Nullable ConfigurationProperty find(ConfigurationPropertyName name, BindContext context) {
         for (ConfigurationPropertySource source : context.getSources()) {
             ConfigurationProperty property = source.getConfigurationProperty(name);
             if (property != null) {
@@ -129,7 +129,7 @@ final class ValueForms extends AbstractBindHandler {
         return null;
     }
 
-    private static IllegalArgumentException unreadable(
+    static IllegalArgumentException unreadable(
             ConfigurationPropertyName name, ConfigurationProperty property, String forms) {
         return new IllegalArgumentException(WrittenName.show(name, property) + " cannot be read; write " + forms);
     }
@@ -179,7 +179,7 @@ final class ValueForms extends AbstractBindHandler {
         return Map.class.isAssignableFrom(type) ? "a block of names with their values" : null;
     }
 
-    private static String nameOf(RecordComponent component) {
+    static String nameOf(RecordComponent component) {
         Field field = ReflectionUtils.findField(component.getDeclaringRecord(), component.getName());
         Name renamed = field == null ? null : field.getAnnotation(Name.class);
         return renamed == null ? DataObjectPropertyName.toDashedForm(component.getName()) : renamed.value();

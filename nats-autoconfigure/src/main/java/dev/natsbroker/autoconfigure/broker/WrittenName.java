@@ -22,7 +22,7 @@ record WrittenName(ConfigurationPropertyName name) {
 
     /** The path of a name such as {@code auth-callout.users}. */
     static String pathOf(String elements) {
-        return "/" + elements.replace("-", "").replace('.', '/');
+        return "/" + elements.replace("-", "").replace("_", "").replace('.', '/');
     }
 
     /** Returns a name in which {@code elements} replace the elements between two offsets of the path. */

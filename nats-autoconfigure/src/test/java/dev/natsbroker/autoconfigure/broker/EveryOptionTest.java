@@ -2,8 +2,13 @@ package dev.natsbroker.autoconfigure.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.natsbroker.broker.config.AuthorizationKeys;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.Declarations;
 import dev.natsbroker.broker.config.TlsKeyMaterial;
+import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.config.option.Declaration;
+import dev.natsbroker.broker.config.option.OptionValues;
 import io.nats.client.NKey;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +53,7 @@ class EveryOptionTest {
     private static final Map<String, String> NO_OPTIONS = Map.of(
             "NatsBrokerProperties.enabled", "decides whether there is a broker",
             "NatsBrokerProperties.embeddedMode", "decides whether there is a broker",
-            "AdditionalProperties$Account.nkey", "gives a warning, as in a file");
+            "NatsBrokerProperties$Account.nkey", "gives a warning, as in a file");
 
     private final Map<String, Set<String>> valuesOfOptions = new HashMap<>();
     private Map<String, Object> placeholders = Map.of();
@@ -100,6 +105,10 @@ class EveryOptionTest {
         List<String> parts = new ArrayList<>();
         if (value instanceof TlsKeyMaterial) {
             return "keys";
+        } else if (value instanceof OptionValues values) {
+            for (Declaration<?> option : Declarations.all()) {
+                parts.add(describe(values.get(option)));
+            }
         } else if (value instanceof Record) {
             for (RecordComponent component : value.getClass().getRecordComponents()) {
                 String part = describe(component.getAccessor().invoke(value));
@@ -162,8 +171,19 @@ class EveryOptionTest {
                 .flatMap(List::stream)
                 .map(line -> line.split("=", 2)[0].replaceAll("\\[[^]]*]|-", ""))
                 .collect(Collectors.toSet());
-        Map<String, Set<String>> paths =
-                collect(NatsBrokerProperties.class, "", collect(AdditionalProperties.class, "", new TreeMap<>()));
+        Map<String, Set<String>> paths = collect(NatsBrokerProperties.class, "", new TreeMap<>());
+        for (DeclaredProperty property : DeclaredProperty.all()) {
+            Declaration<?> option = property.option();
+            String name =
+                    property.name().replace("-", "") + (option == AuthorizationKeys.TRUSTED_PROXIES ? ".key" : "");
+            if (option.type().propertyType() == TlsOptions.class) {
+                collect(NatsBrokerProperties.Tls.class, name + ".", paths);
+            } else if (OptionProperties.componentOf(property.name()) == null
+                    && !option.name().equals("listen")) { // ShortForms turns it into host and port
+                paths.computeIfAbsent(option.key() + "@" + option.hashCode(), key -> new HashSet<>())
+                        .add(name);
+            }
+        }
 
         assertThat(paths.keySet())
                 .filteredOn(property -> paths.get(property).stream().noneMatch(namesInUse::contains))

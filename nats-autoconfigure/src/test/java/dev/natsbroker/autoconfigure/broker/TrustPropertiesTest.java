@@ -181,7 +181,7 @@ class TrustPropertiesTest {
         assertThatThrownBy(() -> BrokerYaml.read(
                         BrokerYaml.source("authorization.users: [{user: device, password: b}]"),
                         BrokerYaml.source("authorization.users: [{proxy-required: true}]")))
-                .hasStackTraceContaining("users[0].proxy-required");
+                .hasMessageContaining("nats.broker.authorization.users: a user needs either a name or an nkey");
     }
 
     @Test

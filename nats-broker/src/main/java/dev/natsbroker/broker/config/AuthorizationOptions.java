@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -77,29 +78,28 @@ public record AuthorizationOptions(
 
     /** Returns the default options. */
     public static AuthorizationOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.user = user;
-        builder.password = password;
-        builder.token = token;
-        builder.timeout = timeout;
-        builder.users = users;
-        builder.defaultPermissions = defaultPermissions;
-        builder.noAuthUser = noAuthUser;
-        builder.operator = operator;
-        builder.callout = callout;
-        builder.proxyRequired = proxyRequired;
-        builder.required = required;
-        return builder;
+        return new Builder(new OptionValues())
+                .user(user)
+                .password(password)
+                .token(token)
+                .timeout(timeout)
+                .users(users)
+                .defaultPermissions(defaultPermissions)
+                .noAuthUser(noAuthUser)
+                .operator(operator)
+                .callout(callout)
+                .proxyRequired(proxyRequired)
+                .required(required);
     }
 
     /** Omits the secrets. */
@@ -110,90 +110,71 @@ public record AuthorizationOptions(
     }
 
     /** Builds {@link AuthorizationOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private @Nullable String user;
-        private @Nullable String password;
-        private @Nullable String token;
-        private @Nullable Duration timeout;
-        private List<UserOptions> users = List.of();
-        private @Nullable PermissionOptions defaultPermissions;
-        private @Nullable String noAuthUser;
-        private OperatorOptions operator = OperatorOptions.NONE;
-        private @Nullable CalloutOptions callout;
-        private boolean proxyRequired;
-        private boolean required;
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder user(@Nullable String user) {
-            this.user = user;
-            return this;
+            return with(AuthorizationKeys.USER, user);
         }
 
         public Builder password(@Nullable String password) {
-            this.password = password;
-            return this;
+            return with(AuthorizationKeys.PASSWORD, password);
         }
 
         public Builder token(@Nullable String token) {
-            this.token = token;
-            return this;
+            return with(AuthorizationKeys.TOKEN, token);
         }
 
         public Builder timeout(@Nullable Duration timeout) {
-            this.timeout = timeout;
-            return this;
+            return with(AuthorizationKeys.TIMEOUT, timeout);
         }
 
         public Builder users(List<UserOptions> users) {
-            this.users = users;
-            return this;
+            return with(AuthorizationKeys.USERS, users);
         }
 
         public Builder defaultPermissions(@Nullable PermissionOptions defaultPermissions) {
-            this.defaultPermissions = defaultPermissions;
-            return this;
+            return with(AuthorizationKeys.DEFAULT_PERMISSIONS, defaultPermissions);
         }
 
         public Builder noAuthUser(@Nullable String noAuthUser) {
-            this.noAuthUser = noAuthUser;
-            return this;
+            return with(AuthorizationKeys.NO_AUTH_USER, noAuthUser);
         }
 
         public Builder operator(OperatorOptions operator) {
-            this.operator = operator;
+            OperatorKeys.set(values, operator);
             return this;
         }
 
         public Builder callout(@Nullable CalloutOptions callout) {
-            this.callout = callout;
-            return this;
+            return with(AuthorizationKeys.CALLOUT, callout);
         }
 
         public Builder proxyRequired(boolean proxyRequired) {
-            this.proxyRequired = proxyRequired;
-            return this;
+            return with(AuthorizationKeys.PROXY_REQUIRED, proxyRequired);
         }
 
         public Builder required(boolean required) {
-            this.required = required;
-            return this;
+            return with(AuthorizationKeys.REQUIRED, required);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public AuthorizationOptions build() {
             return new AuthorizationOptions(
-                    user,
-                    password,
-                    token,
-                    timeout,
-                    users,
-                    defaultPermissions,
-                    noAuthUser,
-                    operator,
-                    callout,
-                    proxyRequired,
-                    required);
+                    get(AuthorizationKeys.USER),
+                    get(AuthorizationKeys.PASSWORD),
+                    get(AuthorizationKeys.TOKEN),
+                    get(AuthorizationKeys.TIMEOUT),
+                    get(AuthorizationKeys.USERS),
+                    get(AuthorizationKeys.DEFAULT_PERMISSIONS),
+                    get(AuthorizationKeys.NO_AUTH_USER),
+                    OperatorKeys.get(values),
+                    get(AuthorizationKeys.CALLOUT),
+                    get(AuthorizationKeys.PROXY_REQUIRED),
+                    get(AuthorizationKeys.REQUIRED));
         }
     }
 }

@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
+import dev.natsbroker.broker.config.option.Option;
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param gateway the super-cluster that the server's cluster belongs to
  * @param mqtt the MQTT listener
  * @param console the listener of the web console
+ * @param values internal; use {@link #get}
  */
 public record BrokerOptions(
         IdentityOptions identity,
@@ -58,7 +62,8 @@ public record BrokerOptions(
         LeafNodeOptions leafNodes,
         GatewayOptions gateway,
         MqttOptions mqtt,
-        ConsoleOptions console) {
+        ConsoleOptions console,
+        @API(status = API.Status.INTERNAL) OptionValues values) {
 
     /** The account of users that are not assigned to an account. */
     public static final String GLOBAL_ACCOUNT = "$G";
@@ -68,10 +73,90 @@ public record BrokerOptions(
 
     private static final Duration DEFAULT_AUTH_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Copies the collections. */
+    /**
+     * Copies the collections, and completes the values with those of the other components.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
     public BrokerOptions {
         accounts = Collections.unmodifiableMap(new LinkedHashMap<>(accounts));
         mappings = List.copyOf(mappings);
+        values = new OptionValues()
+                .setAll(values)
+                .setAll(identity.toBuilder().values)
+                .setAll(listen.toBuilder().values)
+                .setAll(limits.toBuilder().values)
+                .setAll(timing.toBuilder().values)
+                .setAll(log.toBuilder().values)
+                .setAll(monitor.toBuilder().values)
+                .setAll(process.toBuilder().values)
+                .setAll(authorization.toBuilder().values)
+                .setAll(jetStream.toBuilder().values)
+                .setAll(engine.toBuilder().values)
+                .setAll(webSocket.toBuilder().values)
+                .setAll(cluster.toBuilder().values)
+                .setAll(leafNodes.toBuilder().values)
+                .setAll(gateway.toBuilder().values)
+                .setAll(mqtt.toBuilder().values)
+                .setAll(console.toBuilder().values)
+                .set(AuthorizationKeys.ACCOUNTS, accounts)
+                .set(AuthorizationKeys.MAPPINGS, mappings)
+                .set(AuthorizationKeys.SYSTEM_ACCOUNT, systemAccount)
+                .set(AuthorizationKeys.NO_SYSTEM_ACCOUNT, noSystemAccount)
+                .set(ServerKeys.TLS, tls)
+                .set(ServerKeys.ALLOW_NON_TLS, allowNonTls)
+                .frozen();
+    }
+
+    /** Creates options in which those that have no component are at their defaults. */
+    public BrokerOptions(
+            IdentityOptions identity,
+            ListenOptions listen,
+            LimitOptions limits,
+            TimingOptions timing,
+            LogOptions log,
+            MonitorOptions monitor,
+            ProcessOptions process,
+            AuthorizationOptions authorization,
+            Map<String, AccountOptions> accounts,
+            List<MappingOptions> mappings,
+            @Nullable String systemAccount,
+            boolean noSystemAccount,
+            @Nullable TlsOptions tls,
+            boolean allowNonTls,
+            JetStreamOptions jetStream,
+            EngineOptions engine,
+            WebSocketOptions webSocket,
+            ClusterOptions cluster,
+            LeafNodeOptions leafNodes,
+            GatewayOptions gateway,
+            MqttOptions mqtt,
+            ConsoleOptions console) {
+        this(
+                identity,
+                listen,
+                limits,
+                timing,
+                log,
+                monitor,
+                process,
+                authorization,
+                accounts,
+                mappings,
+                systemAccount,
+                noSystemAccount,
+                tls,
+                allowNonTls,
+                jetStream,
+                engine,
+                webSocket,
+                cluster,
+                leafNodes,
+                gateway,
+                mqtt,
+                console,
+                new OptionValues());
     }
 
     /** Creates options without MQTT and the console. */
@@ -162,6 +247,11 @@ public record BrokerOptions(
                 GatewayOptions.defaults());
     }
 
+    /** The value of any option, such as {@code get(MqttKeys.MAX_SESSIONS)}. Options added after release 0.3.0 have no component. */
+    public <T extends @Nullable Object> T get(Option<T> option) {
+        return values.get(option);
+    }
+
     /** Whether the server connects to other servers by routes, gateways or leaf node connections. */
     public boolean hasOtherServers() {
         return cluster.enabled() || gateway.enabled() || leafNodes.enabled();
@@ -202,12 +292,12 @@ public record BrokerOptions(
 
     /** Returns a builder initialized with the defaults. */
     public static BrokerOptionsBuilder builder() {
-        return new BrokerOptionsBuilder();
+        return new BrokerOptionsBuilder(new OptionValues());
     }
 
     /** Returns a builder initialized with these options. */
     public BrokerOptionsBuilder toBuilder() {
-        return new BrokerOptionsBuilder(this);
+        return new BrokerOptionsBuilder(new OptionValues().setAll(values));
     }
 
     /** The authentication timeout of clients: the configured value, or by default two seconds, or with TLS the handshake timeout plus one second. */

@@ -1,11 +1,14 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.Option;
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,253 +24,198 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Not thread-safe.
  */
-public final class BrokerOptionsBuilder {
-    private IdentityOptions.Builder identity = IdentityOptions.builder();
-    private ListenOptions.Builder listen = ListenOptions.builder();
-    private LimitOptions.Builder limits = LimitOptions.builder();
-    private TimingOptions.Builder timing = TimingOptions.builder();
-    private LogOptions.Builder log = LogOptions.builder();
-    private MonitorOptions.Builder monitor = MonitorOptions.builder();
-    private ProcessOptions.Builder process = ProcessOptions.builder();
-    private AuthorizationOptions.Builder authorization = AuthorizationOptions.builder();
-    private Map<String, AccountOptions> accounts = new LinkedHashMap<>();
-    private List<MappingOptions> mappings = new ArrayList<>();
-    private @Nullable String systemAccount;
-    private boolean noSystemAccount;
-    private @Nullable TlsOptions tls;
-    private boolean allowNonTls;
-    private JetStreamOptions.Builder jetStream = JetStreamOptions.builder();
-    private EngineOptions.Builder engine = EngineOptions.builder();
-    private WebSocketOptions.Builder webSocket = WebSocketOptions.builder();
-    private MqttOptions.Builder mqtt = MqttOptions.builder();
-    private ConsoleOptions.Builder console = ConsoleOptions.builder();
-    private ClusterOptions.Builder cluster = ClusterOptions.builder();
-    private LeafNodeOptions.Builder leafNodes = LeafNodeOptions.builder();
-    private GatewayOptions.Builder gateway = GatewayOptions.builder();
+public final class BrokerOptionsBuilder extends ValuesBuilder<BrokerOptionsBuilder> {
 
-    BrokerOptionsBuilder() {}
+    BrokerOptionsBuilder(OptionValues values) {
+        super(values);
+    }
 
-    BrokerOptionsBuilder(BrokerOptions options) {
-        identity = options.identity().toBuilder();
-        listen = options.listen().toBuilder();
-        limits = options.limits().toBuilder();
-        timing = options.timing().toBuilder();
-        log = options.log().toBuilder();
-        monitor = options.monitor().toBuilder();
-        process = options.process().toBuilder();
-        authorization = options.authorization().toBuilder();
-        accounts = new LinkedHashMap<>(options.accounts());
-        mappings = new ArrayList<>(options.mappings());
-        systemAccount = options.systemAccount();
-        noSystemAccount = options.noSystemAccount();
-        tls = options.tls();
-        allowNonTls = options.allowNonTls();
-        jetStream = options.jetStream().toBuilder();
-        engine = options.engine().toBuilder();
-        webSocket = options.webSocket().toBuilder();
-        mqtt = options.mqtt().toBuilder();
-        console = options.console().toBuilder();
-        cluster = options.cluster().toBuilder();
-        leafNodes = options.leafNodes().toBuilder();
-        gateway = options.gateway().toBuilder();
+    /**
+     * Sets any option, such as {@code set(MqttKeys.MAX_SESSIONS, 5_000L)}.
+     *
+     * @throws IllegalArgumentException if the value is out of range
+     */
+    public <T extends @Nullable Object> BrokerOptionsBuilder set(Option<T> option, T value) {
+        return with(option, option.checked(value));
+    }
+
+    /**
+     * Sets what a file or the properties have given.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public BrokerOptionsBuilder overlay(OptionValues source) {
+        Declarations.overlay(values, source);
+        return this;
     }
 
     /** Address to bind to. */
     public BrokerOptionsBuilder host(String host) {
-        listen.host(host);
-        return this;
+        return with(ServerKeys.HOST, host);
     }
 
     /** Client port; 0 or -1 for a random free port. */
     public BrokerOptionsBuilder port(int port) {
-        listen.port(port);
-        return this;
+        return with(ServerKeys.PORT, port);
     }
 
     /** Name of the server. */
     public BrokerOptionsBuilder serverName(String serverName) {
-        identity.serverName(serverName);
-        return this;
+        return with(ServerKeys.NAME, serverName);
     }
 
     /** The single user. */
     public BrokerOptionsBuilder user(String user, String password) {
-        authorization.user(user).password(password);
-        return this;
+        return with(AuthorizationKeys.USER, user).with(AuthorizationKeys.PASSWORD, password);
     }
 
     /** The single token. */
     public BrokerOptionsBuilder token(String token) {
-        authorization.token(token);
-        return this;
+        return with(AuthorizationKeys.TOKEN, token);
     }
 
     /** The users of the default account. */
     public BrokerOptionsBuilder users(UserOptions... users) {
-        authorization.users(List.of(users));
-        return this;
+        return with(AuthorizationKeys.USERS, List.of(users));
     }
 
     /** The user that clients without credentials authenticate as. */
     public BrokerOptionsBuilder noAuthUser(String user) {
-        authorization.noAuthUser(user);
-        return this;
+        return with(AuthorizationKeys.NO_AUTH_USER, user);
     }
 
     /** Adds an account, or replaces the one of the same name. */
     public BrokerOptionsBuilder account(AccountOptions account) {
+        Map<String, AccountOptions> accounts = new LinkedHashMap<>(get(AuthorizationKeys.ACCOUNTS));
         accounts.put(account.name(), account);
-        return this;
+        return with(AuthorizationKeys.ACCOUNTS, accounts);
     }
 
     /** Sets all accounts. */
     public BrokerOptionsBuilder accounts(Map<String, AccountOptions> newAccounts) {
-        accounts = new LinkedHashMap<>(newAccounts);
-        return this;
+        return with(AuthorizationKeys.ACCOUNTS, new LinkedHashMap<>(newAccounts));
     }
 
     /** Adds a subject mapping of the default account. */
     public BrokerOptionsBuilder mapping(MappingOptions mapping) {
-        mappings.add(mapping);
-        return this;
+        return mappings(Stream.concat(get(AuthorizationKeys.MAPPINGS).stream(), Stream.of(mapping))
+                .toList());
     }
 
     /** Sets all subject mappings of the default account. */
     public BrokerOptionsBuilder mappings(List<MappingOptions> newMappings) {
-        mappings = new ArrayList<>(newMappings);
-        return this;
+        return with(AuthorizationKeys.MAPPINGS, List.copyOf(newMappings));
     }
 
     /** Name of the system account. */
     public BrokerOptionsBuilder systemAccount(@Nullable String name) {
-        systemAccount = name;
-        return this;
+        return with(AuthorizationKeys.SYSTEM_ACCOUNT, name);
     }
 
     /** Whether the system account is disabled. */
     public BrokerOptionsBuilder noSystemAccount(boolean none) {
-        noSystemAccount = none;
-        return this;
+        return with(AuthorizationKeys.NO_SYSTEM_ACCOUNT, none);
     }
 
     /** TLS of the client listener. */
     public BrokerOptionsBuilder tls(@Nullable TlsOptions newTls) {
-        tls = newTls;
-        return this;
+        return with(ServerKeys.TLS, newTls);
     }
 
     /** Whether plaintext clients are accepted although TLS is configured. */
     public BrokerOptionsBuilder allowNonTls(boolean allow) {
-        allowNonTls = allow;
-        return this;
+        return with(ServerKeys.ALLOW_NON_TLS, allow);
     }
 
     /** HTTP monitoring port; -1 for a random free port. */
     public BrokerOptionsBuilder httpPort(int port) {
-        monitor.httpPort(port);
-        return this;
+        return with(MonitorKeys.HTTP_PORT, port);
     }
 
     /** Interval between the server's PINGs, and the maximum number of outstanding PINGs. */
     public BrokerOptionsBuilder ping(Duration interval, int max) {
-        timing.pingInterval(interval).pingMax(max);
-        return this;
+        return with(TimingKeys.PING_INTERVAL, interval).with(TimingKeys.PING_MAX, max);
     }
 
     /** Customizes the server's identity. */
     public BrokerOptionsBuilder identity(UnaryOperator<IdentityOptions.Builder> change) {
-        identity = change.apply(identity);
-        return this;
+        return withAll(change.apply(new IdentityOptions.Builder(values)));
     }
 
     /** Customizes the client listener. */
     public BrokerOptionsBuilder listen(UnaryOperator<ListenOptions.Builder> change) {
-        listen = change.apply(listen);
-        return this;
+        return withAll(change.apply(new ListenOptions.Builder(values)));
     }
 
     /** Customizes the limits. */
     public BrokerOptionsBuilder limits(UnaryOperator<LimitOptions.Builder> change) {
-        limits = change.apply(limits);
-        return this;
+        return withAll(change.apply(new LimitOptions.Builder(values)));
     }
 
     /** Customizes intervals and timeouts. */
     public BrokerOptionsBuilder timing(UnaryOperator<TimingOptions.Builder> change) {
-        timing = change.apply(timing);
-        return this;
+        return withAll(change.apply(new TimingOptions.Builder(values)));
     }
 
     /** Customizes logging. */
     public BrokerOptionsBuilder log(UnaryOperator<LogOptions.Builder> change) {
-        log = change.apply(log);
-        return this;
+        return withAll(change.apply(new LogOptions.Builder(values)));
     }
 
     /** Customizes monitoring. */
     public BrokerOptionsBuilder monitor(UnaryOperator<MonitorOptions.Builder> change) {
-        monitor = change.apply(monitor);
-        return this;
+        return withAll(change.apply(new MonitorOptions.Builder(values)));
     }
 
     /** Customizes the files of the server process, such as the PID file. */
     public BrokerOptionsBuilder process(UnaryOperator<ProcessOptions.Builder> change) {
-        process = change.apply(process);
-        return this;
+        return withAll(change.apply(new ProcessOptions.Builder(values)));
     }
 
     /** Customizes authentication and authorization. */
     public BrokerOptionsBuilder authorization(UnaryOperator<AuthorizationOptions.Builder> change) {
-        authorization = change.apply(authorization);
-        return this;
+        return withAll(change.apply(new AuthorizationOptions.Builder(values)));
     }
 
     /** Customizes JetStream; {@code jetStream(js -> js.enabled(true))} enables it. */
     public BrokerOptionsBuilder jetStream(UnaryOperator<JetStreamOptions.Builder> change) {
-        jetStream = change.apply(jetStream);
-        return this;
+        return withAll(change.apply(new JetStreamOptions.Builder(values)));
     }
 
     /** Customizes the engine settings. */
     public BrokerOptionsBuilder engine(UnaryOperator<EngineOptions.Builder> change) {
-        engine = change.apply(engine);
-        return this;
+        return withAll(change.apply(new EngineOptions.Builder(values)));
     }
 
     /** Customizes the WebSocket listener; {@code webSocket(ws -> ws.port(8080).noTls(true))} enables it. */
     public BrokerOptionsBuilder webSocket(UnaryOperator<WebSocketOptions.Builder> change) {
-        webSocket = change.apply(webSocket);
-        return this;
+        return withAll(change.apply(new WebSocketOptions.Builder(values)));
     }
 
     /** Customizes the web console; {@code console(c -> c.port(8280))} enables it. */
     public BrokerOptionsBuilder console(UnaryOperator<ConsoleOptions.Builder> change) {
-        console = change.apply(console);
-        return this;
+        return withAll(change.apply(new ConsoleOptions.Builder(values)));
     }
 
     /** Customizes the MQTT listener; {@code mqtt(m -> m.port(1883))} enables it. It needs JetStream. */
     public BrokerOptionsBuilder mqtt(UnaryOperator<MqttOptions.Builder> change) {
-        mqtt = change.apply(mqtt);
-        return this;
+        return withAll(change.apply(new MqttOptions.Builder(values)));
     }
 
     /** Customizes the cluster; {@code cluster(c -> c.port(6222).routes(…))} joins one. */
     public BrokerOptionsBuilder cluster(UnaryOperator<ClusterOptions.Builder> change) {
-        cluster = change.apply(cluster);
-        return this;
+        return withAll(change.apply(new ClusterOptions.Builder(values)));
     }
 
     /** Customizes leaf nodes; {@code leafNodes(l -> l.port(7422))} accepts leaf nodes, and {@code remotes} connects this server to a hub. */
     public BrokerOptionsBuilder leafNodes(UnaryOperator<LeafNodeOptions.Builder> change) {
-        leafNodes = change.apply(leafNodes);
-        return this;
+        return withAll(change.apply(new LeafNodeOptions.Builder(values)));
     }
 
     /** Customizes gateways; {@code gateway(g -> g.name("east").port(7222).remotes(…))} joins a super-cluster. */
     public BrokerOptionsBuilder gateway(UnaryOperator<GatewayOptions.Builder> change) {
-        gateway = change.apply(gateway);
-        return this;
+        return withAll(change.apply(new GatewayOptions.Builder(values)));
     }
 
     /**
@@ -277,27 +225,28 @@ public final class BrokerOptionsBuilder {
      */
     public BrokerOptions build() {
         return new BrokerOptions(
-                identity.build(),
-                listen.build(),
-                limits.build(),
-                timing.build(),
-                log.build(),
-                monitor.build(),
-                process.build(),
-                authorization.build(),
-                accounts,
-                mappings,
-                systemAccount,
-                noSystemAccount,
-                tls,
-                allowNonTls,
-                jetStream.build(),
-                engine.build(),
-                webSocket.build(),
-                cluster.build(),
-                leafNodes.build(),
-                gateway.build(),
-                mqtt.build(),
-                console.build());
+                new IdentityOptions.Builder(values).build(),
+                new ListenOptions.Builder(values).build(),
+                new LimitOptions.Builder(values).build(),
+                new TimingOptions.Builder(values).build(),
+                new LogOptions.Builder(values).build(),
+                new MonitorOptions.Builder(values).build(),
+                new ProcessOptions.Builder(values).build(),
+                new AuthorizationOptions.Builder(values).build(),
+                get(AuthorizationKeys.ACCOUNTS),
+                get(AuthorizationKeys.MAPPINGS),
+                get(AuthorizationKeys.SYSTEM_ACCOUNT),
+                get(AuthorizationKeys.NO_SYSTEM_ACCOUNT),
+                get(ServerKeys.TLS),
+                get(ServerKeys.ALLOW_NON_TLS),
+                new JetStreamOptions.Builder(values).build(),
+                new EngineOptions.Builder(values).build(),
+                new WebSocketOptions.Builder(values).build(),
+                new ClusterOptions.Builder(values).build(),
+                new LeafNodeOptions.Builder(values).build(),
+                new GatewayOptions.Builder(values).build(),
+                new MqttOptions.Builder(values).build(),
+                new ConsoleOptions.Builder(values).build(),
+                values);
     }
 }

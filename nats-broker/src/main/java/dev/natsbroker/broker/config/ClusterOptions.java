@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +57,7 @@ public record ClusterOptions(
 
     /** Validates the ranges and copies the collections. */
     public ClusterOptions {
-        ListenOptions.requireOptionalPort("cluster port", port);
+        port = ClusterKeys.PORT.checked(port);
         if (name != null && name.indexOf(' ') >= 0) {
             throw new IllegalArgumentException("cluster name cannot contain spaces");
         }
@@ -110,12 +111,12 @@ public record ClusterOptions(
 
     /** Returns the default options. */
     public static ClusterOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Whether this server belongs to a cluster. */
@@ -125,178 +126,140 @@ public record ClusterOptions(
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.name = name;
-        builder.host = host;
-        builder.port = port;
-        builder.advertise = advertise;
-        builder.noAdvertise = noAdvertise;
-        builder.routes = routes;
-        builder.login = login;
-        builder.timeout = timeout;
-        builder.tls = tls;
-        builder.importSubjects = importSubjects;
-        builder.exportSubjects = exportSubjects;
-        builder.poolSize = poolSize;
-        builder.accounts = accounts;
-        builder.connectRetries = connectRetries;
-        builder.connectBackoff = connectBackoff;
-        builder.pingInterval = pingInterval;
-        builder.pingMax = pingMax;
-        builder.writeDeadline = writeDeadline;
-        builder.writeTimeout = writeTimeout;
-        builder.compression = compression;
-        return builder;
+        return new Builder(new OptionValues())
+                .name(name)
+                .host(host)
+                .port(port)
+                .advertise(advertise)
+                .noAdvertise(noAdvertise)
+                .routes(routes)
+                .login(login)
+                .timeout(timeout)
+                .tls(tls)
+                .importSubjects(importSubjects)
+                .exportSubjects(exportSubjects)
+                .poolSize(poolSize)
+                .accounts(accounts)
+                .connectRetries(connectRetries)
+                .connectBackoff(connectBackoff)
+                .pingInterval(pingInterval)
+                .pingMax(pingMax)
+                .writeDeadline(writeDeadline)
+                .writeTimeout(writeTimeout)
+                .compression(compression);
     }
 
     /** Builds {@link ClusterOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private @Nullable String name;
-        private String host = ListenOptions.DEFAULT_HOST;
-        private int port;
-        private @Nullable String advertise;
-        private boolean noAdvertise;
-        private List<ServerUrl> routes = List.of();
-        private @Nullable ServerLogin login;
-        private @Nullable Duration timeout;
-        private @Nullable TlsOptions tls;
-        private SubjectRules importSubjects = SubjectRules.allowAll();
-        private SubjectRules exportSubjects = SubjectRules.allowAll();
-        private int poolSize = DEFAULT_POOL_SIZE;
-        private List<String> accounts = List.of();
-        private int connectRetries;
-        private boolean connectBackoff;
-        private @Nullable Duration pingInterval;
-        private int pingMax;
-        private @Nullable Duration writeDeadline;
-        private WriteTimeoutPolicy writeTimeout = WriteTimeoutPolicy.DEFAULT;
-        private CompressionOptions compression = CompressionOptions.of(CompressionMode.ACCEPT);
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder name(@Nullable String name) {
-            this.name = name;
-            return this;
+            return with(ClusterKeys.NAME, name);
         }
 
         public Builder host(String host) {
-            this.host = host;
-            return this;
+            return with(ClusterKeys.HOST, host);
         }
 
         public Builder port(int port) {
-            this.port = port;
-            return this;
+            return with(ClusterKeys.PORT, port);
         }
 
         public Builder advertise(@Nullable String advertise) {
-            this.advertise = advertise;
-            return this;
+            return with(ClusterKeys.ADVERTISE, advertise);
         }
 
         public Builder noAdvertise(boolean noAdvertise) {
-            this.noAdvertise = noAdvertise;
-            return this;
+            return with(ClusterKeys.NO_ADVERTISE, noAdvertise);
         }
 
         public Builder routes(List<ServerUrl> routes) {
-            this.routes = routes;
-            return this;
+            return with(ClusterKeys.ROUTES, routes);
         }
 
         public Builder login(@Nullable ServerLogin login) {
-            this.login = login;
-            return this;
+            return with(ClusterKeys.USER, login == null ? null : login.user())
+                    .with(ClusterKeys.PASSWORD, login == null ? null : login.password());
         }
 
         public Builder timeout(@Nullable Duration timeout) {
-            this.timeout = timeout;
-            return this;
+            return with(ClusterKeys.TIMEOUT, timeout);
         }
 
         public Builder tls(@Nullable TlsOptions tls) {
-            this.tls = tls;
-            return this;
+            return with(ClusterKeys.TLS, tls);
         }
 
         public Builder importSubjects(SubjectRules importSubjects) {
-            this.importSubjects = importSubjects;
-            return this;
+            return with(ClusterKeys.IMPORTS, importSubjects);
         }
 
         public Builder exportSubjects(SubjectRules exportSubjects) {
-            this.exportSubjects = exportSubjects;
-            return this;
+            return with(ClusterKeys.EXPORTS, exportSubjects);
         }
 
         public Builder poolSize(int poolSize) {
-            this.poolSize = poolSize;
-            return this;
+            return with(ClusterKeys.POOL_SIZE, poolSize);
         }
 
         public Builder accounts(List<String> accounts) {
-            this.accounts = accounts;
-            return this;
+            return with(ClusterKeys.ACCOUNTS, accounts);
         }
 
         public Builder connectRetries(int connectRetries) {
-            this.connectRetries = connectRetries;
-            return this;
+            return with(ClusterKeys.CONNECT_RETRIES, connectRetries);
         }
 
         public Builder connectBackoff(boolean connectBackoff) {
-            this.connectBackoff = connectBackoff;
-            return this;
+            return with(ClusterKeys.CONNECT_BACKOFF, connectBackoff);
         }
 
         public Builder pingInterval(@Nullable Duration pingInterval) {
-            this.pingInterval = pingInterval;
-            return this;
+            return with(ClusterKeys.PING_INTERVAL, pingInterval);
         }
 
         public Builder pingMax(int pingMax) {
-            this.pingMax = pingMax;
-            return this;
+            return with(ClusterKeys.PING_MAX, pingMax);
         }
 
         public Builder writeDeadline(@Nullable Duration writeDeadline) {
-            this.writeDeadline = writeDeadline;
-            return this;
+            return with(ClusterKeys.WRITE_DEADLINE, writeDeadline);
         }
 
         public Builder writeTimeout(WriteTimeoutPolicy writeTimeout) {
-            this.writeTimeout = writeTimeout;
-            return this;
+            return with(ClusterKeys.WRITE_TIMEOUT, writeTimeout);
         }
 
         public Builder compression(CompressionOptions compression) {
-            this.compression = compression;
-            return this;
+            return with(ClusterKeys.COMPRESSION, compression);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public ClusterOptions build() {
             return new ClusterOptions(
-                    name,
-                    host,
-                    port,
-                    advertise,
-                    noAdvertise,
-                    routes,
-                    login,
-                    timeout,
-                    tls,
-                    importSubjects,
-                    exportSubjects,
-                    poolSize,
-                    accounts,
-                    connectRetries,
-                    connectBackoff,
-                    pingInterval,
-                    pingMax,
-                    writeDeadline,
-                    writeTimeout,
-                    compression);
+                    get(ClusterKeys.NAME),
+                    get(ClusterKeys.HOST),
+                    get(ClusterKeys.PORT),
+                    get(ClusterKeys.ADVERTISE),
+                    get(ClusterKeys.NO_ADVERTISE),
+                    get(ClusterKeys.ROUTES),
+                    ServerLogin.ofOrNull(get(ClusterKeys.USER), get(ClusterKeys.PASSWORD)),
+                    get(ClusterKeys.TIMEOUT),
+                    get(ClusterKeys.TLS),
+                    get(ClusterKeys.IMPORTS),
+                    get(ClusterKeys.EXPORTS),
+                    get(ClusterKeys.POOL_SIZE),
+                    get(ClusterKeys.ACCOUNTS),
+                    get(ClusterKeys.CONNECT_RETRIES),
+                    get(ClusterKeys.CONNECT_BACKOFF),
+                    get(ClusterKeys.PING_INTERVAL),
+                    get(ClusterKeys.PING_MAX),
+                    get(ClusterKeys.WRITE_DEADLINE),
+                    get(ClusterKeys.WRITE_TIMEOUT),
+                    get(ClusterKeys.COMPRESSION));
         }
     }
 }

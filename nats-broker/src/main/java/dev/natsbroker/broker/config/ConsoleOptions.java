@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ public record ConsoleOptions(
 
     /** Validates the port and copies the list. */
     public ConsoleOptions {
-        ListenOptions.requireOptionalPort("console port", port);
+        port = ConsoleKeys.PORT.checked(port);
         allowedOrigins = List.copyOf(allowedOrigins);
     }
 
@@ -50,12 +51,12 @@ public record ConsoleOptions(
 
     /** Returns the default options, with the console off. */
     public static ConsoleOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Whether the console is enabled. */
@@ -80,7 +81,7 @@ public record ConsoleOptions(
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        return builder()
+        return new Builder(new OptionValues())
                 .host(host)
                 .port(port)
                 .tls(tls)
@@ -90,49 +91,45 @@ public record ConsoleOptions(
     }
 
     /** Builds {@link ConsoleOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private @Nullable String host;
-        private int port;
-        private @Nullable TlsOptions tls;
-        private boolean noTls;
-        private List<String> allowedOrigins = List.of();
-        private @Nullable Oidc oidc;
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder host(@Nullable String host) {
-            this.host = host;
-            return this;
+            return with(ConsoleKeys.HOST, host);
         }
 
         public Builder port(int port) {
-            this.port = port;
-            return this;
+            return with(ConsoleKeys.PORT, port);
         }
 
         public Builder tls(@Nullable TlsOptions tls) {
-            this.tls = tls;
-            return this;
+            return with(ConsoleKeys.TLS, tls);
         }
 
         public Builder noTls(boolean noTls) {
-            this.noTls = noTls;
-            return this;
+            return with(ConsoleKeys.NO_TLS, noTls);
         }
 
         public Builder allowedOrigins(List<String> allowedOrigins) {
-            this.allowedOrigins = allowedOrigins;
-            return this;
+            return with(ConsoleKeys.ALLOWED_ORIGINS, allowedOrigins);
         }
 
         public Builder oidc(@Nullable Oidc oidc) {
-            this.oidc = oidc;
-            return this;
+            return with(ConsoleKeys.OIDC, oidc);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public ConsoleOptions build() {
-            return new ConsoleOptions(host, port, tls, noTls, allowedOrigins, oidc);
+            return new ConsoleOptions(
+                    get(ConsoleKeys.HOST),
+                    get(ConsoleKeys.PORT),
+                    get(ConsoleKeys.TLS),
+                    get(ConsoleKeys.NO_TLS),
+                    get(ConsoleKeys.ALLOWED_ORIGINS),
+                    get(ConsoleKeys.OIDC));
         }
     }
 }

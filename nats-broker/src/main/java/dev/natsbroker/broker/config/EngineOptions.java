@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
+
 /**
  * Thread and network transport settings of the engine; they have no nats.conf key.
  *
@@ -18,20 +20,17 @@ public record EngineOptions(int eventLoops, Transport transport) {
 
     /** Returns the default options. */
     public static EngineOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.eventLoops = eventLoops;
-        builder.transport = transport;
-        return builder;
+        return new Builder(new OptionValues()).eventLoops(eventLoops).transport(transport);
     }
 
     /** The network transports of the engine. */
@@ -47,25 +46,23 @@ public record EngineOptions(int eventLoops, Transport transport) {
     }
 
     /** Builds {@link EngineOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private int eventLoops;
-        private Transport transport = Transport.AUTO;
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder eventLoops(int eventLoops) {
-            this.eventLoops = eventLoops;
-            return this;
+            return with(EngineKeys.EVENT_LOOPS, eventLoops);
         }
 
         public Builder transport(Transport transport) {
-            this.transport = transport;
-            return this;
+            return with(EngineKeys.TRANSPORT, transport);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public EngineOptions build() {
-            return new EngineOptions(eventLoops, transport);
+            return new EngineOptions(get(EngineKeys.EVENT_LOOPS), get(EngineKeys.TRANSPORT));
         }
     }
 }

@@ -1,6 +1,10 @@
 package dev.natsbroker.broker.config;
 
 import static dev.natsbroker.broker.config.flags.FlagDefinition.CLIENT_ADVERTISE;
+import static dev.natsbroker.broker.config.flags.FlagDefinition.CLUSTER;
+import static dev.natsbroker.broker.config.flags.FlagDefinition.CLUSTER_ADVERTISE;
+import static dev.natsbroker.broker.config.flags.FlagDefinition.CLUSTER_NAME;
+import static dev.natsbroker.broker.config.flags.FlagDefinition.CONNECT_RETRIES;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.DEBUG;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.DEBUG_TRACE;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.DEBUG_VERBOSE_TRACE;
@@ -13,12 +17,14 @@ import static dev.natsbroker.broker.config.flags.FlagDefinition.LOG_SIZE_LIMIT;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.LOG_TIME;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.LOG_TIME_UTC;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.MAX_TRACED_MSG_LEN;
+import static dev.natsbroker.broker.config.flags.FlagDefinition.NO_ADVERTISE;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.PASSWORD;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.PID_FILE;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.PORT;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.PORTS_FILE_DIR;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.PROFILE;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.REMOTE_SYSLOG;
+import static dev.natsbroker.broker.config.flags.FlagDefinition.ROUTES;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.SERVER_NAME;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.STORE_DIR;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.SYSLOG;
@@ -31,23 +37,26 @@ import static dev.natsbroker.broker.config.flags.FlagDefinition.TOKEN;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.TRACE;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.USER;
 import static dev.natsbroker.broker.config.flags.FlagDefinition.VERBOSE_TRACE;
-import static dev.natsbroker.broker.config.value.ConfigScalars.emptyToNull;
 
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigFiles;
 import dev.natsbroker.broker.config.flags.FlagDefinition;
 import dev.natsbroker.broker.config.flags.Flags;
-import dev.natsbroker.broker.config.value.Keys;
+import dev.natsbroker.broker.config.option.Option;
+import dev.natsbroker.broker.config.option.OptionValues;
+import dev.natsbroker.broker.config.value.ConfigScalars;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Overrides options with the command-line flags, at startup and on each reload. */
+/** Overrides options with the command-line flags, at startup and on each reload. Used once. */
 final class FlagOverrides {
     private final Flags flags;
     private final ConfigFiles files;
+    private final OptionValues values = new OptionValues();
 
     FlagOverrides(Flags flags, ConfigFiles files) {
         this.flags = flags;
@@ -56,15 +65,14 @@ final class FlagOverrides {
 
     BrokerOptions over(BrokerOptions base) {
         requireSupported();
-        BrokerOptionsBuilder options = base.toBuilder();
-        server(options);
-        logging(options);
-        monitoring(options);
-        jetStream(options);
-        security(options, base);
-        options.cluster(cluster -> new ClusterFlags(flags).apply(cluster));
+        server();
+        logging();
+        security(base);
+        cluster(base);
         try {
-            return options.build();
+            return new BrokerOptionsBuilder(
+                            new OptionValues().setAll(base.values()).setAll(values))
+                    .build();
         } catch (IllegalArgumentException e) {
             throw new ConfigException(String.valueOf(e.getMessage()));
         }
@@ -73,67 +81,106 @@ final class FlagOverrides {
     private void requireSupported() {
         Long profile = flags.number(PROFILE);
         if (profile != null && profile != 0) {
-            throw unsupported("--profile", "Go profiles do not exist in a JVM; use its own tools");
+            throw new ConfigException(
+                    "\"--profile\" is not supported by this version: Go profiles do not exist in a JVM; use its own tools");
         }
     }
 
-    private static ConfigException unsupported(String flag, String reason) {
-        return new ConfigException("\"" + flag + "\" is not supported by this version: " + reason);
+    private void server() {
+        if (flags.has(HOST)) {
+            values.set(ServerKeys.HOST, Objects.requireNonNullElse(flags.nonEmpty(HOST), ListenOptions.DEFAULT_HOST));
+        }
+        number(PORT, ServerKeys.PORT);
+        if (values.get(ServerKeys.PORT) == 0) {
+            values.reset(ServerKeys.PORT);
+        }
+        requireOneWord(SERVER_NAME, "server");
+        text(SERVER_NAME, ServerKeys.NAME);
+        text(CLIENT_ADVERTISE, ServerKeys.CLIENT_ADVERTISE);
+        path(PID_FILE, MonitorKeys.PID_FILE);
+        path(PORTS_FILE_DIR, MonitorKeys.PORTS_FILE_DIR);
+        number(HTTP_PORT, MonitorKeys.HTTP_PORT);
+        number(HTTPS_PORT, MonitorKeys.HTTPS_PORT);
+        truth(JETSTREAM, List.of(JetStreamKeys.ENABLED));
+        path(STORE_DIR, JetStreamKeys.STORE_DIR);
     }
 
-    private void server(BrokerOptionsBuilder options) {
-        ifText(HOST, host -> options.host(host.isEmpty() ? ListenOptions.DEFAULT_HOST : host));
-        ifNumber(PORT, port -> options.port(port == 0 ? ListenOptions.DEFAULT_PORT : port));
-        ifText(SERVER_NAME, name -> {
-            if (name.indexOf(' ') >= 0) {
-                throw new ConfigException("server name cannot contain spaces");
-            }
-            options.identity(identity -> identity.serverName(emptyToNull(name)));
-        });
-        ifText(CLIENT_ADVERTISE, to -> options.identity(identity -> identity.clientAdvertise(emptyToNull(to))));
-        ifText(PID_FILE, file -> options.process(process -> process.pidFile(path(file))));
-        ifText(PORTS_FILE_DIR, folder -> options.process(process -> process.portsFileDir(path(folder))));
-    }
-
-    private void logging(BrokerOptionsBuilder options) {
-        ifText(LOG, file -> options.log(log -> log.logFile(path(file))));
-        ifTruth(LOG_TIME, on -> options.log(log -> log.logTime(on)));
-        ifTruth(LOG_TIME_UTC, on -> options.log(log -> log.logTimeUtc(on)));
+    private void logging() {
+        path(LOG, LogKeys.FILE);
+        truth(LOG_TIME, List.of(LogKeys.TIME));
+        truth(LOG_TIME_UTC, List.of(LogKeys.TIME_UTC));
         Long limit = flags.number(LOG_SIZE_LIMIT);
         if (limit != null) {
-            options.log(log -> log.sizeLimitBytes(limit));
+            values.set(LogKeys.SIZE_LIMIT, limit);
         }
-        ifTruth(SYSLOG, on -> options.log(log -> log.syslog(on)));
-        ifText(REMOTE_SYSLOG, address -> options.log(log -> log.remoteSyslog(emptyToNull(address))));
-        ifNumber(MAX_TRACED_MSG_LEN, max -> options.log(log -> log.maxTracedMessageBytes(max)));
-        ifTruth(DEBUG, on -> options.log(log -> log.debug(on)));
-        ifTruth(TRACE, on -> options.log(log -> log.trace(on)));
-        ifTruth(DEBUG_TRACE, on -> options.log(log -> log.debug(on).trace(on)));
-        ifTruth(
-                DEBUG_VERBOSE_TRACE,
-                on -> options.log(log -> log.debug(on).trace(on).traceVerbose(on)));
-        ifTruth(VERBOSE_TRACE, on -> options.log(log -> log.trace(on).traceVerbose(on)));
+        truth(SYSLOG, List.of(LogKeys.SYSLOG));
+        text(REMOTE_SYSLOG, LogKeys.REMOTE_SYSLOG);
+        number(MAX_TRACED_MSG_LEN, LogKeys.MAX_TRACED_BYTES);
+        truth(DEBUG, List.of(LogKeys.DEBUG));
+        truth(TRACE, List.of(LogKeys.TRACE));
+        truth(DEBUG_TRACE, List.of(LogKeys.DEBUG, LogKeys.TRACE));
+        truth(DEBUG_VERBOSE_TRACE, List.of(LogKeys.DEBUG, LogKeys.TRACE, LogKeys.TRACE_VERBOSE));
+        truth(VERBOSE_TRACE, List.of(LogKeys.TRACE, LogKeys.TRACE_VERBOSE));
     }
 
-    private void monitoring(BrokerOptionsBuilder options) {
-        ifNumber(HTTP_PORT, port -> options.monitor(monitor -> monitor.httpPort(port)));
-        ifNumber(HTTPS_PORT, port -> options.monitor(monitor -> monitor.httpsPort(port)));
+    /** Unlike with other flags, an empty value leaves the file's in place. */
+    private void cluster(BrokerOptions base) {
+        String listen = flags.nonEmpty(CLUSTER);
+        if (listen != null) {
+            clusterListen(listen);
+        }
+        String routes = flags.nonEmpty(ROUTES);
+        if (routes != null) {
+            if (listen == null && !base.cluster().enabled()) {
+                throw new ConfigException("solicited routes require cluster capabilities, e.g. --cluster");
+            }
+            values.set(
+                    ClusterKeys.ROUTES,
+                    Arrays.stream(routes.split(","))
+                            .map(route -> url("--routes", route.strip()))
+                            .toList());
+        }
+        requireOneWord(CLUSTER_NAME, "cluster");
+        if (flags.nonEmpty(CLUSTER_NAME) != null) {
+            text(CLUSTER_NAME, ClusterKeys.NAME);
+        }
+        if (flags.nonEmpty(CLUSTER_ADVERTISE) != null) {
+            text(CLUSTER_ADVERTISE, ClusterKeys.ADVERTISE);
+        }
+        truth(NO_ADVERTISE, List.of(ClusterKeys.NO_ADVERTISE));
+        number(CONNECT_RETRIES, ClusterKeys.CONNECT_RETRIES);
     }
 
-    private void jetStream(BrokerOptionsBuilder options) {
-        ifTruth(JETSTREAM, on -> options.jetStream(js -> js.enabled(on)));
-        ifText(STORE_DIR, folder -> options.jetStream(js -> js.storeDirectory(path(folder))));
+    private void clusterListen(String text) {
+        boolean isRandom = text.endsWith(":-1");
+        ServerUrl url = url("--cluster", isRandom ? text.substring(0, text.lastIndexOf(':')) : text);
+        if (!isRandom && url.port() == 0) {
+            throw new ConfigException("--cluster \"" + url + "\" has no port: use nats://host:port");
+        }
+        values.set(ClusterKeys.HOST, url.host())
+                .set(ClusterKeys.PORT, isRandom ? ListenOptions.RANDOM_PORT : url.port());
+        if (url.login() != null) {
+            new ClusterOptions.Builder(values).login(url.login());
+        }
     }
 
-    private void security(BrokerOptionsBuilder options, BrokerOptions base) {
-        ifText(USER, user -> options.authorization(a -> a.user(emptyToNull(user))));
-        ifText(PASSWORD, password -> options.authorization(a -> a.password(emptyToNull(password))));
-        ifText(TOKEN, token -> options.authorization(a -> a.token(emptyToNull(token))));
+    private static ServerUrl url(String flag, String text) {
+        try {
+            return ServerUrl.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(flag + " \"" + text + "\" " + e.getMessage());
+        }
+    }
+
+    private void security(BrokerOptions base) {
+        text(USER, AuthorizationKeys.USER);
+        text(PASSWORD, AuthorizationKeys.PASSWORD);
+        text(TOKEN, AuthorizationKeys.TOKEN);
         if (Boolean.FALSE.equals(flags.truth(TLS))) {
-            options.tls(null);
+            values.set(ServerKeys.TLS, null);
         } else if (List.of(TLS, TLS_VERIFY, TLS_CERT, TLS_KEY, TLS_CA_CERT).stream()
                 .anyMatch(flags::has)) {
-            options.tls(tls(base.tls()));
+            values.set(ServerKeys.TLS, tls(base.tls()));
         }
     }
 
@@ -177,24 +224,36 @@ final class FlagOverrides {
         }
     }
 
-    private void ifText(FlagDefinition flag, Consumer<String> target) {
-        String text = flags.text(flag);
-        if (text != null) {
-            target.accept(text);
+    private void requireOneWord(FlagDefinition flag, String kind) {
+        String name = flags.text(flag);
+        if (name != null && name.indexOf(' ') >= 0) {
+            throw new ConfigException(kind + " name cannot contain spaces");
         }
     }
 
-    private void ifNumber(FlagDefinition flag, Consumer<Integer> target) {
+    private void text(FlagDefinition flag, Option<@Nullable String> option) {
+        if (flags.has(flag)) {
+            values.set(option, flags.nonEmpty(flag));
+        }
+    }
+
+    private void number(FlagDefinition flag, Option<Integer> option) {
         Long number = flags.number(flag);
         if (number != null) {
-            target.accept(Keys.toInt(number));
+            values.set(option, ConfigScalars.toInt(number));
         }
     }
 
-    private void ifTruth(FlagDefinition flag, Consumer<Boolean> target) {
-        Boolean truth = flags.truth(flag);
-        if (truth != null) {
-            target.accept(truth);
+    private void truth(FlagDefinition flag, List<Option<Boolean>> options) {
+        if (flags.has(flag)) {
+            options.forEach(option -> values.set(option, flags.on(flag)));
+        }
+    }
+
+    private void path(FlagDefinition flag, Option<@Nullable Path> option) {
+        String text = flags.text(flag);
+        if (text != null) {
+            values.set(option, path(text));
         }
     }
 

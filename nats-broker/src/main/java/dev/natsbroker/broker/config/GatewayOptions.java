@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,7 @@ public record GatewayOptions(
 
     /** Validates the ranges and copies the list. */
     public GatewayOptions {
-        ListenOptions.requireOptionalPort("gateway port", port);
+        port = GatewayKeys.PORT.checked(port);
         remotes = List.copyOf(remotes);
     }
 
@@ -68,12 +69,12 @@ public record GatewayOptions(
 
     /** Returns the default options. */
     public static GatewayOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Whether this server belongs to a super-cluster. */
@@ -83,106 +84,86 @@ public record GatewayOptions(
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.name = name;
-        builder.host = host;
-        builder.port = port;
-        builder.advertise = advertise;
-        builder.login = login;
-        builder.timeout = timeout;
-        builder.tls = tls;
-        builder.rejectsUnknown = rejectsUnknown;
-        builder.connectBackoff = connectBackoff;
-        builder.remotes = remotes;
-        builder.writeDeadline = writeDeadline;
-        return builder;
+        return new Builder(new OptionValues())
+                .name(name)
+                .host(host)
+                .port(port)
+                .advertise(advertise)
+                .login(login)
+                .timeout(timeout)
+                .tls(tls)
+                .rejectsUnknown(rejectsUnknown)
+                .connectBackoff(connectBackoff)
+                .remotes(remotes)
+                .writeDeadline(writeDeadline);
     }
 
     /** Builds {@link GatewayOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private @Nullable String name;
-        private String host = ListenOptions.DEFAULT_HOST;
-        private int port;
-        private @Nullable String advertise;
-        private @Nullable ServerLogin login;
-        private @Nullable Duration timeout;
-        private @Nullable TlsOptions tls;
-        private boolean rejectsUnknown;
-        private boolean connectBackoff;
-        private List<Remote> remotes = List.of();
-        private @Nullable Duration writeDeadline;
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder name(@Nullable String name) {
-            this.name = name;
-            return this;
+            return with(GatewayKeys.NAME, name);
         }
 
         public Builder host(String host) {
-            this.host = host;
-            return this;
+            return with(GatewayKeys.HOST, host);
         }
 
         public Builder port(int port) {
-            this.port = port;
-            return this;
+            return with(GatewayKeys.PORT, port);
         }
 
         public Builder advertise(@Nullable String advertise) {
-            this.advertise = advertise;
-            return this;
+            return with(GatewayKeys.ADVERTISE, advertise);
         }
 
         public Builder login(@Nullable ServerLogin login) {
-            this.login = login;
-            return this;
+            return with(GatewayKeys.USER, login == null ? null : login.user())
+                    .with(GatewayKeys.PASSWORD, login == null ? null : login.password());
         }
 
         public Builder timeout(@Nullable Duration timeout) {
-            this.timeout = timeout;
-            return this;
+            return with(GatewayKeys.TIMEOUT, timeout);
         }
 
         public Builder tls(@Nullable TlsOptions tls) {
-            this.tls = tls;
-            return this;
+            return with(GatewayKeys.TLS, tls);
         }
 
         public Builder rejectsUnknown(boolean rejectsUnknown) {
-            this.rejectsUnknown = rejectsUnknown;
-            return this;
+            return with(GatewayKeys.REJECT_UNKNOWN, rejectsUnknown);
         }
 
         public Builder connectBackoff(boolean connectBackoff) {
-            this.connectBackoff = connectBackoff;
-            return this;
+            return with(GatewayKeys.CONNECT_BACKOFF, connectBackoff);
         }
 
         public Builder remotes(List<Remote> remotes) {
-            this.remotes = remotes;
-            return this;
+            return with(GatewayKeys.REMOTES, remotes);
         }
 
         public Builder writeDeadline(@Nullable Duration writeDeadline) {
-            this.writeDeadline = writeDeadline;
-            return this;
+            return with(GatewayKeys.WRITE_DEADLINE, writeDeadline);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public GatewayOptions build() {
             return new GatewayOptions(
-                    name,
-                    host,
-                    port,
-                    advertise,
-                    login,
-                    timeout,
-                    tls,
-                    rejectsUnknown,
-                    connectBackoff,
-                    remotes,
-                    writeDeadline);
+                    get(GatewayKeys.NAME),
+                    get(GatewayKeys.HOST),
+                    get(GatewayKeys.PORT),
+                    get(GatewayKeys.ADVERTISE),
+                    ServerLogin.ofOrNull(get(GatewayKeys.USER), get(GatewayKeys.PASSWORD)),
+                    get(GatewayKeys.TIMEOUT),
+                    get(GatewayKeys.TLS),
+                    get(GatewayKeys.REJECT_UNKNOWN),
+                    get(GatewayKeys.CONNECT_BACKOFF),
+                    get(GatewayKeys.REMOTES),
+                    get(GatewayKeys.WRITE_DEADLINE));
         }
     }
 }

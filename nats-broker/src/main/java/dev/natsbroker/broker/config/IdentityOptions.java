@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,63 +72,59 @@ public record IdentityOptions(
 
     /** Returns the default options. */
     public static IdentityOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.serverName = serverName;
-        builder.clientAdvertise = clientAdvertise;
-        builder.tags = tags;
-        builder.metadata = metadata;
-        builder.featureFlags = featureFlags;
-        return builder;
+        return new Builder(new OptionValues())
+                .serverName(serverName)
+                .clientAdvertise(clientAdvertise)
+                .tags(tags)
+                .metadata(metadata)
+                .featureFlags(featureFlags);
     }
 
     /** Builds {@link IdentityOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private @Nullable String serverName;
-        private @Nullable String clientAdvertise;
-        private List<String> tags = List.of();
-        private Map<String, String> metadata = Map.of();
-        private Map<String, Boolean> featureFlags = Map.of();
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder serverName(@Nullable String serverName) {
-            this.serverName = serverName;
-            return this;
+            return with(ServerKeys.NAME, serverName);
         }
 
         public Builder clientAdvertise(@Nullable String clientAdvertise) {
-            this.clientAdvertise = clientAdvertise;
-            return this;
+            return with(ServerKeys.CLIENT_ADVERTISE, clientAdvertise);
         }
 
         public Builder tags(List<String> tags) {
-            this.tags = tags;
-            return this;
+            return with(ServerKeys.TAGS, tags);
         }
 
         public Builder metadata(Map<String, String> metadata) {
-            this.metadata = metadata;
-            return this;
+            return with(ServerKeys.METADATA, metadata);
         }
 
         public Builder featureFlags(Map<String, Boolean> featureFlags) {
-            this.featureFlags = featureFlags;
-            return this;
+            return with(ServerKeys.FEATURE_FLAGS, featureFlags);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public IdentityOptions build() {
-            return new IdentityOptions(serverName, clientAdvertise, tags, metadata, featureFlags);
+            return new IdentityOptions(
+                    get(ServerKeys.NAME),
+                    get(ServerKeys.CLIENT_ADVERTISE),
+                    get(ServerKeys.TAGS),
+                    get(ServerKeys.METADATA),
+                    get(ServerKeys.FEATURE_FLAGS));
         }
     }
 }

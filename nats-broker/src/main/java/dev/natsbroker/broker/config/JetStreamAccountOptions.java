@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.util.Map;
 
 /**
@@ -97,73 +98,59 @@ public record JetStreamAccountOptions(
 
     /** Returns a builder initialized without limits. */
     public static Builder builder() {
-        return new Builder();
+        return new Builder(new OptionValues());
     }
 
     /** Builds {@link JetStreamAccountOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private long maxMemoryBytes = UNLIMITED;
-        private long maxFileBytes = UNLIMITED;
-        private int maxStreams = UNLIMITED;
-        private int maxConsumers = UNLIMITED;
-        private int maxAckPending = UNLIMITED;
-        private boolean maxBytesRequired;
-        private long memoryMaxStreamBytes = UNLIMITED;
-        private long diskMaxStreamBytes = UNLIMITED;
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder maxMemoryBytes(long maxMemoryBytes) {
-            this.maxMemoryBytes = maxMemoryBytes;
-            return this;
+            return with(JetStreamAccountKeys.MAX_MEMORY, maxMemoryBytes);
         }
 
         public Builder maxFileBytes(long maxFileBytes) {
-            this.maxFileBytes = maxFileBytes;
-            return this;
+            return with(JetStreamAccountKeys.MAX_FILE, maxFileBytes);
         }
 
         public Builder maxStreams(int maxStreams) {
-            this.maxStreams = maxStreams;
-            return this;
+            return with(JetStreamAccountKeys.MAX_STREAMS, maxStreams);
         }
 
         public Builder maxConsumers(int maxConsumers) {
-            this.maxConsumers = maxConsumers;
-            return this;
+            return with(JetStreamAccountKeys.MAX_CONSUMERS, maxConsumers);
         }
 
         public Builder maxAckPending(int maxAckPending) {
-            this.maxAckPending = maxAckPending;
-            return this;
+            return with(JetStreamAccountKeys.MAX_ACK_PENDING, maxAckPending);
         }
 
         public Builder maxBytesRequired(boolean maxBytesRequired) {
-            this.maxBytesRequired = maxBytesRequired;
-            return this;
+            return with(JetStreamAccountKeys.MAX_BYTES_REQUIRED, maxBytesRequired);
         }
 
         public Builder memoryMaxStreamBytes(long memoryMaxStreamBytes) {
-            this.memoryMaxStreamBytes = memoryMaxStreamBytes;
-            return this;
+            return with(JetStreamAccountKeys.MEMORY_MAX_STREAM_BYTES, memoryMaxStreamBytes);
         }
 
         public Builder diskMaxStreamBytes(long diskMaxStreamBytes) {
-            this.diskMaxStreamBytes = diskMaxStreamBytes;
-            return this;
+            return with(JetStreamAccountKeys.DISK_MAX_STREAM_BYTES, diskMaxStreamBytes);
         }
 
         /** Builds the options. */
         public JetStreamAccountOptions build() {
             return new JetStreamAccountOptions(
-                    maxMemoryBytes,
-                    maxFileBytes,
-                    maxStreams,
-                    maxConsumers,
-                    maxAckPending,
-                    maxBytesRequired,
-                    memoryMaxStreamBytes,
-                    diskMaxStreamBytes);
+                    get(JetStreamAccountKeys.MAX_MEMORY),
+                    get(JetStreamAccountKeys.MAX_FILE),
+                    get(JetStreamAccountKeys.MAX_STREAMS),
+                    get(JetStreamAccountKeys.MAX_CONSUMERS),
+                    get(JetStreamAccountKeys.MAX_ACK_PENDING),
+                    get(JetStreamAccountKeys.MAX_BYTES_REQUIRED),
+                    get(JetStreamAccountKeys.MEMORY_MAX_STREAM_BYTES),
+                    get(JetStreamAccountKeys.DISK_MAX_STREAM_BYTES));
         }
     }
 }

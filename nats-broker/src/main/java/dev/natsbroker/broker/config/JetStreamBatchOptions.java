@@ -11,21 +11,18 @@ import java.time.Duration;
  * @param timeout idle time after which an open batch is abandoned
  */
 public record JetStreamBatchOptions(int maxInflightPerStream, int maxInflightTotal, int maxMessages, Duration timeout) {
-    private static final int INFLIGHT_PER_STREAM = 50;
-    private static final int INFLIGHT_TOTAL = 1_000;
-    private static final int MESSAGES = 1_000;
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** Applies the defaults. */
     public JetStreamBatchOptions {
-        maxInflightPerStream = maxInflightPerStream > 0 ? maxInflightPerStream : INFLIGHT_PER_STREAM;
-        maxInflightTotal = maxInflightTotal > 0 ? maxInflightTotal : INFLIGHT_TOTAL;
-        maxMessages = maxMessages > 0 ? maxMessages : MESSAGES;
-        timeout = timeout.isZero() || timeout.isNegative() ? TIMEOUT : timeout;
+        maxInflightPerStream =
+                maxInflightPerStream > 0 ? maxInflightPerStream : JetStreamKeys.BATCHES_PER_STREAM.defaultValue();
+        maxInflightTotal = maxInflightTotal > 0 ? maxInflightTotal : JetStreamKeys.BATCHES_TOTAL.defaultValue();
+        maxMessages = maxMessages > 0 ? maxMessages : JetStreamKeys.BATCH_MESSAGES.defaultValue();
+        timeout = timeout.isZero() || timeout.isNegative() ? JetStreamKeys.BATCH_TIMEOUT.defaultValue() : timeout;
     }
 
     /** Returns the default options. */
     public static JetStreamBatchOptions defaults() {
-        return new JetStreamBatchOptions(INFLIGHT_PER_STREAM, INFLIGHT_TOTAL, MESSAGES, TIMEOUT);
+        return new JetStreamBatchOptions(0, 0, 0, Duration.ZERO);
     }
 }

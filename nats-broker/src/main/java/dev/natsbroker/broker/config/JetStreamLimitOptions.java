@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
 
 /**
@@ -19,7 +20,6 @@ public record JetStreamLimitOptions(
         int defaultMaxConsumers,
         int maxHaAssets,
         JetStreamBatchOptions batch) {
-    private static final int DEFAULT_MAX_CONSUMERS = 1_000;
 
     /** Normalizes unlimited values to zero. */
     public JetStreamLimitOptions {
@@ -32,71 +32,72 @@ public record JetStreamLimitOptions(
 
     /** Returns the default options. */
     public static JetStreamLimitOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.maxAckPending = maxAckPending;
-        builder.maxRequestBatch = maxRequestBatch;
-        builder.duplicateWindow = duplicateWindow;
-        builder.defaultMaxConsumers = defaultMaxConsumers;
-        builder.maxHaAssets = maxHaAssets;
-        builder.batch = batch;
-        return builder;
+        return new Builder(new OptionValues())
+                .maxAckPending(maxAckPending)
+                .maxRequestBatch(maxRequestBatch)
+                .duplicateWindow(duplicateWindow)
+                .defaultMaxConsumers(defaultMaxConsumers)
+                .maxHaAssets(maxHaAssets)
+                .batch(batch);
     }
 
     /** Builds {@link JetStreamLimitOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private int maxAckPending;
-        private int maxRequestBatch;
-        private Duration duplicateWindow = Duration.ZERO;
-        private int defaultMaxConsumers = DEFAULT_MAX_CONSUMERS;
-        private int maxHaAssets;
-        private JetStreamBatchOptions batch = JetStreamBatchOptions.defaults();
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder maxAckPending(int maxAckPending) {
-            this.maxAckPending = maxAckPending;
-            return this;
+            return with(JetStreamKeys.MAX_ACK_PENDING, maxAckPending);
         }
 
         public Builder maxRequestBatch(int maxRequestBatch) {
-            this.maxRequestBatch = maxRequestBatch;
-            return this;
+            return with(JetStreamKeys.MAX_REQUEST_BATCH, maxRequestBatch);
         }
 
         public Builder duplicateWindow(Duration duplicateWindow) {
-            this.duplicateWindow = duplicateWindow;
-            return this;
+            return with(JetStreamKeys.DUPLICATE_WINDOW, duplicateWindow);
         }
 
         public Builder defaultMaxConsumers(int defaultMaxConsumers) {
-            this.defaultMaxConsumers = defaultMaxConsumers;
-            return this;
+            return with(JetStreamKeys.DEFAULT_MAX_CONSUMERS, defaultMaxConsumers);
         }
 
         public Builder maxHaAssets(int maxHaAssets) {
-            this.maxHaAssets = maxHaAssets;
-            return this;
+            return with(JetStreamKeys.MAX_HA_ASSETS, maxHaAssets);
         }
 
         public Builder batch(JetStreamBatchOptions batch) {
-            this.batch = batch;
-            return this;
+            return with(JetStreamKeys.BATCHES_PER_STREAM, batch.maxInflightPerStream())
+                    .with(JetStreamKeys.BATCHES_TOTAL, batch.maxInflightTotal())
+                    .with(JetStreamKeys.BATCH_MESSAGES, batch.maxMessages())
+                    .with(JetStreamKeys.BATCH_TIMEOUT, batch.timeout());
         }
 
         /** Builds the options. */
         public JetStreamLimitOptions build() {
             return new JetStreamLimitOptions(
-                    maxAckPending, maxRequestBatch, duplicateWindow, defaultMaxConsumers, maxHaAssets, batch);
+                    get(JetStreamKeys.MAX_ACK_PENDING),
+                    get(JetStreamKeys.MAX_REQUEST_BATCH),
+                    get(JetStreamKeys.DUPLICATE_WINDOW),
+                    get(JetStreamKeys.DEFAULT_MAX_CONSUMERS),
+                    get(JetStreamKeys.MAX_HA_ASSETS),
+                    new JetStreamBatchOptions(
+                            get(JetStreamKeys.BATCHES_PER_STREAM),
+                            get(JetStreamKeys.BATCHES_TOTAL),
+                            get(JetStreamKeys.BATCH_MESSAGES),
+                            get(JetStreamKeys.BATCH_TIMEOUT)));
         }
     }
 }

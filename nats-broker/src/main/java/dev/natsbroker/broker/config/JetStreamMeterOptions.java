@@ -9,8 +9,6 @@ package dev.natsbroker.broker.config;
  * @param maxConsumers how many consumers get their own meters, chosen by most pending and unacknowledged messages
  */
 public record JetStreamMeterOptions(boolean enabled, int maxStreams, int maxConsumers) {
-    private static final int STREAMS = 100;
-    private static final int CONSUMERS = 500;
 
     /** Checks the ranges. */
     public JetStreamMeterOptions {
@@ -22,6 +20,6 @@ public record JetStreamMeterOptions(boolean enabled, int maxStreams, int maxCons
 
     /** Returns the default options. */
     public static JetStreamMeterOptions defaults() {
-        return new JetStreamMeterOptions(true, STREAMS, CONSUMERS);
+        return MonitorOptions.defaults().jetStreamMeters();
     }
 }

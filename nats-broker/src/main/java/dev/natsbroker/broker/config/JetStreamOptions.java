@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.config;
 
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -9,7 +10,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JetStream settings of the server ({@code jetstream} in the configuration).
+ * The JetStream settings of the server ({@code jetstream} in the configuration). {@link JetStreamKeys} has further options.
  *
  * <p>Unlike nats-server, which syncs its files every two minutes, this server by default syncs a message to disk before acknowledging it
  * ({@link #syncAlways}).
@@ -34,8 +35,6 @@ import org.jspecify.annotations.Nullable;
  * @param defaultDomains maps the name of an account without JetStream to the domain that receives its API requests without a domain prefix.
  *     With an empty domain, the requests cross leaf node connections unchanged
  * @param encryption the encryption of the files at rest
- * @param electionTimeout about how long the replicas in a cluster wait for a silent leader before they elect another, from 1 to 30 seconds.
- *     Leases and the other timeouts between servers are proportional to it. No effect on a standalone server
  */
 public record JetStreamOptions(
         boolean enabled,
@@ -55,8 +54,7 @@ public record JetStreamOptions(
         int lanes,
         ExtensionHint extensionHint,
         Map<String, String> defaultDomains,
-        EncryptionOptions encryption,
-        Duration electionTimeout) {
+        EncryptionOptions encryption) {
 
     /** Selects a share of the memory or disk that is determined at startup. */
     public static final long AUTOMATIC = -1;
@@ -64,28 +62,17 @@ public record JetStreamOptions(
     /** The subdirectory of the store directory that holds the data. */
     static final String FOLDER = "jetstream";
 
-    private static final int QUEUE_LIMIT = 10_000;
-    private static final int BUFFERED_MESSAGES = 100_000;
-    private static final long BUFFERED_BYTES = 128L * 1024 * 1024;
-    private static final Duration SYNC_INTERVAL = Duration.ofMinutes(2);
-
-    /** The default, and also the minimum: a leader of release 0.3.0 assumes that its followers wait this long. */
-    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
-
-    private static final Duration ELECTION_TIMEOUT_MAX = Duration.ofSeconds(30);
-
     /** Validates the ranges, and replaces zero or less with the default where nats-server does. */
     public JetStreamOptions {
         maxMemoryBytes = Math.max(AUTOMATIC, maxMemoryBytes);
         maxFileBytes = Math.max(AUTOMATIC, maxFileBytes);
-        requestQueueLimit = requestQueueLimit > 0 ? requestQueueLimit : QUEUE_LIMIT;
+        requestQueueLimit =
+                requestQueueLimit > 0 ? requestQueueLimit : JetStreamKeys.REQUEST_QUEUE_LIMIT.defaultValue();
         infoQueueLimit = infoQueueLimit > 0 ? infoQueueLimit : requestQueueLimit;
-        maxBufferedMessages = maxBufferedMessages > 0 ? maxBufferedMessages : BUFFERED_MESSAGES;
-        maxBufferedBytes = maxBufferedBytes > 0 ? maxBufferedBytes : BUFFERED_BYTES;
-        String problem = domain == null ? null : problemOfDomain(domain);
-        if (problem != null) {
-            throw new IllegalArgumentException(problem);
-        }
+        maxBufferedMessages =
+                maxBufferedMessages > 0 ? maxBufferedMessages : JetStreamKeys.MAX_BUFFERED_MESSAGES.defaultValue();
+        maxBufferedBytes = maxBufferedBytes > 0 ? maxBufferedBytes : JetStreamKeys.MAX_BUFFERED_BYTES.defaultValue();
+        domain = JetStreamKeys.DOMAIN.checked(domain);
         if (syncInterval.isZero() || syncInterval.isNegative()) {
             throw new IllegalArgumentException("sync interval of " + GoFormat.duration(syncInterval)
                     + " is out of range: use a positive duration, or always");
@@ -94,53 +81,7 @@ public record JetStreamOptions(
             throw new IllegalArgumentException(
                     "lanes " + lanes + " is out of range: use 1 or more, or 0 for a default based on the machine");
         }
-        String timeoutProblem = problemOfElectionTimeout(electionTimeout);
-        if (timeoutProblem != null) {
-            throw new IllegalArgumentException(timeoutProblem);
-        }
         defaultDomains = Map.copyOf(defaultDomains);
-    }
-
-    /** Creates options with the default election timeout. */
-    public JetStreamOptions(
-            boolean enabled,
-            @Nullable Path storeDirectory,
-            long maxMemoryBytes,
-            long maxFileBytes,
-            @Nullable String domain,
-            boolean syncAlways,
-            Duration syncInterval,
-            boolean strict,
-            JetStreamLimitOptions limits,
-            int requestQueueLimit,
-            int infoQueueLimit,
-            int maxBufferedMessages,
-            long maxBufferedBytes,
-            @Nullable String uniqueTag,
-            int lanes,
-            ExtensionHint extensionHint,
-            Map<String, String> defaultDomains,
-            EncryptionOptions encryption) {
-        this(
-                enabled,
-                storeDirectory,
-                maxMemoryBytes,
-                maxFileBytes,
-                domain,
-                syncAlways,
-                syncInterval,
-                strict,
-                limits,
-                requestQueueLimit,
-                infoQueueLimit,
-                maxBufferedMessages,
-                maxBufferedBytes,
-                uniqueTag,
-                lanes,
-                extensionHint,
-                defaultDomains,
-                encryption,
-                ELECTION_TIMEOUT);
     }
 
     /** Creates options without encryption. */
@@ -240,27 +181,14 @@ public record JetStreamOptions(
         return null;
     }
 
-    /**
-     * Returns the error message if an election timeout is out of range; null if it is valid.
-     *
-     * @hidden
-     */
-    @API(status = API.Status.INTERNAL)
-    public static @Nullable String problemOfElectionTimeout(Duration timeout) {
-        return timeout.compareTo(ELECTION_TIMEOUT) < 0 || timeout.compareTo(ELECTION_TIMEOUT_MAX) > 0
-                ? "election timeout of " + GoFormat.duration(timeout)
-                        + " is out of range: use 1s to 30s, and at least three times the round trip between the servers"
-                : null;
-    }
-
     /** Returns the default options: JetStream is off. */
     public static JetStreamOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** The data directory: {@code jetstream} in the store directory, or {@code nats/jetstream} in the system's temporary directory. */
@@ -280,176 +208,136 @@ public record JetStreamOptions(
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.enabled = enabled;
-        builder.storeDirectory = storeDirectory;
-        builder.maxMemoryBytes = maxMemoryBytes;
-        builder.maxFileBytes = maxFileBytes;
-        builder.domain = domain;
-        builder.syncAlways = syncAlways;
-        builder.syncInterval = syncInterval;
-        builder.strict = strict;
-        builder.limits = limits;
-        builder.requestQueueLimit = requestQueueLimit;
         // If both limits are equal, the info queue limit follows changes of the request queue limit.
-        builder.infoQueueLimit = infoQueueLimit == requestQueueLimit ? 0 : infoQueueLimit;
-        builder.maxBufferedMessages = maxBufferedMessages;
-        builder.maxBufferedBytes = maxBufferedBytes;
-        builder.uniqueTag = uniqueTag;
-        builder.lanes = lanes;
-        builder.extensionHint = extensionHint;
-        builder.defaultDomains = defaultDomains;
-        builder.encryption = encryption;
-        builder.electionTimeout = electionTimeout;
-        return builder;
+        return new Builder(new OptionValues())
+                .enabled(enabled)
+                .storeDirectory(storeDirectory)
+                .maxMemoryBytes(maxMemoryBytes)
+                .maxFileBytes(maxFileBytes)
+                .domain(domain)
+                .syncAlways(syncAlways)
+                .syncInterval(syncInterval)
+                .strict(strict)
+                .limits(limits)
+                .requestQueueLimit(requestQueueLimit)
+                .infoQueueLimit(infoQueueLimit == requestQueueLimit ? 0 : infoQueueLimit)
+                .maxBufferedMessages(maxBufferedMessages)
+                .maxBufferedBytes(maxBufferedBytes)
+                .uniqueTag(uniqueTag)
+                .lanes(lanes)
+                .extensionHint(extensionHint)
+                .defaultDomains(defaultDomains)
+                .encryption(encryption);
     }
 
     /** Builds {@link JetStreamOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private boolean enabled;
-        private @Nullable Path storeDirectory;
-        private long maxMemoryBytes = AUTOMATIC;
-        private long maxFileBytes = AUTOMATIC;
-        private @Nullable String domain;
-        private boolean syncAlways = true;
-        private Duration syncInterval = SYNC_INTERVAL;
-        private boolean strict = true;
-        private JetStreamLimitOptions limits = JetStreamLimitOptions.defaults();
-        private int requestQueueLimit;
-        private int infoQueueLimit;
-        private int maxBufferedMessages;
-        private long maxBufferedBytes;
-        private @Nullable String uniqueTag;
-        private int lanes;
-        private ExtensionHint extensionHint = ExtensionHint.NONE;
-        private Map<String, String> defaultDomains = Map.of();
-        private EncryptionOptions encryption = EncryptionOptions.NONE;
-        private Duration electionTimeout = ELECTION_TIMEOUT;
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder enabled(boolean enabled) {
-            this.enabled = enabled;
-            return this;
+            return with(JetStreamKeys.ENABLED, enabled);
         }
 
         public Builder storeDirectory(@Nullable Path storeDirectory) {
-            this.storeDirectory = storeDirectory;
-            return this;
+            return with(JetStreamKeys.STORE_DIR, storeDirectory);
         }
 
         public Builder maxMemoryBytes(long maxMemoryBytes) {
-            this.maxMemoryBytes = maxMemoryBytes;
-            return this;
+            return with(JetStreamKeys.MAX_MEMORY, maxMemoryBytes);
         }
 
         public Builder maxFileBytes(long maxFileBytes) {
-            this.maxFileBytes = maxFileBytes;
-            return this;
+            return with(JetStreamKeys.MAX_FILE, maxFileBytes);
         }
 
         public Builder domain(@Nullable String domain) {
-            this.domain = domain;
-            return this;
+            return with(JetStreamKeys.DOMAIN, domain);
         }
 
         public Builder syncAlways(boolean syncAlways) {
-            this.syncAlways = syncAlways;
-            return this;
+            return with(JetStreamKeys.SYNC_ALWAYS, syncAlways);
         }
 
         public Builder syncInterval(Duration syncInterval) {
-            this.syncInterval = syncInterval;
-            return this;
+            return with(JetStreamKeys.SYNC_INTERVAL, syncInterval);
         }
 
         public Builder strict(boolean strict) {
-            this.strict = strict;
-            return this;
+            return with(JetStreamKeys.STRICT, strict);
         }
 
         public Builder limits(JetStreamLimitOptions limits) {
-            this.limits = limits;
-            return this;
+            return withAll(limits.toBuilder());
         }
 
         /** Customizes the limits. */
         public Builder limits(UnaryOperator<JetStreamLimitOptions.Builder> change) {
-            return limits(change.apply(limits.toBuilder()).build());
+            return withAll(change.apply(new JetStreamLimitOptions.Builder(values)));
         }
 
         public Builder requestQueueLimit(int requestQueueLimit) {
-            this.requestQueueLimit = requestQueueLimit;
-            return this;
+            return with(JetStreamKeys.REQUEST_QUEUE_LIMIT, requestQueueLimit);
         }
 
         public Builder infoQueueLimit(int infoQueueLimit) {
-            this.infoQueueLimit = infoQueueLimit;
-            return this;
+            return with(JetStreamKeys.INFO_QUEUE_LIMIT, infoQueueLimit);
         }
 
         public Builder maxBufferedMessages(int maxBufferedMessages) {
-            this.maxBufferedMessages = maxBufferedMessages;
-            return this;
+            return with(JetStreamKeys.MAX_BUFFERED_MESSAGES, maxBufferedMessages);
         }
 
         public Builder maxBufferedBytes(long maxBufferedBytes) {
-            this.maxBufferedBytes = maxBufferedBytes;
-            return this;
+            return with(JetStreamKeys.MAX_BUFFERED_BYTES, maxBufferedBytes);
         }
 
         public Builder uniqueTag(@Nullable String uniqueTag) {
-            this.uniqueTag = uniqueTag;
-            return this;
+            return with(JetStreamKeys.UNIQUE_TAG, uniqueTag);
         }
 
         public Builder lanes(int lanes) {
-            this.lanes = lanes;
-            return this;
+            return with(JetStreamKeys.LANES, lanes);
         }
 
         public Builder extensionHint(ExtensionHint extensionHint) {
-            this.extensionHint = extensionHint;
-            return this;
+            return with(JetStreamKeys.EXTENSION_HINT, extensionHint);
         }
 
         public Builder defaultDomains(Map<String, String> defaultDomains) {
-            this.defaultDomains = defaultDomains;
-            return this;
+            return with(JetStreamKeys.DEFAULT_DOMAINS, defaultDomains);
         }
 
         public Builder encryption(EncryptionOptions encryption) {
-            this.encryption = encryption;
-            return this;
-        }
-
-        public Builder electionTimeout(Duration electionTimeout) {
-            this.electionTimeout = electionTimeout;
-            return this;
+            return with(JetStreamKeys.KEY, encryption.key())
+                    .with(JetStreamKeys.PREVIOUS_KEY, encryption.previousKey())
+                    .with(JetStreamKeys.CIPHER, encryption.cipher());
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public JetStreamOptions build() {
             return new JetStreamOptions(
-                    enabled,
-                    storeDirectory,
-                    maxMemoryBytes,
-                    maxFileBytes,
-                    domain,
-                    syncAlways,
-                    syncInterval,
-                    strict,
-                    limits,
-                    requestQueueLimit,
-                    infoQueueLimit,
-                    maxBufferedMessages,
-                    maxBufferedBytes,
-                    uniqueTag,
-                    lanes,
-                    extensionHint,
-                    defaultDomains,
-                    encryption,
-                    electionTimeout);
+                    get(JetStreamKeys.ENABLED),
+                    get(JetStreamKeys.STORE_DIR),
+                    get(JetStreamKeys.MAX_MEMORY),
+                    get(JetStreamKeys.MAX_FILE),
+                    get(JetStreamKeys.DOMAIN),
+                    get(JetStreamKeys.SYNC_ALWAYS),
+                    get(JetStreamKeys.SYNC_INTERVAL),
+                    get(JetStreamKeys.STRICT),
+                    new JetStreamLimitOptions.Builder(values).build(),
+                    get(JetStreamKeys.REQUEST_QUEUE_LIMIT),
+                    get(JetStreamKeys.INFO_QUEUE_LIMIT),
+                    get(JetStreamKeys.MAX_BUFFERED_MESSAGES),
+                    get(JetStreamKeys.MAX_BUFFERED_BYTES),
+                    get(JetStreamKeys.UNIQUE_TAG),
+                    get(JetStreamKeys.LANES),
+                    get(JetStreamKeys.EXTENSION_HINT),
+                    get(JetStreamKeys.DEFAULT_DOMAINS),
+                    new EncryptionOptions(
+                            get(JetStreamKeys.KEY), get(JetStreamKeys.PREVIOUS_KEY), get(JetStreamKeys.CIPHER)));
         }
     }
 }

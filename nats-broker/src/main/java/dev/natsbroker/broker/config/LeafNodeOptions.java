@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -49,11 +50,8 @@ public record LeafNodeOptions(
 
     /** Validates the ranges and copies the collections. */
     public LeafNodeOptions {
-        ListenOptions.requireOptionalPort("leafnodes port", port);
-        if (reconnect.isNegative() || reconnect.isZero()) {
-            throw new IllegalArgumentException(
-                    "leafnodes reconnect of " + reconnect + " is not positive: use, for example, \"1s\"");
-        }
+        port = LeafNodeKeys.PORT.checked(port);
+        reconnect = LeafNodeKeys.RECONNECT.checked(reconnect);
         users = List.copyOf(users);
         remotes = List.copyOf(remotes);
     }
@@ -91,12 +89,12 @@ public record LeafNodeOptions(
 
     /** Returns the default options. */
     public static LeafNodeOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Whether a leaf node listener or any remote is configured. */
@@ -135,138 +133,109 @@ public record LeafNodeOptions(
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.host = host;
-        builder.port = port;
-        builder.advertise = advertise;
-        builder.noAdvertise = noAdvertise;
-        builder.users = users;
-        builder.authTimeout = authTimeout;
-        builder.tls = tls;
-        builder.isolates = isolates;
-        builder.reconnect = reconnect;
-        builder.minVersion = minVersion;
-        builder.remotes = remotes;
-        builder.account = account;
-        builder.authRequired = authRequired;
-        builder.writeDeadline = writeDeadline;
-        builder.compression = compression;
-        return builder;
+        return new Builder(new OptionValues())
+                .host(host)
+                .port(port)
+                .advertise(advertise)
+                .noAdvertise(noAdvertise)
+                .users(users)
+                .authTimeout(authTimeout)
+                .tls(tls)
+                .isolates(isolates)
+                .reconnect(reconnect)
+                .minVersion(minVersion)
+                .remotes(remotes)
+                .account(account)
+                .authRequired(authRequired)
+                .writeDeadline(writeDeadline)
+                .compression(compression);
     }
 
     /** Builds {@link LeafNodeOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private String host = ListenOptions.DEFAULT_HOST;
-        private int port;
-        private @Nullable String advertise;
-        private boolean noAdvertise;
-        private List<LeafUser> users = List.of();
-        private @Nullable Duration authTimeout;
-        private @Nullable TlsOptions tls;
-        private boolean isolates;
-        private Duration reconnect = Duration.ofSeconds(1);
-        private @Nullable String minVersion;
-        private List<LeafRemoteOptions> remotes = List.of();
-        private @Nullable String account;
-        private boolean authRequired;
-        private @Nullable Duration writeDeadline;
-        private CompressionOptions compression = CompressionOptions.of(CompressionMode.S2_AUTO);
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder host(String host) {
-            this.host = host;
-            return this;
+            return with(LeafNodeKeys.HOST, host);
         }
 
         public Builder port(int port) {
-            this.port = port;
-            return this;
+            return with(LeafNodeKeys.PORT, port);
         }
 
         public Builder advertise(@Nullable String advertise) {
-            this.advertise = advertise;
-            return this;
+            return with(LeafNodeKeys.ADVERTISE, advertise);
         }
 
         public Builder noAdvertise(boolean noAdvertise) {
-            this.noAdvertise = noAdvertise;
-            return this;
+            return with(LeafNodeKeys.NO_ADVERTISE, noAdvertise);
         }
 
         public Builder users(List<LeafUser> users) {
-            this.users = users;
-            return this;
+            return with(LeafNodeKeys.USERS, users);
         }
 
         public Builder authTimeout(@Nullable Duration authTimeout) {
-            this.authTimeout = authTimeout;
-            return this;
+            return with(LeafNodeKeys.AUTH_TIMEOUT, authTimeout);
         }
 
         public Builder tls(@Nullable TlsOptions tls) {
-            this.tls = tls;
-            return this;
+            return with(LeafNodeKeys.TLS, tls);
         }
 
         public Builder isolates(boolean isolates) {
-            this.isolates = isolates;
-            return this;
+            return with(LeafNodeKeys.ISOLATE, isolates);
         }
 
         public Builder reconnect(Duration reconnect) {
-            this.reconnect = reconnect;
-            return this;
+            return with(LeafNodeKeys.RECONNECT, reconnect);
         }
 
         public Builder minVersion(@Nullable String minVersion) {
-            this.minVersion = minVersion;
-            return this;
+            return with(LeafNodeKeys.MIN_VERSION, minVersion);
         }
 
         public Builder remotes(List<LeafRemoteOptions> remotes) {
-            this.remotes = remotes;
-            return this;
+            return with(LeafNodeKeys.REMOTES, remotes);
         }
 
         public Builder account(@Nullable String account) {
-            this.account = account;
-            return this;
+            return with(LeafNodeKeys.ACCOUNT, account);
         }
 
         public Builder authRequired(boolean authRequired) {
-            this.authRequired = authRequired;
-            return this;
+            return with(LeafNodeKeys.AUTH_REQUIRED, authRequired);
         }
 
         public Builder writeDeadline(@Nullable Duration writeDeadline) {
-            this.writeDeadline = writeDeadline;
-            return this;
+            return with(LeafNodeKeys.WRITE_DEADLINE, writeDeadline);
         }
 
         public Builder compression(CompressionOptions compression) {
-            this.compression = compression;
-            return this;
+            return with(LeafNodeKeys.COMPRESSION, compression);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public LeafNodeOptions build() {
             return new LeafNodeOptions(
-                    host,
-                    port,
-                    advertise,
-                    noAdvertise,
-                    users,
-                    authTimeout,
-                    tls,
-                    isolates,
-                    reconnect,
-                    minVersion,
-                    remotes,
-                    account,
-                    authRequired,
-                    writeDeadline,
-                    compression);
+                    get(LeafNodeKeys.HOST),
+                    get(LeafNodeKeys.PORT),
+                    get(LeafNodeKeys.ADVERTISE),
+                    get(LeafNodeKeys.NO_ADVERTISE),
+                    get(LeafNodeKeys.USERS),
+                    get(LeafNodeKeys.AUTH_TIMEOUT),
+                    get(LeafNodeKeys.TLS),
+                    get(LeafNodeKeys.ISOLATE),
+                    get(LeafNodeKeys.RECONNECT),
+                    get(LeafNodeKeys.MIN_VERSION),
+                    get(LeafNodeKeys.REMOTES),
+                    get(LeafNodeKeys.ACCOUNT),
+                    get(LeafNodeKeys.AUTH_REQUIRED),
+                    get(LeafNodeKeys.WRITE_DEADLINE),
+                    get(LeafNodeKeys.COMPRESSION));
         }
     }
 }

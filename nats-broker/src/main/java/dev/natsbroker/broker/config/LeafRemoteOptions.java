@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -94,12 +95,12 @@ public record LeafRemoteOptions(
 
     /** A builder for a connection to {@code urls}. */
     public static Builder builder(List<ServerUrl> urls) {
-        return new Builder(urls);
+        return new Builder(new OptionValues().set(LeafRemoteKeys.URLS, urls));
     }
 
     /** Returns a copy with the given TLS options; null for none. */
     public LeafRemoteOptions withTls(@Nullable TlsOptions newTls) {
-        return with(newTls, compression);
+        return toBuilder().tls(newTls).build();
     }
 
     /**
@@ -114,29 +115,31 @@ public record LeafRemoteOptions(
     }
 
     private LeafRemoteOptions withoutRenewable() {
-        return with(
-                tls == null ? null : tls.toBuilder().keyMaterial(null).build(),
-                CompressionOptions.of(CompressionMode.OFF));
+        TlsOptions withoutKeys =
+                tls == null ? null : tls.toBuilder().keyMaterial(null).build();
+        return toBuilder()
+                .tls(withoutKeys)
+                .compression(CompressionOptions.of(CompressionMode.OFF))
+                .build();
     }
 
-    private LeafRemoteOptions with(@Nullable TlsOptions newTls, CompressionOptions newCompression) {
-        return new LeafRemoteOptions(
-                urls,
-                account,
-                credentials,
-                seed,
-                newTls,
-                hub,
-                denyImports,
-                denyExports,
-                shuffles,
-                isolates,
-                requestsIsolation,
-                ignoresDiscovered,
-                dialTimeout,
-                firstInfoTimeout,
-                newCompression,
-                proxy);
+    Builder toBuilder() {
+        return builder(urls)
+                .account(account)
+                .credentials(credentials)
+                .seed(seed)
+                .tls(tls)
+                .hub(hub)
+                .denyImports(denyImports)
+                .denyExports(denyExports)
+                .shuffles(shuffles)
+                .isolates(isolates)
+                .requestsIsolation(requestsIsolation)
+                .ignoresDiscovered(ignoresDiscovered)
+                .dialTimeout(dialTimeout)
+                .firstInfoTimeout(firstInfoTimeout)
+                .compression(compression)
+                .proxy(proxy);
     }
 
     /** Omits the seed. */
@@ -146,122 +149,91 @@ public record LeafRemoteOptions(
     }
 
     /** Builds {@link LeafRemoteOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private final List<ServerUrl> urls;
-        private @Nullable String account;
-        private @Nullable Path credentials;
-        private @Nullable String seed;
-        private @Nullable TlsOptions tls;
-        private boolean hub;
-        private List<String> denyImports = List.of();
-        private List<String> denyExports = List.of();
-        private boolean shuffles = true;
-        private boolean isolates;
-        private boolean requestsIsolation;
-        private boolean ignoresDiscovered;
-        private @Nullable Duration dialTimeout;
-        private @Nullable Duration firstInfoTimeout;
-        private CompressionOptions compression = CompressionOptions.of(CompressionMode.S2_AUTO);
-        private @Nullable HttpProxyOptions proxy;
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder(List<ServerUrl> urls) {
-            this.urls = urls;
+        Builder(OptionValues values) {
+            super(values);
         }
 
         public Builder account(@Nullable String account) {
-            this.account = account;
-            return this;
+            return with(LeafRemoteKeys.ACCOUNT, account);
         }
 
         public Builder credentials(@Nullable Path credentials) {
-            this.credentials = credentials;
-            return this;
+            return with(LeafRemoteKeys.CREDENTIALS, credentials);
         }
 
         public Builder seed(@Nullable String seed) {
-            this.seed = seed;
-            return this;
+            return with(LeafRemoteKeys.SEED, seed);
         }
 
         public Builder tls(@Nullable TlsOptions tls) {
-            this.tls = tls;
-            return this;
+            return with(LeafRemoteKeys.TLS, tls);
         }
 
         public Builder hub(boolean hub) {
-            this.hub = hub;
-            return this;
+            return with(LeafRemoteKeys.HUB, hub);
         }
 
         public Builder denyImports(List<String> denyImports) {
-            this.denyImports = denyImports;
-            return this;
+            return with(LeafRemoteKeys.DENY_IMPORTS, denyImports);
         }
 
         public Builder denyExports(List<String> denyExports) {
-            this.denyExports = denyExports;
-            return this;
+            return with(LeafRemoteKeys.DENY_EXPORTS, denyExports);
         }
 
         public Builder shuffles(boolean shuffles) {
-            this.shuffles = shuffles;
-            return this;
+            return with(LeafRemoteKeys.NO_RANDOMIZE, !shuffles);
         }
 
         public Builder isolates(boolean isolates) {
-            this.isolates = isolates;
-            return this;
+            return with(LeafRemoteKeys.ISOLATE, isolates);
         }
 
         public Builder requestsIsolation(boolean requestsIsolation) {
-            this.requestsIsolation = requestsIsolation;
-            return this;
+            return with(LeafRemoteKeys.REQUEST_ISOLATION, requestsIsolation);
         }
 
         public Builder ignoresDiscovered(boolean ignoresDiscovered) {
-            this.ignoresDiscovered = ignoresDiscovered;
-            return this;
+            return with(LeafRemoteKeys.IGNORE_DISCOVERED, ignoresDiscovered);
         }
 
         public Builder dialTimeout(@Nullable Duration dialTimeout) {
-            this.dialTimeout = dialTimeout;
-            return this;
+            return with(LeafRemoteKeys.DIAL_TIMEOUT, dialTimeout);
         }
 
         public Builder firstInfoTimeout(@Nullable Duration firstInfoTimeout) {
-            this.firstInfoTimeout = firstInfoTimeout;
-            return this;
+            return with(LeafRemoteKeys.FIRST_INFO_TIMEOUT, firstInfoTimeout);
         }
 
         public Builder compression(CompressionOptions compression) {
-            this.compression = compression;
-            return this;
+            return with(LeafRemoteKeys.COMPRESSION, compression);
         }
 
         public Builder proxy(@Nullable HttpProxyOptions proxy) {
-            this.proxy = proxy;
-            return this;
+            return with(LeafRemoteKeys.PROXY, proxy);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} if there is no URL. */
         public LeafRemoteOptions build() {
             return new LeafRemoteOptions(
-                    urls,
-                    account,
-                    credentials,
-                    seed,
-                    tls,
-                    hub,
-                    denyImports,
-                    denyExports,
-                    shuffles,
-                    isolates,
-                    requestsIsolation,
-                    ignoresDiscovered,
-                    dialTimeout,
-                    firstInfoTimeout,
-                    compression,
-                    proxy);
+                    get(LeafRemoteKeys.URLS),
+                    get(LeafRemoteKeys.ACCOUNT),
+                    get(LeafRemoteKeys.CREDENTIALS),
+                    get(LeafRemoteKeys.SEED),
+                    get(LeafRemoteKeys.TLS),
+                    get(LeafRemoteKeys.HUB),
+                    get(LeafRemoteKeys.DENY_IMPORTS),
+                    get(LeafRemoteKeys.DENY_EXPORTS),
+                    !get(LeafRemoteKeys.NO_RANDOMIZE),
+                    get(LeafRemoteKeys.ISOLATE),
+                    get(LeafRemoteKeys.REQUEST_ISOLATION),
+                    get(LeafRemoteKeys.IGNORE_DISCOVERED),
+                    get(LeafRemoteKeys.DIAL_TIMEOUT),
+                    get(LeafRemoteKeys.FIRST_INFO_TIMEOUT),
+                    get(LeafRemoteKeys.COMPRESSION),
+                    get(LeafRemoteKeys.PROXY));
         }
     }
 }

@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
+
 /**
  * Limits of the server, a connection and a message. The ranges match the nats.conf keys: any value that nats-server accepts is accepted.
  *
@@ -28,116 +30,94 @@ public record LimitOptions(
 
     /** Validates the ranges and copies the collections. */
     public LimitOptions {
-        if (maxSubjectTokens < 0 || maxSubjectTokens > 255) {
-            throw new IllegalArgumentException(
-                    "max_subscription_tokens " + maxSubjectTokens + " is out of range: use 0 (no limit) to 255");
-        }
+        maxSubjectTokens = LimitKeys.MAX_SUBJECT_TOKENS.checked(maxSubjectTokens);
     }
 
     /** Returns the default options. */
     public static LimitOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.maxConnections = maxConnections;
-        builder.maxControlLineBytes = maxControlLineBytes;
-        builder.maxPayloadBytes = maxPayloadBytes;
-        builder.maxPendingBytes = maxPendingBytes;
-        builder.maxSubscriptions = maxSubscriptions;
-        builder.maxSubjectTokens = maxSubjectTokens;
-        builder.maxClosedClients = maxClosedClients;
-        builder.noHeaderSupport = noHeaderSupport;
-        builder.noFastProducerStall = noFastProducerStall;
-        builder.disableMatchCache = disableMatchCache;
-        return builder;
+        return new Builder(new OptionValues())
+                .maxConnections(maxConnections)
+                .maxControlLineBytes(maxControlLineBytes)
+                .maxPayloadBytes(maxPayloadBytes)
+                .maxPendingBytes(maxPendingBytes)
+                .maxSubscriptions(maxSubscriptions)
+                .maxSubjectTokens(maxSubjectTokens)
+                .maxClosedClients(maxClosedClients)
+                .noHeaderSupport(noHeaderSupport)
+                .noFastProducerStall(noFastProducerStall)
+                .disableMatchCache(disableMatchCache);
     }
 
     /** Builds {@link LimitOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private int maxConnections = 65_536;
-        private int maxControlLineBytes = 4_096;
-        private int maxPayloadBytes = 1_048_576;
-        private long maxPendingBytes = 67_108_864L;
-        private int maxSubscriptions;
-        private int maxSubjectTokens;
-        private int maxClosedClients = 10_000;
-        private boolean noHeaderSupport;
-        private boolean noFastProducerStall;
-        private boolean disableMatchCache;
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder maxConnections(int maxConnections) {
-            this.maxConnections = maxConnections;
-            return this;
+            return with(LimitKeys.MAX_CONNECTIONS, maxConnections);
         }
 
         public Builder maxControlLineBytes(int maxControlLineBytes) {
-            this.maxControlLineBytes = maxControlLineBytes;
-            return this;
+            return with(LimitKeys.MAX_CONTROL_LINE, maxControlLineBytes);
         }
 
         public Builder maxPayloadBytes(int maxPayloadBytes) {
-            this.maxPayloadBytes = maxPayloadBytes;
-            return this;
+            return with(LimitKeys.MAX_PAYLOAD, maxPayloadBytes);
         }
 
         public Builder maxPendingBytes(long maxPendingBytes) {
-            this.maxPendingBytes = maxPendingBytes;
-            return this;
+            return with(LimitKeys.MAX_PENDING, maxPendingBytes);
         }
 
         public Builder maxSubscriptions(int maxSubscriptions) {
-            this.maxSubscriptions = maxSubscriptions;
-            return this;
+            return with(LimitKeys.MAX_SUBSCRIPTIONS, maxSubscriptions);
         }
 
         public Builder maxSubjectTokens(int maxSubjectTokens) {
-            this.maxSubjectTokens = maxSubjectTokens;
-            return this;
+            return with(LimitKeys.MAX_SUBJECT_TOKENS, maxSubjectTokens);
         }
 
         public Builder maxClosedClients(int maxClosedClients) {
-            this.maxClosedClients = maxClosedClients;
-            return this;
+            return with(LimitKeys.MAX_CLOSED_CLIENTS, maxClosedClients);
         }
 
         public Builder noHeaderSupport(boolean noHeaderSupport) {
-            this.noHeaderSupport = noHeaderSupport;
-            return this;
+            return with(LimitKeys.NO_HEADER_SUPPORT, noHeaderSupport);
         }
 
         public Builder noFastProducerStall(boolean noFastProducerStall) {
-            this.noFastProducerStall = noFastProducerStall;
-            return this;
+            return with(LimitKeys.NO_FAST_PRODUCER_STALL, noFastProducerStall);
         }
 
         public Builder disableMatchCache(boolean disableMatchCache) {
-            this.disableMatchCache = disableMatchCache;
-            return this;
+            return with(LimitKeys.DISABLE_MATCH_CACHE, disableMatchCache);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public LimitOptions build() {
             return new LimitOptions(
-                    maxConnections,
-                    maxControlLineBytes,
-                    maxPayloadBytes,
-                    maxPendingBytes,
-                    maxSubscriptions,
-                    maxSubjectTokens,
-                    maxClosedClients,
-                    noHeaderSupport,
-                    noFastProducerStall,
-                    disableMatchCache);
+                    get(LimitKeys.MAX_CONNECTIONS),
+                    get(LimitKeys.MAX_CONTROL_LINE),
+                    get(LimitKeys.MAX_PAYLOAD),
+                    get(LimitKeys.MAX_PENDING),
+                    get(LimitKeys.MAX_SUBSCRIPTIONS),
+                    get(LimitKeys.MAX_SUBJECT_TOKENS),
+                    get(LimitKeys.MAX_CLOSED_CLIENTS),
+                    get(LimitKeys.NO_HEADER_SUPPORT),
+                    get(LimitKeys.NO_FAST_PRODUCER_STALL),
+                    get(LimitKeys.DISABLE_MATCH_CACHE));
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.util.List;
 
 /**
@@ -38,66 +39,55 @@ public record ListenOptions(String host, int port, boolean proxyProtocol, List<S
         this(host, port, proxyProtocol, List.of());
     }
 
-    /** Validates the port of a listener that can be disabled. */
-    static void requireOptionalPort(String key, int port) {
-        if (port < -1 || port > 65_535) {
-            throw new IllegalArgumentException(
-                    key + " " + port + " is out of range: use 1 to 65535, 0 for off, or -1 for a free port");
-        }
-    }
-
     /** Returns the default options. */
     public static ListenOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.host = host;
-        builder.port = port;
-        builder.proxyProtocol = proxyProtocol;
-        builder.trustedProxies = trustedProxies;
-        return builder;
+        return new Builder(new OptionValues())
+                .host(host)
+                .port(port)
+                .proxyProtocol(proxyProtocol)
+                .trustedProxies(trustedProxies);
     }
 
     /** Builds {@link ListenOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private String host = DEFAULT_HOST;
-        private int port = DEFAULT_PORT;
-        private boolean proxyProtocol;
-        private List<String> trustedProxies = List.of();
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder host(String host) {
-            this.host = host;
-            return this;
+            return with(ServerKeys.HOST, host);
         }
 
         public Builder port(int port) {
-            this.port = port;
-            return this;
+            return with(ServerKeys.PORT, port);
         }
 
         public Builder proxyProtocol(boolean proxyProtocol) {
-            this.proxyProtocol = proxyProtocol;
-            return this;
+            return with(ServerKeys.PROXY_PROTOCOL, proxyProtocol);
         }
 
         public Builder trustedProxies(List<String> trustedProxies) {
-            this.trustedProxies = trustedProxies;
-            return this;
+            return with(AuthorizationKeys.TRUSTED_PROXIES, trustedProxies);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public ListenOptions build() {
-            return new ListenOptions(host, port, proxyProtocol, trustedProxies);
+            return new ListenOptions(
+                    get(ServerKeys.HOST),
+                    get(ServerKeys.PORT),
+                    get(ServerKeys.PROXY_PROTOCOL),
+                    get(AuthorizationKeys.TRUSTED_PROXIES));
         }
     }
 }

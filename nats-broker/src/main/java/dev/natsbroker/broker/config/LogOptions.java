@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import dev.natsbroker.broker.text.UrlSecrets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -46,124 +47,101 @@ public record LogOptions(
 
     /** Returns the default options. */
     public static LogOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.debug = debug;
-        builder.trace = trace;
-        builder.traceVerbose = traceVerbose;
-        builder.traceHeaders = traceHeaders;
-        builder.logTime = logTime;
-        builder.logTimeUtc = logTimeUtc;
-        builder.logFile = logFile;
-        builder.sizeLimitBytes = sizeLimitBytes;
-        builder.maxFiles = maxFiles;
-        builder.syslog = syslog;
-        builder.remoteSyslog = remoteSyslog;
-        builder.maxTracedMessageBytes = maxTracedMessageBytes;
-        return builder;
+        return new Builder(new OptionValues())
+                .debug(debug)
+                .trace(trace)
+                .traceVerbose(traceVerbose)
+                .traceHeaders(traceHeaders)
+                .logTime(logTime)
+                .logTimeUtc(logTimeUtc)
+                .logFile(logFile)
+                .sizeLimitBytes(sizeLimitBytes)
+                .maxFiles(maxFiles)
+                .syslog(syslog)
+                .remoteSyslog(remoteSyslog)
+                .maxTracedMessageBytes(maxTracedMessageBytes);
     }
 
     /** Builds {@link LogOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private boolean debug;
-        private boolean trace;
-        private boolean traceVerbose;
-        private boolean traceHeaders;
-        private boolean logTime = true;
-        private boolean logTimeUtc;
-        private @Nullable Path logFile;
-        private long sizeLimitBytes;
-        private int maxFiles;
-        private boolean syslog;
-        private @Nullable String remoteSyslog;
-        private int maxTracedMessageBytes;
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder debug(boolean debug) {
-            this.debug = debug;
-            return this;
+            return with(LogKeys.DEBUG, debug);
         }
 
         public Builder trace(boolean trace) {
-            this.trace = trace;
-            return this;
+            return with(LogKeys.TRACE, trace);
         }
 
         public Builder traceVerbose(boolean traceVerbose) {
-            this.traceVerbose = traceVerbose;
-            return this;
+            return with(LogKeys.TRACE_VERBOSE, traceVerbose);
         }
 
         public Builder traceHeaders(boolean traceHeaders) {
-            this.traceHeaders = traceHeaders;
-            return this;
+            return with(LogKeys.TRACE_HEADERS, traceHeaders);
         }
 
         public Builder logTime(boolean logTime) {
-            this.logTime = logTime;
-            return this;
+            return with(LogKeys.TIME, logTime);
         }
 
         public Builder logTimeUtc(boolean logTimeUtc) {
-            this.logTimeUtc = logTimeUtc;
-            return this;
+            return with(LogKeys.TIME_UTC, logTimeUtc);
         }
 
         public Builder logFile(@Nullable Path logFile) {
-            this.logFile = logFile;
-            return this;
+            return with(LogKeys.FILE, logFile);
         }
 
         public Builder sizeLimitBytes(long sizeLimitBytes) {
-            this.sizeLimitBytes = sizeLimitBytes;
-            return this;
+            return with(LogKeys.SIZE_LIMIT, sizeLimitBytes);
         }
 
         public Builder maxFiles(int maxFiles) {
-            this.maxFiles = maxFiles;
-            return this;
+            return with(LogKeys.MAX_FILES, maxFiles);
         }
 
         public Builder syslog(boolean syslog) {
-            this.syslog = syslog;
-            return this;
+            return with(LogKeys.SYSLOG, syslog);
         }
 
         public Builder remoteSyslog(@Nullable String remoteSyslog) {
-            this.remoteSyslog = remoteSyslog;
-            return this;
+            return with(LogKeys.REMOTE_SYSLOG, remoteSyslog);
         }
 
         public Builder maxTracedMessageBytes(int maxTracedMessageBytes) {
-            this.maxTracedMessageBytes = maxTracedMessageBytes;
-            return this;
+            return with(LogKeys.MAX_TRACED_BYTES, maxTracedMessageBytes);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public LogOptions build() {
             return new LogOptions(
-                    debug,
-                    trace,
-                    traceVerbose,
-                    traceHeaders,
-                    logTime,
-                    logTimeUtc,
-                    logFile,
-                    sizeLimitBytes,
-                    maxFiles,
-                    syslog,
-                    remoteSyslog,
-                    maxTracedMessageBytes);
+                    get(LogKeys.DEBUG),
+                    get(LogKeys.TRACE),
+                    get(LogKeys.TRACE_VERBOSE),
+                    get(LogKeys.TRACE_HEADERS),
+                    get(LogKeys.TIME),
+                    get(LogKeys.TIME_UTC),
+                    get(LogKeys.FILE),
+                    get(LogKeys.SIZE_LIMIT),
+                    get(LogKeys.MAX_FILES),
+                    get(LogKeys.SYSLOG),
+                    get(LogKeys.REMOTE_SYSLOG),
+                    get(LogKeys.MAX_TRACED_BYTES));
         }
     }
 }

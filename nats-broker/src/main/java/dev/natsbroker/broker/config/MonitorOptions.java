@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +25,8 @@ public record MonitorOptions(
 
     /** Validates the ranges and copies the collections. */
     public MonitorOptions {
-        ListenOptions.requireOptionalPort("http_port", httpPort);
-        ListenOptions.requireOptionalPort("https_port", httpsPort);
+        httpPort = MonitorKeys.HTTP_PORT.checked(httpPort);
+        httpsPort = MonitorKeys.HTTPS_PORT.checked(httpsPort);
     }
 
     /** Creates options without the meters of prometheus-nats-exporter. */
@@ -51,25 +52,24 @@ public record MonitorOptions(
 
     /** Returns the default options. */
     public static MonitorOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.host = host;
-        builder.httpPort = httpPort;
-        builder.httpsPort = httpsPort;
-        builder.basePath = basePath;
-        builder.jetStreamMeters = jetStreamMeters;
-        builder.statusPage = statusPage;
-        builder.exporterMeters = exporterMeters;
-        return builder;
+        return new Builder(new OptionValues())
+                .host(host)
+                .httpPort(httpPort)
+                .httpsPort(httpsPort)
+                .basePath(basePath)
+                .jetStreamMeters(jetStreamMeters)
+                .statusPage(statusPage)
+                .exporterMeters(exporterMeters);
     }
 
     /** Whether any endpoint is served. */
@@ -78,55 +78,56 @@ public record MonitorOptions(
     }
 
     /** Builds {@link MonitorOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private @Nullable String host;
-        private int httpPort;
-        private int httpsPort;
-        private String basePath = "/";
-        private JetStreamMeterOptions jetStreamMeters = JetStreamMeterOptions.defaults();
-        private boolean statusPage = true;
-        private ExporterMeterOptions exporterMeters = ExporterMeterOptions.defaults();
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder host(@Nullable String host) {
-            this.host = host;
-            return this;
+            return with(MonitorKeys.HOST, host);
         }
 
         public Builder httpPort(int httpPort) {
-            this.httpPort = httpPort;
-            return this;
+            return with(MonitorKeys.HTTP_PORT, httpPort);
         }
 
         public Builder httpsPort(int httpsPort) {
-            this.httpsPort = httpsPort;
-            return this;
+            return with(MonitorKeys.HTTPS_PORT, httpsPort);
         }
 
         public Builder basePath(String basePath) {
-            this.basePath = basePath;
-            return this;
+            return with(MonitorKeys.BASE_PATH, basePath);
         }
 
         public Builder jetStreamMeters(JetStreamMeterOptions jetStreamMeters) {
-            this.jetStreamMeters = jetStreamMeters;
-            return this;
+            return with(EngineKeys.JETSTREAM_METERS, jetStreamMeters.enabled())
+                    .with(EngineKeys.METERED_STREAMS, jetStreamMeters.maxStreams())
+                    .with(EngineKeys.METERED_CONSUMERS, jetStreamMeters.maxConsumers());
         }
 
         public Builder statusPage(boolean statusPage) {
-            this.statusPage = statusPage;
-            return this;
+            return with(EngineKeys.STATUS_PAGE, statusPage);
         }
 
         public Builder exporterMeters(ExporterMeterOptions exporterMeters) {
-            this.exporterMeters = exporterMeters;
-            return this;
+            return with(EngineKeys.EXPORTER_METERS, exporterMeters.enabled())
+                    .with(EngineKeys.EXPORTER_PREFIX, exporterMeters.prefix());
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public MonitorOptions build() {
-            return new MonitorOptions(host, httpPort, httpsPort, basePath, jetStreamMeters, statusPage, exporterMeters);
+            return new MonitorOptions(
+                    get(MonitorKeys.HOST),
+                    get(MonitorKeys.HTTP_PORT),
+                    get(MonitorKeys.HTTPS_PORT),
+                    get(MonitorKeys.BASE_PATH),
+                    new JetStreamMeterOptions(
+                            get(EngineKeys.JETSTREAM_METERS),
+                            get(EngineKeys.METERED_STREAMS),
+                            get(EngineKeys.METERED_CONSUMERS)),
+                    get(EngineKeys.STATUS_PAGE),
+                    new ExporterMeterOptions(get(EngineKeys.EXPORTER_METERS), get(EngineKeys.EXPORTER_PREFIX)));
         }
     }
 }

@@ -1,12 +1,12 @@
 package dev.natsbroker.broker.config;
 
-import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The MQTT listener and its sessions.
+ * The MQTT listener and its sessions. {@link MqttKeys} has further options.
  *
  * @param host address to bind to
  * @param port TCP port; 0 for off, -1 for a random free port
@@ -24,12 +24,6 @@ import org.jspecify.annotations.Nullable;
  * @param maxKeepAlive the longest keep alive of an MQTT 5 client, in whole seconds up to 65,535; zero for no limit
  * @param maxSessionExpiry the longest time that a disconnected session is kept; zero for no limit
  * @param maxRetainedMessages retained messages of each account, applied when their stream is created; -1 for no limit
- * @param maxQueuedMessages messages that wait for one session or shared subscription, beyond which the oldest are dropped; -1 for no limit
- * @param maxQueuedBytes the size of these messages as they are stored; -1 for no limit
- * @param maxQueuedAge the age of these messages, in whole seconds; zero for no limit
- * @param maxSessions kept sessions of each account; -1 for no limit
- * @param maxSessionFilters topic filters of all kept sessions of each account; -1 for no limit
- * @param maxNewSessionsPerMinute client ids of each account that may begin a kept session on this server in a minute; -1 for no limit
  */
 public record MqttOptions(
         String host,
@@ -47,128 +41,33 @@ public record MqttOptions(
         boolean downgradeQos2Subscribe,
         Duration maxKeepAlive,
         Duration maxSessionExpiry,
-        long maxRetainedMessages,
-        long maxQueuedMessages,
-        long maxQueuedBytes,
-        Duration maxQueuedAge,
-        long maxSessions,
-        long maxSessionFilters,
-        long maxNewSessionsPerMinute) {
-
-    private static final Duration DEFAULT_ACK_WAIT = Duration.ofSeconds(30);
-    private static final Duration DEFAULT_JS_API_TIMEOUT = Duration.ofSeconds(5);
-    private static final int DEFAULT_MAX_ACK_PENDING = 1024;
-    private static final long DEFAULT_MAX_QUEUED_MESSAGES = 1_000_000;
-    private static final long DEFAULT_MAX_QUEUED_BYTES = 1L << 30;
-    private static final long DEFAULT_MAX_SESSIONS = 1_000_000;
-    private static final long DEFAULT_MAX_SESSION_FILTERS = 10_000_000;
-    private static final long DEFAULT_MAX_NEW_SESSIONS_PER_MINUTE = 250_000;
-    private static final int MAX_TWO_BYTES = 0xFFFF;
-    private static final long MAX_FOUR_BYTES = 0xFFFF_FFFFL;
-    private static final int MAX_REPLICAS = 5;
+        long maxRetainedMessages) {
 
     /** Validates the ranges and fills in the defaults. */
     public MqttOptions {
-        ListenOptions.requireOptionalPort("mqtt port", port);
-        require(authorization.users().isEmpty(), "mqtt authorization cannot have users: add them to the server's own");
-        require(!ackWait.isNegative(), "ack wait must be a positive value");
-        require(!jsApiTimeout.isNegative(), "JS API timeout must be a positive value");
-        require(
-                !consumerInactiveThreshold.isNegative(),
-                "mqtt consumer_inactive_threshold is negative: use a positive duration, or 0 for never");
-        requireUpTo("max_ack_pending", maxAckPending, MAX_TWO_BYTES);
-        requireUpTo("stream_replicas", streamReplicas, MAX_REPLICAS);
-        requireSeconds("max_keep_alive", maxKeepAlive, MAX_TWO_BYTES);
-        requireSeconds("max_session_expiry", maxSessionExpiry, MAX_FOUR_BYTES);
-        requireLimit("max_retained_messages", maxRetainedMessages);
-        requireLimit("max_queued_messages", maxQueuedMessages);
-        requireLimit("max_queued_bytes", maxQueuedBytes);
-        requireSeconds("max_queued_age", maxQueuedAge, MAX_FOUR_BYTES);
-        requireLimit("max_sessions", maxSessions);
-        requireLimit("max_session_filters", maxSessionFilters);
-        requireLimit("max_new_sessions_per_minute", maxNewSessionsPerMinute);
-        ackWait = ackWait.isZero() ? DEFAULT_ACK_WAIT : ackWait;
-        maxAckPending = maxAckPending == 0 ? DEFAULT_MAX_ACK_PENDING : maxAckPending;
+        port = MqttKeys.PORT.checked(port);
+        if (!authorization.users().isEmpty()) {
+            throw new IllegalArgumentException("mqtt authorization cannot have users: add them to the server's own");
+        }
+        ackWait = MqttKeys.ACK_WAIT.checked(ackWait);
+        jsApiTimeout = MqttKeys.JS_API_TIMEOUT.checked(jsApiTimeout);
+        consumerInactiveThreshold = MqttKeys.CONSUMER_INACTIVE_THRESHOLD.checked(consumerInactiveThreshold);
+        maxAckPending = MqttKeys.MAX_ACK_PENDING.checked(maxAckPending);
+        streamReplicas = MqttKeys.STREAM_REPLICAS.checked(streamReplicas);
+        maxKeepAlive = MqttKeys.MAX_KEEP_ALIVE.checked(maxKeepAlive);
+        maxSessionExpiry = MqttKeys.MAX_SESSION_EXPIRY.checked(maxSessionExpiry);
+        maxRetainedMessages = MqttKeys.MAX_RETAINED_MESSAGES.checked(maxRetainedMessages);
         jsDomain = jsDomain == null || jsDomain.isEmpty() ? null : jsDomain;
-        jsApiTimeout = jsApiTimeout.isZero() ? DEFAULT_JS_API_TIMEOUT : jsApiTimeout;
-    }
-
-    /** The options of release 0.3.0, with the default limits of queues and sessions. */
-    public MqttOptions(
-            String host,
-            int port,
-            @Nullable TlsOptions tls,
-            AuthorizationOptions authorization,
-            Duration ackWait,
-            int maxAckPending,
-            @Nullable String jsDomain,
-            Duration jsApiTimeout,
-            int streamReplicas,
-            boolean consumerMemoryStorage,
-            Duration consumerInactiveThreshold,
-            boolean rejectQos2Publish,
-            boolean downgradeQos2Subscribe,
-            Duration maxKeepAlive,
-            Duration maxSessionExpiry,
-            long maxRetainedMessages) {
-        this(
-                host,
-                port,
-                tls,
-                authorization,
-                ackWait,
-                maxAckPending,
-                jsDomain,
-                jsApiTimeout,
-                streamReplicas,
-                consumerMemoryStorage,
-                consumerInactiveThreshold,
-                rejectQos2Publish,
-                downgradeQos2Subscribe,
-                maxKeepAlive,
-                maxSessionExpiry,
-                maxRetainedMessages,
-                DEFAULT_MAX_QUEUED_MESSAGES,
-                DEFAULT_MAX_QUEUED_BYTES,
-                Duration.ZERO,
-                DEFAULT_MAX_SESSIONS,
-                DEFAULT_MAX_SESSION_FILTERS,
-                DEFAULT_MAX_NEW_SESSIONS_PER_MINUTE);
-    }
-
-    private static void requireLimit(String key, long value) {
-        require(
-                value > 0 || value == -1,
-                "mqtt " + key + " is " + value + ": use a positive number, or -1 for no limit");
-    }
-
-    private static void require(boolean holds, String problem) {
-        if (!holds) {
-            throw new IllegalArgumentException(problem);
-        }
-    }
-
-    private static void requireUpTo(String key, int value, int max) {
-        if (value < 0 || value > max) {
-            throw new IllegalArgumentException("mqtt " + key + " is " + value + ": use a number from 0 to " + max);
-        }
-    }
-
-    private static void requireSeconds(String key, Duration value, long max) {
-        if (value.isNegative() || value.toNanosPart() != 0 || value.toSeconds() > max) {
-            throw new IllegalArgumentException("mqtt " + key + " is " + GoFormat.duration(value)
-                    + ": use whole seconds up to " + max + ", or 0 for no limit");
-        }
     }
 
     /** Returns the default options. */
     public static MqttOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Whether the MQTT listener is enabled. */
@@ -183,194 +82,116 @@ public record MqttOptions(
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.host = host;
-        builder.port = port;
-        builder.tls = tls;
-        builder.authorization = authorization;
-        builder.ackWait = ackWait;
-        builder.maxAckPending = maxAckPending;
-        builder.jsDomain = jsDomain;
-        builder.jsApiTimeout = jsApiTimeout;
-        builder.streamReplicas = streamReplicas;
-        builder.consumerMemoryStorage = consumerMemoryStorage;
-        builder.consumerInactiveThreshold = consumerInactiveThreshold;
-        builder.rejectQos2Publish = rejectQos2Publish;
-        builder.downgradeQos2Subscribe = downgradeQos2Subscribe;
-        builder.maxKeepAlive = maxKeepAlive;
-        builder.maxSessionExpiry = maxSessionExpiry;
-        builder.maxRetainedMessages = maxRetainedMessages;
-        builder.maxQueuedMessages = maxQueuedMessages;
-        builder.maxQueuedBytes = maxQueuedBytes;
-        builder.maxQueuedAge = maxQueuedAge;
-        builder.maxSessions = maxSessions;
-        builder.maxSessionFilters = maxSessionFilters;
-        builder.maxNewSessionsPerMinute = maxNewSessionsPerMinute;
-        return builder;
+        return new Builder(new OptionValues())
+                .host(host)
+                .port(port)
+                .tls(tls)
+                .authorization(authorization)
+                .ackWait(ackWait)
+                .maxAckPending(maxAckPending)
+                .jsDomain(jsDomain)
+                .jsApiTimeout(jsApiTimeout)
+                .streamReplicas(streamReplicas)
+                .consumerMemoryStorage(consumerMemoryStorage)
+                .consumerInactiveThreshold(consumerInactiveThreshold)
+                .rejectQos2Publish(rejectQos2Publish)
+                .downgradeQos2Subscribe(downgradeQos2Subscribe)
+                .maxKeepAlive(maxKeepAlive)
+                .maxSessionExpiry(maxSessionExpiry)
+                .maxRetainedMessages(maxRetainedMessages);
     }
 
     /** Builds {@link MqttOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private String host = ListenOptions.DEFAULT_HOST;
-        private int port;
-        private @Nullable TlsOptions tls;
-        private AuthorizationOptions authorization = AuthorizationOptions.defaults();
-        private Duration ackWait = DEFAULT_ACK_WAIT;
-        private int maxAckPending = DEFAULT_MAX_ACK_PENDING;
-        private @Nullable String jsDomain;
-        private Duration jsApiTimeout = DEFAULT_JS_API_TIMEOUT;
-        private int streamReplicas;
-        private boolean consumerMemoryStorage;
-        private Duration consumerInactiveThreshold = Duration.ZERO;
-        private boolean rejectQos2Publish;
-        private boolean downgradeQos2Subscribe;
-        private Duration maxKeepAlive = Duration.ZERO;
-        private Duration maxSessionExpiry = Duration.ZERO;
-        private long maxRetainedMessages = 1_000_000;
-        private long maxQueuedMessages = DEFAULT_MAX_QUEUED_MESSAGES;
-        private long maxQueuedBytes = DEFAULT_MAX_QUEUED_BYTES;
-        private Duration maxQueuedAge = Duration.ZERO;
-        private long maxSessions = DEFAULT_MAX_SESSIONS;
-        private long maxSessionFilters = DEFAULT_MAX_SESSION_FILTERS;
-        private long maxNewSessionsPerMinute = DEFAULT_MAX_NEW_SESSIONS_PER_MINUTE;
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder host(String host) {
-            this.host = host;
-            return this;
+            return with(MqttKeys.HOST, host);
         }
 
         public Builder port(int port) {
-            this.port = port;
-            return this;
+            return with(MqttKeys.PORT, port);
         }
 
         public Builder tls(@Nullable TlsOptions tls) {
-            this.tls = tls;
-            return this;
+            return with(MqttKeys.TLS, tls);
         }
 
         public Builder authorization(AuthorizationOptions authorization) {
-            this.authorization = authorization;
+            MqttKeys.LOGIN.set(values, authorization);
             return this;
         }
 
         public Builder ackWait(Duration ackWait) {
-            this.ackWait = ackWait;
-            return this;
+            return with(MqttKeys.ACK_WAIT, ackWait);
         }
 
         public Builder maxAckPending(int maxAckPending) {
-            this.maxAckPending = maxAckPending;
-            return this;
+            return with(MqttKeys.MAX_ACK_PENDING, maxAckPending);
         }
 
         public Builder jsDomain(@Nullable String jsDomain) {
-            this.jsDomain = jsDomain;
-            return this;
+            return with(MqttKeys.JS_DOMAIN, jsDomain);
         }
 
         public Builder jsApiTimeout(Duration jsApiTimeout) {
-            this.jsApiTimeout = jsApiTimeout;
-            return this;
+            return with(MqttKeys.JS_API_TIMEOUT, jsApiTimeout);
         }
 
         public Builder streamReplicas(int streamReplicas) {
-            this.streamReplicas = streamReplicas;
-            return this;
+            return with(MqttKeys.STREAM_REPLICAS, streamReplicas);
         }
 
         public Builder consumerMemoryStorage(boolean consumerMemoryStorage) {
-            this.consumerMemoryStorage = consumerMemoryStorage;
-            return this;
+            return with(MqttKeys.CONSUMER_MEMORY_STORAGE, consumerMemoryStorage);
         }
 
         public Builder consumerInactiveThreshold(Duration consumerInactiveThreshold) {
-            this.consumerInactiveThreshold = consumerInactiveThreshold;
-            return this;
+            return with(MqttKeys.CONSUMER_INACTIVE_THRESHOLD, consumerInactiveThreshold);
         }
 
         public Builder rejectQos2Publish(boolean rejectQos2Publish) {
-            this.rejectQos2Publish = rejectQos2Publish;
-            return this;
+            return with(MqttKeys.REJECT_QOS2_PUBLISH, rejectQos2Publish);
         }
 
         public Builder downgradeQos2Subscribe(boolean downgradeQos2Subscribe) {
-            this.downgradeQos2Subscribe = downgradeQos2Subscribe;
-            return this;
+            return with(MqttKeys.DOWNGRADE_QOS2_SUBSCRIBE, downgradeQos2Subscribe);
         }
 
         public Builder maxKeepAlive(Duration maxKeepAlive) {
-            this.maxKeepAlive = maxKeepAlive;
-            return this;
+            return with(MqttKeys.MAX_KEEP_ALIVE, maxKeepAlive);
         }
 
         public Builder maxSessionExpiry(Duration maxSessionExpiry) {
-            this.maxSessionExpiry = maxSessionExpiry;
-            return this;
+            return with(MqttKeys.MAX_SESSION_EXPIRY, maxSessionExpiry);
         }
 
         public Builder maxRetainedMessages(long maxRetainedMessages) {
-            this.maxRetainedMessages = maxRetainedMessages;
-            return this;
-        }
-
-        public Builder maxQueuedMessages(long maxQueuedMessages) {
-            this.maxQueuedMessages = maxQueuedMessages;
-            return this;
-        }
-
-        public Builder maxQueuedBytes(long maxQueuedBytes) {
-            this.maxQueuedBytes = maxQueuedBytes;
-            return this;
-        }
-
-        public Builder maxQueuedAge(Duration maxQueuedAge) {
-            this.maxQueuedAge = maxQueuedAge;
-            return this;
-        }
-
-        public Builder maxSessions(long maxSessions) {
-            this.maxSessions = maxSessions;
-            return this;
-        }
-
-        public Builder maxSessionFilters(long maxSessionFilters) {
-            this.maxSessionFilters = maxSessionFilters;
-            return this;
-        }
-
-        public Builder maxNewSessionsPerMinute(long maxNewSessionsPerMinute) {
-            this.maxNewSessionsPerMinute = maxNewSessionsPerMinute;
-            return this;
+            return with(MqttKeys.MAX_RETAINED_MESSAGES, maxRetainedMessages);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public MqttOptions build() {
             return new MqttOptions(
-                    host,
-                    port,
-                    tls,
-                    authorization,
-                    ackWait,
-                    maxAckPending,
-                    jsDomain,
-                    jsApiTimeout,
-                    streamReplicas,
-                    consumerMemoryStorage,
-                    consumerInactiveThreshold,
-                    rejectQos2Publish,
-                    downgradeQos2Subscribe,
-                    maxKeepAlive,
-                    maxSessionExpiry,
-                    maxRetainedMessages,
-                    maxQueuedMessages,
-                    maxQueuedBytes,
-                    maxQueuedAge,
-                    maxSessions,
-                    maxSessionFilters,
-                    maxNewSessionsPerMinute);
+                    get(MqttKeys.HOST),
+                    get(MqttKeys.PORT),
+                    get(MqttKeys.TLS),
+                    MqttKeys.LOGIN.get(values),
+                    get(MqttKeys.ACK_WAIT),
+                    get(MqttKeys.MAX_ACK_PENDING),
+                    get(MqttKeys.JS_DOMAIN),
+                    get(MqttKeys.JS_API_TIMEOUT),
+                    get(MqttKeys.STREAM_REPLICAS),
+                    get(MqttKeys.CONSUMER_MEMORY_STORAGE),
+                    get(MqttKeys.CONSUMER_INACTIVE_THRESHOLD),
+                    get(MqttKeys.REJECT_QOS2_PUBLISH),
+                    get(MqttKeys.DOWNGRADE_QOS2_SUBSCRIBE),
+                    get(MqttKeys.MAX_KEEP_ALIVE),
+                    get(MqttKeys.MAX_SESSION_EXPIRY),
+                    get(MqttKeys.MAX_RETAINED_MESSAGES));
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
 
 /**
@@ -22,7 +23,6 @@ public record OcspPeerOptions(
 
     /** Returns the default options. */
     public static OcspPeerOptions defaults() {
-        return new OcspPeerOptions(
-                Duration.ofSeconds(2), Duration.ofSeconds(30), false, false, false, Duration.ofHours(1));
+        return OcspPeerKeys.get(new OptionValues());
     }
 }

@@ -62,12 +62,8 @@ final class OptionsCheck {
 
     /** Only routes and gateways have URLs to compare a certificate with. */
     private void knownUrls() {
-        if (Stream.of(
-                        options.tls(),
-                        options.webSocket().tls(),
-                        options.mqtt().tls(),
-                        options.console().tls(),
-                        options.leafNodes().tls())
+        if (Stream.concat(Declarations.tlsOfClientPorts().stream(), Stream.of(LeafNodeKeys.TLS))
+                .map(options::get)
                 .anyMatch(tls -> tls != null && tls.checkKnownUrls())) {
             throw new ConfigException(
                     "verify_cert_and_check_known_urls not supported in this context: use it for cluster or gateway");

@@ -1,65 +1,36 @@
 package dev.natsbroker.broker.config;
 
-import dev.natsbroker.broker.config.FixedOptions.Block;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.option.Declaration;
+import dev.natsbroker.broker.config.option.Option;
+import dev.natsbroker.broker.config.option.OptionChanges;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Compares two sets of options, option by option in the order of nats-server's own list. */
+/** Compares two sets of options by their declarations, and applies the rules of a reload that involve several options. */
 final class OptionsComparison {
-    // TLS is reapplied on each reload, as certificates may have been renewed.
-    private static final Block WEB_SOCKET = new Block("Websocket", Set.of("tls"), Map.of());
-    private static final Block MQTT = new Block(
-            "MQTT",
-            Set.of(
-                    "tls",
-                    "ackWait",
-                    "maxAckPending",
-                    "streamReplicas",
-                    "consumerMemoryStorage",
-                    "consumerInactiveThreshold",
-                    "maxQueuedMessages",
-                    "maxQueuedBytes",
-                    "maxQueuedAge",
-                    "maxSessions",
-                    "maxSessionFilters",
-                    "maxNewSessionsPerMinute"),
-            Map.of());
-    private static final Block CLUSTER = new Block(
-            "Cluster",
-            Set.of("tls", "routes", "login", "accounts", "compression", "importSubjects", "exportSubjects"),
-            Map.of("timeout", "authorization.timeout"));
-    private static final Block GATEWAY = new Block(
-            "Gateway",
-            Set.of("tls"),
-            Map.of(
-                    "login", "authorization",
-                    "timeout", "authorization.timeout",
-                    "rejectsUnknown", "reject_unknown_cluster",
-                    "remotes", "gateways"));
-    private static final Block LEAF_NODES = new Block(
-            "LeafNode",
-            Set.of("tls", "compression", "remotes"),
-            Map.of(
-                    "users", "authorization.users",
-                    "authTimeout", "authorization.timeout",
-                    "account", "authorization.account",
-                    "authRequired", "authorization",
-                    "isolates", "isolate_leafnode_interest"));
+
+    /** Keys and blocks in the order in which nats-server reports changes. Others follow. */
+    private static final List<String> ORDER = List.of("""
+            server_name host port client_advertise trace debug trace_verbose trace_headers disable_sublist_cache no_header_support logtime
+            logtime_utc max_connections max_subscriptions max_sub_tokens authorization.users accounts mappings operator
+            authorization.auth_callout trusted_keys resolver resolver_tls resolver_pinned_accounts resolver_preload default_sentinel
+            no_auth_user system_account no_system_account authorization.user authorization.password proxy_protocol proxies authorization.token
+            ping_interval ping_max http_host http_port http_base_path https_port authorization.timeout max_control_line max_payload max_pending
+            no_fast_producer_stall pid_file ports_file_dir log_file log_size_limit log_max_num syslog remote_syslog tls allow_non_tls
+            jetstream.enabled jetstream.extension_hint default_js_domain jetstream websocket mqtt.tls mqtt console cluster gateway leafnodes
+            write_deadline write_timeout max_closed_clients lame_duck_duration lame_duck_grace_period max_traced_msg_len""".split("\\s"));
 
     private final BrokerOptions running;
     private final BrokerOptions wanted;
-    private final List<String> reloaded = new ArrayList<>();
-    private final FixedOptions fixed = new FixedOptions();
+    private final OptionChanges changes = new OptionChanges();
 
     OptionsComparison(BrokerOptions running, BrokerOptions wanted) {
         this.running = running;
@@ -67,95 +38,65 @@ final class OptionsComparison {
     }
 
     OptionsDifference compare() {
-        identity();
-        logLevels();
-        connectionLimits();
-        logins();
-        sizesAndTimes();
-        files();
-        tls();
-        jetStream();
-        fixed.compare(WEB_SOCKET, running.webSocket(), wanted.webSocket());
-        mqtt();
-        console();
-        cluster();
-        leafNodes();
-        rest();
-        return new OptionsDifference(reloaded, fixed.refused());
+        Declarations.all().stream()
+                .filter(this::matters)
+                .sorted(Comparator.comparingInt(OptionsComparison::rank))
+                .forEach(this::compare);
+        return new OptionsDifference(changes.reloaded(), changes.refused());
     }
 
-    private void identity() {
-        fixed("ServerName", options -> text(options.identity().serverName()));
-        fixed("Host", options -> options.listen().host());
-        if (wanted.listen().port() != ListenOptions.RANDOM_PORT) {
-            fixed("Port", options -> options.listen().port());
+    private static int rank(Option<?> option) {
+        int rank = ORDER.indexOf(
+                ORDER.contains(option.key()) ? option.key() : option.key().replaceFirst("\\..*", ""));
+        return rank < 0 ? ORDER.size() : rank;
+    }
+
+    private boolean matters(Option<?> option) {
+        return switch (option.key()) {
+            case "port" -> wanted.listen().port() != ListenOptions.RANDOM_PORT;
+            case "no_auth_user" -> !noAuthUserGoesWithItsUser();
+            case "system_account" ->
+                wanted.systemAccount() != null || !BrokerOptions.DEFAULT_SYSTEM_ACCOUNT.equals(running.systemAccount());
+            case "jetstream.enabled", "jetstream.extension_hint" ->
+                true; // the hint affects leaf nodes without JetStream
+            default ->
+                !option.key().startsWith("jetstream.")
+                        || (running.jetStream().enabled() && wanted.jetStream().enabled());
+        };
+    }
+
+    private boolean noAuthUserGoesWithItsUser() {
+        String before = running.authorization().noAuthUser();
+        return before != null
+                && wanted.authorization().noAuthUser() == null
+                && wanted.allUsers().map(UserOptions::identity).noneMatch(before::equals);
+    }
+
+    private void compare(Declaration<?> option) {
+        switch (option.key()) {
+            case "authorization.users" -> {
+                changes.log("authorization nkey users", users(running, true), users(wanted, true));
+                changes.log("authorization users", users(running, false), users(wanted, false));
+            }
+            case "accounts" -> changes.log("accounts", accounts(running), accounts(wanted));
+            case "proxies" -> {
+                trustedProxies(running, wanted, "removed");
+                trustedProxies(wanted, running, "added");
+            }
+            case "authorization.timeout" ->
+                seconds("authorization timeout", running.authTimeout(), wanted.authTimeout());
+            case "no_fast_producer_stall" -> stall(wanted.limits().noFastProducerStall());
+            case "tls" -> tls();
+            case "jetstream.store_dir" -> storeDirectory(wanted.jetStream().storeDirectory());
+            case "jetstream.max_memory_store" -> space(running.jetStream(), wanted.jetStream());
+            default -> option.compare(running.values(), wanted.values(), changes);
         }
-        shown("client_advertise", options -> text(options.identity().clientAdvertise()));
-    }
-
-    private void logLevels() {
-        shown("trace", options -> options.log().trace());
-        shown("debug", options -> options.log().debug());
-        shown("trace_verbose", options -> options.log().traceVerbose());
-        shown("trace_headers", options -> options.log().traceHeaders());
-        fixed("NoSublistCache", options -> options.limits().disableMatchCache());
-        fixed("NoHeaderSupport", options -> options.limits().noHeaderSupport());
-        shown("logtime", options -> options.log().logTime());
-        shown("logtime_utc", options -> options.log().logTimeUtc());
-    }
-
-    private void connectionLimits() {
-        shown("max_connections", options -> options.limits().maxConnections());
-        fixed("MaxSubs", options -> options.limits().maxSubscriptions());
-        fixed("MaxSubTokens", options -> options.limits().maxSubjectTokens());
-    }
-
-    private void logins() {
-        named("authorization nkey users", options -> users(options, true));
-        named("authorization users", options -> users(options, false));
-        named("accounts", options -> List.of(accounts(options), options.mappings()));
-        fixed("TrustedOperators", options -> options.authorization().operator().operators());
-        fixed("AuthCallout", options -> options.authorization().callout());
-        fixed("TrustedKeys", options -> options.authorization().operator().trustedKeys());
-        fixed("AccountResolver", options -> options.authorization().operator().resolver());
-        fixed(
-                "AccountResolverLimits",
-                options -> options.authorization().operator().resolverLimits());
-        fixed(
-                "AccountURLResolver",
-                options -> options.authorization().operator().accountUrl());
-        fixed(
-                "AccountCacheResolver",
-                options -> options.authorization().operator().asksServers());
-        fixed(
-                "AccountResolverTLSConfig",
-                options -> options.authorization().operator().resolverTls());
-        named(
-                "resolver pinned accounts",
-                options -> options.authorization().operator().pinnedAccounts());
-        named("account resolver", options -> options.authorization().operator().accounts());
-        named(
-                "default_sentinel",
-                options -> text(options.authorization().operator().defaultSentinel()));
-        noAuthUser();
-        systemAccount();
-        fixed("NoSystemAccount", BrokerOptions::noSystemAccount);
-        named("authorization username", options -> text(options.authorization().user()));
-        named("authorization password", options -> text(options.authorization().password()));
-        fixed("ProxyProtocol", options -> options.listen().proxyProtocol());
-        trustedProxies(running, wanted, "removed");
-        trustedProxies(wanted, running, "added");
-        named("authorization token", options -> text(options.authorization().token()));
-    }
-
-    /** Reports the keys that only {@code one} has. */
-    private void trustedProxies(BrokerOptions one, BrokerOptions other, String change) {
-        String keys = one.listen().trustedProxies().stream()
-                .filter(key -> !other.listen().trustedProxies().contains(key))
-                .map(GoFormat::quote)
-                .collect(Collectors.joining(" "));
-        if (!keys.isEmpty()) {
-            reloaded.add("proxies trusted keys [" + keys + "] were " + change);
+        if (option == LeafNodeKeys.REMOTES
+                && running.extendsJetStream() != wanted.extendsJetStream()
+                && running.hasJetStreamCluster() != wanted.hasJetStreamCluster()) {
+            changes.reject(
+                    "the leafnode remote of the system account: it decides whether JetStream runs alone or extends"
+                            + " the cluster of the hub, so restart the server to change it");
         }
     }
 
@@ -180,198 +121,80 @@ final class OptionsComparison {
                 .collect(Collectors.toMap(AccountOptions::name, account -> account.withUsers(List.of())));
     }
 
-    /** {@code no_auth_user} may only be removed together with the user that it names. */
-    private void noAuthUser() {
-        String before = running.authorization().noAuthUser();
-        String after = wanted.authorization().noAuthUser();
-        boolean goes = before != null
-                && after == null
-                && wanted.allUsers().map(UserOptions::identity).noneMatch(before::equals);
-        if (!Objects.equals(before, after) && !goes) {
-            fixed.compare("NoAuthUser", text(before), text(after));
-        }
+    /** Reports the keys that only {@code one} has. */
+    private void trustedProxies(BrokerOptions one, BrokerOptions other, String change) {
+        String keys = one.listen().trustedProxies().stream()
+                .filter(key -> !other.listen().trustedProxies().contains(key))
+                .map(GoFormat::quote)
+                .collect(Collectors.joining(" "));
+        changes.log("proxies trusted keys [" + keys + "] were " + change, "", keys);
     }
 
-    private void systemAccount() {
-        String before = text(running.systemAccount());
-        String after = text(wanted.systemAccount());
-        boolean named = before.equals(BrokerOptions.DEFAULT_SYSTEM_ACCOUNT) && after.isEmpty();
-        if (!before.equals(after) && !named) {
-            fixed.compare("SystemAccount", before, after);
-        }
+    private void seconds(String name, Duration before, Duration after) {
+        changes.log(name + " = " + GoFormat.seconds(after), before, after);
     }
 
-    private void sizesAndTimes() {
-        shownDuration("ping_interval", options -> options.timing().pingInterval());
-        shown("ping_max", options -> options.timing().pingMax());
-        fixed("HTTPHost", BrokerOptions::monitorHost);
-        fixed("HTTPPort", options -> options.monitor().httpPort());
-        fixed("HTTPBasePath", options -> options.monitor().basePath());
-        fixed("HTTPSPort", options -> options.monitor().httpsPort());
-        shown("authorization timeout", options -> GoFormat.seconds(options.authTimeout()));
-        shown("max_control_line", options -> options.limits().maxControlLineBytes());
-        shown("max_payload", options -> options.limits().maxPayloadBytes());
-        fixed("MaxPending", options -> options.limits().maxPendingBytes());
-        named(
-                "fast producers will " + (wanted.limits().noFastProducerStall() ? "not " : "") + "be stalled",
-                options -> options.limits().noFastProducerStall());
-    }
-
-    private void files() {
-        shown("pid_file", options -> text(options.process().pidFile()));
-        shown("ports_file_dir", options -> text(options.process().portsFileDir()));
-        shown("log_file", options -> text(options.log().logFile()));
-        fixed("LogSizeLimit", options -> options.log().sizeLimitBytes());
-        fixed("LogMaxFiles", options -> options.log().maxFiles());
-        shown("syslog", options -> options.log().syslog());
-        shown("remote_syslog", options -> text(options.log().remoteSyslog()));
+    private void stall(boolean never) {
+        changes.log(
+                "fast producers will " + (never ? "not " : "") + "be stalled",
+                running.limits().noFastProducerStall(),
+                never);
     }
 
     private void tls() {
         TlsOptions before = Objects.requireNonNullElse(running.tls(), TlsOptions.defaults());
         TlsOptions after = Objects.requireNonNullElse(wanted.tls(), TlsOptions.defaults());
-        if (!before.timeout().equals(after.timeout())) {
-            reloaded.add("tls timeout = " + GoFormat.seconds(after.timeout()));
+        for (Declaration<?> option : TlsKeys.BLOCK.declarations()) {
+            option.compare(before.toBuilder().values, after.toBuilder().values, changes);
         }
-        fixed.compare("TLSMap", before.verifyAndMap(), after.verifyAndMap());
+        seconds("tls timeout", before.timeout(), after.timeout());
         // Certificates may have been renewed in place, so TLS is reapplied on each reload.
-        if (wanted.tls() != null) {
-            reloaded.add("tls = enabled");
-        } else if (running.tls() != null) {
-            reloaded.add("tls = disabled");
+        if (running.tls() != null || wanted.tls() != null) {
+            changes.log(wanted.tls() == null ? "tls = disabled" : "tls = enabled");
         }
-        if (!before.pinnedCerts().equals(after.pinnedCerts())) {
-            reloaded.add(after.pinnedCerts().size() + " pinned_certs");
-        }
-        fixed.compare("TLSRateLimit", before.connectionRateLimit(), after.connectionRateLimit());
+        changes.log(after.pinnedCerts().size() + " pinned_certs", before.pinnedCerts(), after.pinnedCerts());
         handshakeFirst(before.handshakeFirst(), after.handshakeFirst());
-        fixed("AllowNonTLS", BrokerOptions::allowNonTls);
     }
 
     private void handshakeFirst(HandshakeFirst before, HandshakeFirst after) {
         boolean first = after.mode() != HandshakeFirst.Mode.OFF;
-        if (first != (before.mode() != HandshakeFirst.Mode.OFF)) {
-            reloaded.add("Client TLS handshake first: " + first);
-        }
-        if (!before.fallback().equals(after.fallback())) {
-            reloaded.add("Client TLS handshake first fallback delay: " + GoFormat.duration(after.fallback()));
-        }
+        changes.log("Client TLS handshake first: " + first, before.mode() != HandshakeFirst.Mode.OFF, first);
+        String delay = GoFormat.duration(after.fallback());
+        changes.log("Client TLS handshake first fallback delay: " + delay, before.fallback(), after.fallback());
     }
 
-    private void jetStream() {
-        reloaded.addAll(new JetStreamComparison(running.jetStream(), wanted.jetStream(), fixed).compare());
-    }
-
-    private void mqtt() {
-        shownDuration("MQTT ack_wait", options -> options.mqtt().ackWait());
-        shown("MQTT max_ack_pending", options -> options.mqtt().maxAckPending());
-        shown("MQTT stream_replicas", options -> options.mqtt().streamReplicas());
-        shown("MQTT consumer_memory_storage", options -> options.mqtt().consumerMemoryStorage());
-        shownDuration(
-                "MQTT consumer_inactive_threshold", options -> options.mqtt().consumerInactiveThreshold());
-        shown("MQTT max_queued_messages", options -> options.mqtt().maxQueuedMessages());
-        shown("MQTT max_queued_bytes", options -> options.mqtt().maxQueuedBytes());
-        shownDuration("MQTT max_queued_age", options -> options.mqtt().maxQueuedAge());
-        shown("MQTT max_sessions", options -> options.mqtt().maxSessions());
-        shown("MQTT max_session_filters", options -> options.mqtt().maxSessionFilters());
-        shown("MQTT max_new_sessions_per_minute", options -> options.mqtt().maxNewSessionsPerMinute());
-        fixed(
-                "MQTT TLSMap",
-                options -> Objects.requireNonNullElse(options.mqtt().tls(), TlsOptions.defaults())
-                        .verifyAndMap());
-        fixed.compare(MQTT, running.mqtt(), wanted.mqtt());
-    }
-
-    private void console() {
-        fixed("ConsoleHost", options -> text(options.console().host()));
-        fixed("ConsolePort", options -> options.console().port());
-        fixed(
-                "ConsoleTLSMap",
-                options -> Objects.requireNonNullElse(options.consoleTls(), TlsOptions.defaults())
-                        .verifyAndMap());
-        shown("console no_tls", options -> options.console().noTls());
-        shown("console allowed_origins", options -> options.console().allowedOrigins());
-        named("console oidc", options -> text(options.console().oidc()));
-    }
-
-    private void cluster() {
-        named("cluster routes", options -> options.cluster().routes());
-        named(
-                "cluster authorization",
-                options -> Optional.ofNullable(options.cluster().login()));
-        named(
-                "cluster permissions",
-                options -> List.of(
-                        options.cluster().importSubjects(), options.cluster().exportSubjects()));
-        named("cluster accounts", options -> options.cluster().accounts());
-        named("cluster compression", options -> options.cluster().compression());
-        fixed.compare(CLUSTER, running.cluster(), wanted.cluster());
-        fixed.compare(GATEWAY, running.gateway(), wanted.gateway());
-    }
-
-    private void leafNodes() {
-        named("leafnode compression", options -> options.leafNodes().compression());
-        named("leafnode remotes", options -> options.leafNodes().remotes());
-        fixed.compare(LEAF_NODES, running.leafNodes(), wanted.leafNodes());
-        boolean decidesOnJetStream = running.extendsJetStream() != wanted.extendsJetStream()
-                && running.hasJetStreamCluster() != wanted.hasJetStreamCluster();
-        if (decidesOnJetStream) {
-            fixed.reject("the leafnode remote of the system account: it decides whether JetStream runs alone or extends"
-                    + " the cluster of the hub, so restart the server to change it");
+    private void storeDirectory(@Nullable Path after) {
+        if (!Objects.equals(running.jetStream().storeDirectory(), after)) {
+            changes.reject(after == null ? "jetstream storage dir" : "jetstream storage directory");
         }
     }
 
-    private void rest() {
-        shownDuration("write_deadline", options -> options.timing().writeDeadline());
-        fixed("WriteTimeout", options -> {
-            WriteTimeoutPolicy policy = options.timing().writeTimeout();
-            return policy == WriteTimeoutPolicy.DEFAULT ? "" : policy.text();
-        });
-        fixed("MaxClosedClients", options -> options.limits().maxClosedClients());
-        fixed("LameDuckDuration", options -> GoFormat.duration(options.timing().lameDuckDuration()));
-        fixed(
-                "LameDuckGracePeriod",
-                options -> GoFormat.duration(options.timing().lameDuckGracePeriod()));
-        shown("max_traced_msg_len", options -> options.log().maxTracedMessageBytes());
-        named("tags", options -> options.identity().tags());
-        named("metadata", options -> options.identity().metadata());
-        fixed("FeatureFlags", options -> featureFlags(options.identity().featureFlags()));
-        fixed("EventLoops", options -> options.engine().eventLoops());
-        fixed("Transport", options -> options.engine().transport());
-    }
-
-    private static String featureFlags(Map<String, Boolean> flags) {
-        return new TreeMap<>(flags)
-                .entrySet().stream()
-                        .map(flag -> flag.getKey() + ":" + flag.getValue())
-                        .collect(Collectors.joining(" ", "map[", "]"));
-    }
-
-    /** Compares a reloadable option that is logged by name only. */
-    private void named(String name, Function<BrokerOptions, Object> value) {
-        if (!value.apply(running).equals(value.apply(wanted))) {
-            reloaded.add(name);
+    private void space(JetStreamOptions before, JetStreamOptions after) {
+        String ofMemory = problemOfSpace(before.maxMemoryBytes(), after.maxMemoryBytes());
+        String problem = ofMemory == null ? problemOfSpace(before.maxFileBytes(), after.maxFileBytes()) : ofMemory;
+        if (problem != null) {
+            changes.reject(problem);
+            return;
         }
+        grown("max_mem_store", before.maxMemoryBytes(), after.maxMemoryBytes());
+        grown("max_file_store", before.maxFileBytes(), after.maxFileBytes());
     }
 
-    /** Compares a reloadable option that is logged with its new value. */
-    private void shown(String name, Function<BrokerOptions, Object> value) {
-        Object after = value.apply(wanted);
-        if (!value.apply(running).equals(after)) {
-            reloaded.add(name + " = " + after);
+    /** A limit determined automatically at startup is fixed, and a limit cannot shrink because streams may have reserved the space. */
+    private static @Nullable String problemOfSpace(long before, long after) {
+        if (before == after) {
+            return null;
         }
+        if (before == JetStreamOptions.AUTOMATIC) {
+            return "jetstream dynamic max memory and store";
+        }
+        if (after == JetStreamOptions.AUTOMATIC) {
+            return "jetstream max memory and max store";
+        }
+        return after < before ? "decreasing jetstream max memory and store" : null;
     }
 
-    private void shownDuration(String name, Function<BrokerOptions, Duration> value) {
-        shown(name, options -> GoFormat.duration(value.apply(options)));
-    }
-
-    /** Compares an option that cannot be reloaded. */
-    private void fixed(String name, Function<BrokerOptions, @Nullable Object> value) {
-        fixed.compare(name, value.apply(running), value.apply(wanted));
-    }
-
-    private static String text(@Nullable Object value) {
-        return value == null ? "" : value.toString();
+    private void grown(String name, long before, long after) {
+        changes.log("JetStream " + name + " = " + GoFormat.bytes(after), before, after);
     }
 }

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -19,56 +20,53 @@ public record ProcessOptions(
 
     /** Returns the default options. */
     public static ProcessOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.pidFile = pidFile;
-        builder.portsFileDir = portsFileDir;
-        builder.configFile = configFile;
-        builder.configDigest = configDigest;
-        return builder;
+        return new Builder(new OptionValues())
+                .pidFile(pidFile)
+                .portsFileDir(portsFileDir)
+                .configFile(configFile)
+                .configDigest(configDigest);
     }
 
     /** Builds {@link ProcessOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private @Nullable Path pidFile;
-        private @Nullable Path portsFileDir;
-        private @Nullable Path configFile;
-        private @Nullable String configDigest;
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder pidFile(@Nullable Path pidFile) {
-            this.pidFile = pidFile;
-            return this;
+            return with(MonitorKeys.PID_FILE, pidFile);
         }
 
         public Builder portsFileDir(@Nullable Path portsFileDir) {
-            this.portsFileDir = portsFileDir;
-            return this;
+            return with(MonitorKeys.PORTS_FILE_DIR, portsFileDir);
         }
 
         public Builder configFile(@Nullable Path configFile) {
-            this.configFile = configFile;
-            return this;
+            return with(MonitorKeys.CONFIG_FILE, configFile);
         }
 
         public Builder configDigest(@Nullable String configDigest) {
-            this.configDigest = configDigest;
-            return this;
+            return with(MonitorKeys.CONFIG_DIGEST, configDigest);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public ProcessOptions build() {
-            return new ProcessOptions(pidFile, portsFileDir, configFile, configDigest);
+            return new ProcessOptions(
+                    get(MonitorKeys.PID_FILE),
+                    get(MonitorKeys.PORTS_FILE_DIR),
+                    get(MonitorKeys.CONFIG_FILE),
+                    get(MonitorKeys.CONFIG_DIGEST));
         }
     }
 }

@@ -1,5 +1,8 @@
 package dev.natsbroker.broker.config;
 
+import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
+
 /**
  * How fast a user or an account may publish on one server; -1 means unlimited.
  *
@@ -20,8 +23,21 @@ public record PublishRate(long msgsPerSecond, long bytesPerSecond) {
     }
 
     private static void requireValid(String name, long rate) {
-        if (rate <= 0 && rate != UNLIMITED) {
-            throw new IllegalArgumentException(name + " is " + rate + "; use a positive number, or -1 for no limit");
+        String problem = problemOf(name, rate);
+        if (problem != null) {
+            throw new IllegalArgumentException(problem);
         }
+    }
+
+    /**
+     * Returns why a rate is invalid; null if it is valid.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public static @Nullable String problemOf(String name, long rate) {
+        return rate > 0 || rate == UNLIMITED
+                ? null
+                : name + " is " + rate + "; use a positive number, or -1 for no limit";
     }
 }

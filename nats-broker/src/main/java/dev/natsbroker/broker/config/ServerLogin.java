@@ -9,6 +9,10 @@ import org.jspecify.annotations.Nullable;
  * @param password the password, which may be a bcrypt hash on the verifying server; null for none
  */
 public record ServerLogin(String user, @Nullable String password) {
+    static @Nullable ServerLogin ofOrNull(@Nullable String user, @Nullable String password) {
+        return user == null ? null : new ServerLogin(user, password);
+    }
+
     /** Omits the password. */
     @Override
     public String toString() {

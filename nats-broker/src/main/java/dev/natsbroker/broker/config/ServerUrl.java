@@ -2,6 +2,7 @@ package dev.natsbroker.broker.config;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,17 @@ public record ServerUrl(
     /** Returns a copy with the given port. */
     public ServerUrl withPort(int other) {
         return new ServerUrl(scheme, host, other, login, path);
+    }
+
+    /**
+     * Returns this URL of a leaf node remote, with the default port of its scheme if it has none.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public ServerUrl withLeafNodePort() {
+        int ofWebSocket = scheme.equals("ws") ? 80 : 443;
+        return port != 0 ? this : withPort(isWebSocket() ? ofWebSocket : LeafNodeOptions.DEFAULT_PORT);
     }
 
     /** Returns a copy with the given credentials. */

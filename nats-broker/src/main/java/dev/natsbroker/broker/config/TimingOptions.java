@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
 
 /**
@@ -22,71 +23,65 @@ public record TimingOptions(
 
     /** Returns the default options. */
     public static TimingOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.pingInterval = pingInterval;
-        builder.pingMax = pingMax;
-        builder.writeDeadline = writeDeadline;
-        builder.writeTimeout = writeTimeout;
-        builder.lameDuckDuration = lameDuckDuration;
-        builder.lameDuckGracePeriod = lameDuckGracePeriod;
-        return builder;
+        return new Builder(new OptionValues())
+                .pingInterval(pingInterval)
+                .pingMax(pingMax)
+                .writeDeadline(writeDeadline)
+                .writeTimeout(writeTimeout)
+                .lameDuckDuration(lameDuckDuration)
+                .lameDuckGracePeriod(lameDuckGracePeriod);
     }
 
     /** Builds {@link TimingOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private Duration pingInterval = Duration.ofMinutes(2);
-        private int pingMax = 2;
-        private Duration writeDeadline = Duration.ofSeconds(10);
-        private WriteTimeoutPolicy writeTimeout = WriteTimeoutPolicy.DEFAULT;
-        private Duration lameDuckDuration = Duration.ofMinutes(2);
-        private Duration lameDuckGracePeriod = Duration.ofSeconds(10);
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder pingInterval(Duration pingInterval) {
-            this.pingInterval = pingInterval;
-            return this;
+            return with(TimingKeys.PING_INTERVAL, pingInterval);
         }
 
         public Builder pingMax(int pingMax) {
-            this.pingMax = pingMax;
-            return this;
+            return with(TimingKeys.PING_MAX, pingMax);
         }
 
         public Builder writeDeadline(Duration writeDeadline) {
-            this.writeDeadline = writeDeadline;
-            return this;
+            return with(TimingKeys.WRITE_DEADLINE, writeDeadline);
         }
 
         public Builder writeTimeout(WriteTimeoutPolicy writeTimeout) {
-            this.writeTimeout = writeTimeout;
-            return this;
+            return with(TimingKeys.WRITE_TIMEOUT, writeTimeout);
         }
 
         public Builder lameDuckDuration(Duration lameDuckDuration) {
-            this.lameDuckDuration = lameDuckDuration;
-            return this;
+            return with(TimingKeys.LAME_DUCK_DURATION, lameDuckDuration);
         }
 
         public Builder lameDuckGracePeriod(Duration lameDuckGracePeriod) {
-            this.lameDuckGracePeriod = lameDuckGracePeriod;
-            return this;
+            return with(TimingKeys.LAME_DUCK_GRACE_PERIOD, lameDuckGracePeriod);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public TimingOptions build() {
             return new TimingOptions(
-                    pingInterval, pingMax, writeDeadline, writeTimeout, lameDuckDuration, lameDuckGracePeriod);
+                    get(TimingKeys.PING_INTERVAL),
+                    get(TimingKeys.PING_MAX),
+                    get(TimingKeys.WRITE_DEADLINE),
+                    get(TimingKeys.WRITE_TIMEOUT),
+                    get(TimingKeys.LAME_DUCK_DURATION),
+                    get(TimingKeys.LAME_DUCK_GRACE_PERIOD));
         }
     }
 }

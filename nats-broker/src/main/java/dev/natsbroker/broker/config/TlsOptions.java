@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -147,175 +148,138 @@ public record TlsOptions(
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return new Builder(new OptionValues());
     }
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.certFile = certFile;
-        builder.keyFile = keyFile;
-        builder.caFile = caFile;
-        builder.certs = certs;
-        builder.keyMaterial = keyMaterial;
-        builder.verify = verify;
-        builder.verifyAndMap = verifyAndMap;
-        builder.insecure = insecure;
-        builder.cipherSuites = cipherSuites;
-        builder.allowInsecureCipherSuites = allowInsecureCipherSuites;
-        builder.curvePreferences = curvePreferences;
-        builder.minVersion = minVersion;
-        builder.timeout = timeout;
-        builder.handshakeFirst = handshakeFirst;
-        builder.connectionRateLimit = connectionRateLimit;
-        builder.pinnedCerts = pinnedCerts;
-        builder.ocspPeer = ocspPeer;
-        builder.stapling = stapling;
-        builder.checkKnownUrls = checkKnownUrls;
-        return builder;
+        return new Builder(new OptionValues())
+                .certFile(certFile)
+                .keyFile(keyFile)
+                .caFile(caFile)
+                .certs(certs)
+                .keyMaterial(keyMaterial)
+                .verify(verify)
+                .verifyAndMap(verifyAndMap)
+                .insecure(insecure)
+                .cipherSuites(cipherSuites)
+                .allowInsecureCipherSuites(allowInsecureCipherSuites)
+                .curvePreferences(curvePreferences)
+                .minVersion(minVersion)
+                .timeout(timeout)
+                .handshakeFirst(handshakeFirst)
+                .connectionRateLimit(connectionRateLimit)
+                .pinnedCerts(pinnedCerts)
+                .ocspPeer(ocspPeer)
+                .stapling(stapling)
+                .checkKnownUrls(checkKnownUrls);
     }
 
     /** Builds {@link TlsOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private @Nullable Path certFile;
-        private @Nullable Path keyFile;
-        private @Nullable Path caFile;
-        private List<TlsCertificate> certs = List.of();
-        private @Nullable TlsKeyMaterial keyMaterial;
-        private boolean verify;
-        private boolean verifyAndMap;
-        private boolean insecure;
-        private List<String> cipherSuites = List.of();
-        private boolean allowInsecureCipherSuites;
-        private List<String> curvePreferences = List.of();
-        private TlsVersion minVersion = TlsVersion.TLS_1_2;
-        private Duration timeout = Duration.ofSeconds(2);
-        private HandshakeFirst handshakeFirst = HandshakeFirst.OFF;
-        private long connectionRateLimit;
-        private Set<String> pinnedCerts = Set.of();
-        private @Nullable OcspPeerOptions ocspPeer;
-        private StaplingMode stapling = StaplingMode.OFF;
-        private boolean checkKnownUrls;
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder certFile(@Nullable Path certFile) {
-            this.certFile = certFile;
-            return this;
+            return with(TlsKeys.CERT_FILE, certFile);
         }
 
         public Builder keyFile(@Nullable Path keyFile) {
-            this.keyFile = keyFile;
-            return this;
+            return with(TlsKeys.KEY_FILE, keyFile);
         }
 
         public Builder caFile(@Nullable Path caFile) {
-            this.caFile = caFile;
-            return this;
+            return with(TlsKeys.CA_FILE, caFile);
         }
 
         public Builder certs(List<TlsCertificate> certs) {
-            this.certs = certs;
-            return this;
+            return with(TlsKeys.CERTS, certs);
         }
 
         public Builder keyMaterial(@Nullable TlsKeyMaterial keyMaterial) {
-            this.keyMaterial = keyMaterial;
-            return this;
+            return with(TlsKeys.KEY_MATERIAL, keyMaterial);
         }
 
         public Builder verify(boolean verify) {
-            this.verify = verify;
-            return this;
+            return with(TlsKeys.VERIFY, verify);
         }
 
         public Builder verifyAndMap(boolean verifyAndMap) {
-            this.verifyAndMap = verifyAndMap;
-            return this;
+            return with(TlsKeys.VERIFY_AND_MAP, verifyAndMap);
         }
 
         public Builder insecure(boolean insecure) {
-            this.insecure = insecure;
-            return this;
+            return with(TlsKeys.INSECURE, insecure);
         }
 
         public Builder cipherSuites(List<String> cipherSuites) {
-            this.cipherSuites = cipherSuites;
-            return this;
+            return with(TlsKeys.CIPHER_SUITES, cipherSuites);
         }
 
         public Builder allowInsecureCipherSuites(boolean allowInsecureCipherSuites) {
-            this.allowInsecureCipherSuites = allowInsecureCipherSuites;
-            return this;
+            return with(TlsKeys.ALLOW_INSECURE_SUITES, allowInsecureCipherSuites);
         }
 
         public Builder curvePreferences(List<String> curvePreferences) {
-            this.curvePreferences = curvePreferences;
-            return this;
+            return with(TlsKeys.CURVES, curvePreferences);
         }
 
         public Builder minVersion(TlsVersion minVersion) {
-            this.minVersion = minVersion;
-            return this;
+            return with(TlsKeys.MIN_VERSION, minVersion);
         }
 
         public Builder timeout(Duration timeout) {
-            this.timeout = timeout;
-            return this;
+            return with(TlsKeys.TIMEOUT, timeout);
         }
 
         public Builder handshakeFirst(HandshakeFirst handshakeFirst) {
-            this.handshakeFirst = handshakeFirst;
-            return this;
+            return with(TlsKeys.HANDSHAKE_FIRST, handshakeFirst);
         }
 
         public Builder connectionRateLimit(long connectionRateLimit) {
-            this.connectionRateLimit = connectionRateLimit;
-            return this;
+            return with(TlsKeys.RATE_LIMIT, connectionRateLimit);
         }
 
         public Builder pinnedCerts(Set<String> pinnedCerts) {
-            this.pinnedCerts = pinnedCerts;
-            return this;
+            return with(TlsKeys.PINNED_CERTS, pinnedCerts);
         }
 
         public Builder ocspPeer(@Nullable OcspPeerOptions ocspPeer) {
-            this.ocspPeer = ocspPeer;
-            return this;
+            return with(TlsKeys.OCSP_PEER, ocspPeer);
         }
 
         public Builder stapling(StaplingMode stapling) {
-            this.stapling = stapling;
-            return this;
+            return with(TlsKeys.STAPLING, stapling);
         }
 
         public Builder checkKnownUrls(boolean checkKnownUrls) {
-            this.checkKnownUrls = checkKnownUrls;
-            return this;
+            return with(TlsKeys.CHECK_KNOWN_URLS, checkKnownUrls);
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public TlsOptions build() {
             return new TlsOptions(
-                    certFile,
-                    keyFile,
-                    caFile,
-                    certs,
-                    keyMaterial,
-                    verify,
-                    verifyAndMap,
-                    insecure,
-                    cipherSuites,
-                    allowInsecureCipherSuites,
-                    curvePreferences,
-                    minVersion,
-                    timeout,
-                    handshakeFirst,
-                    connectionRateLimit,
-                    pinnedCerts,
-                    ocspPeer,
-                    stapling,
-                    checkKnownUrls);
+                    get(TlsKeys.CERT_FILE),
+                    get(TlsKeys.KEY_FILE),
+                    get(TlsKeys.CA_FILE),
+                    get(TlsKeys.CERTS),
+                    get(TlsKeys.KEY_MATERIAL),
+                    get(TlsKeys.VERIFY),
+                    get(TlsKeys.VERIFY_AND_MAP),
+                    get(TlsKeys.INSECURE),
+                    get(TlsKeys.CIPHER_SUITES),
+                    get(TlsKeys.ALLOW_INSECURE_SUITES),
+                    get(TlsKeys.CURVES),
+                    get(TlsKeys.MIN_VERSION),
+                    get(TlsKeys.TIMEOUT),
+                    get(TlsKeys.HANDSHAKE_FIRST),
+                    get(TlsKeys.RATE_LIMIT),
+                    get(TlsKeys.PINNED_CERTS),
+                    get(TlsKeys.OCSP_PEER),
+                    get(TlsKeys.STAPLING),
+                    get(TlsKeys.CHECK_KNOWN_URLS));
         }
     }
 }

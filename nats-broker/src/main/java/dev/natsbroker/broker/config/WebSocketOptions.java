@@ -1,12 +1,12 @@
 package dev.natsbroker.broker.config;
 
+import dev.natsbroker.broker.config.option.OptionValues;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,33 +41,16 @@ public record WebSocketOptions(
         LoginCookies cookies,
         AuthorizationOptions authorization) {
 
-    private static final Pattern HEADER_NAME = Pattern.compile("[A-Za-z0-9!#$%&'*+.^_`|~-]+");
-    private static final Pattern HEADER_VALUE = Pattern.compile("[\\t\\x20-\\x7e\\x80-\\xff]*");
-
     /** Validates the ranges and copies the collections. */
     public WebSocketOptions {
-        ListenOptions.requireOptionalPort("websocket port", port);
-        if (handshakeTimeout.isNegative()) {
-            throw new IllegalArgumentException("websocket handshake_timeout is negative: use a positive duration");
-        }
+        port = WebSocketKeys.PORT.checked(port);
+        handshakeTimeout = WebSocketKeys.HANDSHAKE_TIMEOUT.checked(handshakeTimeout);
         if (!authorization.users().isEmpty()) {
             throw new IllegalArgumentException(
                     "websocket authorization cannot have users: add them to the server's own");
         }
         allowedOrigins = List.copyOf(allowedOrigins);
-        headers = Collections.unmodifiableMap(new LinkedHashMap<>(headers));
-        headers.forEach(WebSocketOptions::requireHeader);
-    }
-
-    private static void requireHeader(String name, String value) {
-        if (!HEADER_NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("websocket header \"" + name
-                    + "\" is not a valid HTTP header name: use letters, digits and hyphens");
-        }
-        if (!HEADER_VALUE.matcher(value).matches()) {
-            throw new IllegalArgumentException(
-                    "the value of websocket header \"" + name + "\" has characters that HTTP does not allow");
-        }
+        headers = Collections.unmodifiableMap(new LinkedHashMap<>(WebSocketKeys.HEADERS.checked(headers)));
     }
 
     /**
@@ -89,12 +72,12 @@ public record WebSocketOptions(
 
     /** Returns the default options. */
     public static WebSocketOptions defaults() {
-        return builder().build();
+        return new Builder(new OptionValues()).build();
     }
 
     /** Returns a builder initialized with the defaults. */
     public static Builder builder() {
-        return new Builder();
+        return defaults().toBuilder();
     }
 
     /** Whether the WebSocket listener is enabled. */
@@ -135,122 +118,105 @@ public record WebSocketOptions(
 
     /** Returns a builder initialized with these options. */
     public Builder toBuilder() {
-        Builder builder = new Builder();
-        builder.host = host;
-        builder.port = port;
-        builder.advertise = advertise;
-        builder.tls = tls;
-        builder.noTls = noTls;
-        builder.sameOrigin = sameOrigin;
-        builder.allowedOrigins = allowedOrigins;
-        builder.compression = compression;
-        builder.handshakeTimeout = handshakeTimeout;
-        builder.pingInterval = pingInterval;
-        builder.headers = headers;
-        builder.cookies = cookies;
-        builder.authorization = authorization;
-        return builder;
+        return new Builder(new OptionValues())
+                .host(host)
+                .port(port)
+                .advertise(advertise)
+                .tls(tls)
+                .noTls(noTls)
+                .sameOrigin(sameOrigin)
+                .allowedOrigins(allowedOrigins)
+                .compression(compression)
+                .handshakeTimeout(handshakeTimeout)
+                .pingInterval(pingInterval)
+                .headers(headers)
+                .cookies(cookies)
+                .authorization(authorization);
     }
 
     /** Builds {@link WebSocketOptions}; each method sets the record component of the same name. Not thread-safe. */
-    public static final class Builder {
-        private String host = ListenOptions.DEFAULT_HOST;
-        private int port;
-        private @Nullable String advertise;
-        private @Nullable TlsOptions tls;
-        private boolean noTls;
-        private boolean sameOrigin;
-        private List<String> allowedOrigins = List.of();
-        private boolean compression;
-        private Duration handshakeTimeout = Duration.ofSeconds(2);
-        private @Nullable Duration pingInterval;
-        private Map<String, String> headers = Map.of();
-        private LoginCookies cookies = LoginCookies.NONE;
-        private AuthorizationOptions authorization = AuthorizationOptions.defaults();
+    public static final class Builder extends ValuesBuilder<Builder> {
 
-        private Builder() {}
+        Builder(OptionValues values) {
+            super(values);
+        }
 
         public Builder host(String host) {
-            this.host = host;
-            return this;
+            return with(WebSocketKeys.HOST, host);
         }
 
         public Builder port(int port) {
-            this.port = port;
-            return this;
+            return with(WebSocketKeys.PORT, port);
         }
 
         public Builder advertise(@Nullable String advertise) {
-            this.advertise = advertise;
-            return this;
+            return with(WebSocketKeys.ADVERTISE, advertise);
         }
 
         public Builder tls(@Nullable TlsOptions tls) {
-            this.tls = tls;
-            return this;
+            return with(WebSocketKeys.TLS, tls);
         }
 
         public Builder noTls(boolean noTls) {
-            this.noTls = noTls;
-            return this;
+            return with(WebSocketKeys.NO_TLS, noTls);
         }
 
         public Builder sameOrigin(boolean sameOrigin) {
-            this.sameOrigin = sameOrigin;
-            return this;
+            return with(WebSocketKeys.SAME_ORIGIN, sameOrigin);
         }
 
         public Builder allowedOrigins(List<String> allowedOrigins) {
-            this.allowedOrigins = allowedOrigins;
-            return this;
+            return with(WebSocketKeys.ALLOWED_ORIGINS, allowedOrigins);
         }
 
         public Builder compression(boolean compression) {
-            this.compression = compression;
-            return this;
+            return with(WebSocketKeys.COMPRESSION, compression);
         }
 
         public Builder handshakeTimeout(Duration handshakeTimeout) {
-            this.handshakeTimeout = handshakeTimeout;
-            return this;
+            return with(WebSocketKeys.HANDSHAKE_TIMEOUT, handshakeTimeout);
         }
 
         public Builder pingInterval(@Nullable Duration pingInterval) {
-            this.pingInterval = pingInterval;
-            return this;
+            return with(WebSocketKeys.PING_INTERVAL, pingInterval);
         }
 
         public Builder headers(Map<String, String> headers) {
-            this.headers = headers;
-            return this;
+            return with(WebSocketKeys.HEADERS, headers);
         }
 
         public Builder cookies(LoginCookies cookies) {
-            this.cookies = cookies;
-            return this;
+            return with(WebSocketKeys.USER_COOKIE, cookies.user())
+                    .with(WebSocketKeys.PASSWORD_COOKIE, cookies.password())
+                    .with(WebSocketKeys.TOKEN_COOKIE, cookies.token())
+                    .with(WebSocketKeys.JWT_COOKIE, cookies.jwt());
         }
 
         public Builder authorization(AuthorizationOptions authorization) {
-            this.authorization = authorization;
+            WebSocketKeys.LOGIN.set(values, authorization);
             return this;
         }
 
         /** Builds the options; throws {@link IllegalArgumentException} for a value out of range. */
         public WebSocketOptions build() {
             return new WebSocketOptions(
-                    host,
-                    port,
-                    advertise,
-                    tls,
-                    noTls,
-                    sameOrigin,
-                    allowedOrigins,
-                    compression,
-                    handshakeTimeout,
-                    pingInterval,
-                    headers,
-                    cookies,
-                    authorization);
+                    get(WebSocketKeys.HOST),
+                    get(WebSocketKeys.PORT),
+                    get(WebSocketKeys.ADVERTISE),
+                    get(WebSocketKeys.TLS),
+                    get(WebSocketKeys.NO_TLS),
+                    get(WebSocketKeys.SAME_ORIGIN),
+                    get(WebSocketKeys.ALLOWED_ORIGINS),
+                    get(WebSocketKeys.COMPRESSION),
+                    get(WebSocketKeys.HANDSHAKE_TIMEOUT),
+                    get(WebSocketKeys.PING_INTERVAL),
+                    get(WebSocketKeys.HEADERS),
+                    new LoginCookies(
+                            get(WebSocketKeys.USER_COOKIE),
+                            get(WebSocketKeys.PASSWORD_COOKIE),
+                            get(WebSocketKeys.TOKEN_COOKIE),
+                            get(WebSocketKeys.JWT_COOKIE)),
+                    WebSocketKeys.LOGIN.get(values));
         }
     }
 }

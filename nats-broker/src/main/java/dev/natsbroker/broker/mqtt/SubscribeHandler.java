@@ -3,6 +3,7 @@ package dev.natsbroker.broker.mqtt;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.config.MqttKeys;
 import dev.natsbroker.broker.mqtt.message.TopicFilter;
 import dev.natsbroker.broker.mqtt.packet.PacketException;
 import dev.natsbroker.broker.mqtt.packet.PropertyValues;
@@ -287,7 +288,7 @@ final class SubscribeHandler {
                         .log()
                         .error(device.connection().label()
                                 + "MQTT subscription refused: the account's kept sessions may have "
-                                + device.loop().options().mqtt().maxSessionFilters()
+                                + device.loop().options().get(MqttKeys.MAX_SESSION_FILTERS)
                                 + " filters: raise mqtt max_session_filters, or end unused sessions");
             }
         }

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.option.Option;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import java.io.IOException;
@@ -56,7 +59,6 @@ class OptionsInUseTest {
             "MonitorOptions.host",
             "MonitorOptions.statusPage",
             // Read by the checks of the options, or by a method that answers for several records.
-            "AuthorizationOptions.timeout",
             "ConsoleOptions.host",
             "ExportOptions.accountTokenPosition",
             "ExportOptions.accounts",
@@ -70,6 +72,22 @@ class OptionsInUseTest {
                 List.of(CONFIG, PackageTable.BASE + ".monitoring.pages", PackageTable.BASE + ".monitoring.jetstream"));
 
         assertThat(unread).containsExactlyInAnyOrderElementsOf(EXCEPTIONS);
+    }
+
+    @Test
+    void shouldReadEachDeclaredOption() {
+        List<JavaField> options = PackageDependenciesTest.ENGINE.stream()
+                .flatMap(type -> type.getFields().stream())
+                .filter(field -> field.getRawType().isEquivalentTo(Option.class)
+                        && field.getModifiers().contains(JavaModifier.PUBLIC))
+                .toList();
+
+        assertThat(options)
+                .hasSizeGreaterThan(150)
+                .filteredOn(option -> option.getAccessesToSelf().stream()
+                        .allMatch(access -> access.getOrigin().getName().equals("<clinit>")))
+                .as("options that no method reads")
+                .isEmpty();
     }
 
     @Test

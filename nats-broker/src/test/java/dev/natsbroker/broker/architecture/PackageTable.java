@@ -42,9 +42,19 @@ final class PackageTable {
         row("config.conf", "runtime", "text");
         row("config.flags", "config.conf", "text");
         row("config.value", "config.conf", "subject", "runtime", "text");
-        row("config.reader", "config", "config.conf", "config.value", "subject", "runtime", "text");
+        row("config.option", "config.conf", "config.value");
+        row("config.reader", "config", "config.conf", "config.option", "config.value", "subject", "runtime", "text");
         // The released ConfigLoader calls the readers: see PackageDependenciesTest.shouldBeFreeOfPackageCycles.
-        row("config", "config.reader", "config.conf", "config.flags", "config.value", "subject", "runtime", "text");
+        row(
+                "config",
+                "config.reader",
+                "config.conf",
+                "config.option",
+                "config.flags",
+                "config.value",
+                "subject",
+                "runtime",
+                "text");
         row("auth", "protocol", "config", "message", "subject", "runtime");
         row("account", "auth", "config", "message", "subject", "runtime");
         row("events", "json", "message", "runtime");
@@ -425,7 +435,11 @@ final class PackageTable {
     static boolean allows(String user, String used) {
         Set<String> row = ALLOWED.getOrDefault(user, Set.of());
         boolean mayUseEngine = user.equals(ENGINE) || row.contains(ENGINE);
-        return user.equals(used) || row.contains(used) || (mayUseEngine && used.startsWith(ENGINE + "."));
+        boolean readsOption = row.contains("config") && used.equals("config.option"); // the type of the constants there
+        return user.equals(used)
+                || readsOption
+                || row.contains(used)
+                || (mayUseEngine && used.startsWith(ENGINE + "."));
     }
 
     /** The name used in the table for a package below the base package, "" for the base package itself. */

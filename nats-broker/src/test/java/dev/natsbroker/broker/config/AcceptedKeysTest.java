@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.natsbroker.broker.auth.NKey;
 import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.flags.FlagDefinition;
+import dev.natsbroker.broker.config.option.OptionBlock;
 import dev.natsbroker.broker.conformance.Tokens;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -31,9 +34,14 @@ import org.junit.jupiter.api.Test;
 class AcceptedKeysTest {
 
     private static final Path READERS = Path.of("src/main/java/dev/natsbroker/broker/config");
-    private static final Pattern READER = Pattern.compile("(\\w+(?:Reader|Keys)|UnsupportedParts)\\.java");
-    private static final Pattern WORD = Pattern.compile("\"([a-z][a-z0-9_]*)\"");
+    private static final Pattern CASE = Pattern.compile("case (\"[^>]*) ->");
+    private static final Pattern WORD = Pattern.compile("\"(\\w+)\"");
     private static final Pattern ROW = Pattern.compile("(changes|warns|rejected) (.+?) = (.+)");
+    /** Words that parsers know as values, and a key that {@code MqttOptionsTest} covers. */
+    private static final List<String> NO_SAMPLES = List.of("""
+            default close retry will_extend no_extend aes chacha chachapoly owner single singleton chunk chunked true false on off auto
+            auto_fallback always must never FULL CACHE consumer_replicas""".split("\\s"));
+
     private static final Set<FlagDefinition> COMMANDS = EnumSet.of(
             FlagDefinition.CONFIG,
             FlagDefinition.TEST,
@@ -54,11 +62,10 @@ class AcceptedKeysTest {
     /**
      * One key with a value.
      *
-     * @param reader the class that reads it
      * @param context a file in which {@code %} stands for the key and its value
      * @param outcome what the table expects
      */
-    record Sample(String reader, String context, String outcome, String key, String value) {
+    record Sample(String context, String outcome, String key, String value) {
         String text() {
             return context.replace("%", key + ": " + value);
         }
@@ -75,14 +82,14 @@ class AcceptedKeysTest {
 
     static List<Sample> samples() throws IOException {
         List<Sample> samples = new ArrayList<>();
-        String[] heading = {};
+        String context = "";
         for (String line : table()) {
             Matcher row = ROW.matcher(line);
             if (line.startsWith("@")) {
-                heading = line.substring(1).split(" ", 2);
+                context = line.substring(2);
             } else if (row.matches()) {
                 for (String key : row.group(2).split(" ", -1)) {
-                    samples.add(new Sample(heading[0], heading[1], row.group(1), key, row.group(3)));
+                    samples.add(new Sample(context, row.group(1), key, row.group(3)));
                 }
             }
         }
@@ -132,32 +139,60 @@ class AcceptedKeysTest {
     }
 
     @Test
-    void shouldHaveASampleOfEachWordThatAReaderKnows() throws IOException {
-        Set<String> known = new HashSet<>();
-        samples().forEach(sample -> known.add(sample.reader() + " " + sample.key()));
-        for (String line : table()) {
-            if (line.startsWith("words ")) {
-                String[] words = line.split(" ", -1);
-                Arrays.stream(words).skip(2).forEach(word -> known.add(words[1] + " " + word));
-            }
+    void shouldHaveASampleOfEachKeyOfTheServer() throws IOException {
+        Set<String> sampled = new HashSet<>(Set.of("mqtt.consumer_replicas")); // see MqttOptionsTest
+        for (Sample sample : samples()) {
+            String path = blocksAround(sample) + sample.key();
+            sampled.add(path);
+            sampled.add(path.replaceFirst("^websocket.authorization", "mqtt.authorization")); // declared by one class
         }
 
-        Set<String> missing = new TreeSet<>();
+        assertThat(Declarations.all())
+                .allSatisfy(option -> assertThat(sampled)
+                        .containsAll(option.names().stream()
+                                .map(name -> option.key().replaceFirst("[^.]*$", name))
+                                .toList()));
+    }
+
+    /** The names of the blocks that are open at the place of the key, each with a dot. */
+    private static String blocksAround(Sample sample) {
+        String before =
+                sample.context().substring(0, sample.context().indexOf('%')).replaceAll("\\{[^{}]*}", "");
+        return Pattern.compile("(\\w+):? \\[?\\{")
+                .matcher(before)
+                .results()
+                .map(block -> block.group(1) + ".")
+                .collect(Collectors.joining());
+    }
+
+    /** Blocks that stand in several places, and values that are written as blocks. */
+    @Test
+    void shouldHaveASampleOfEachKeyOfTheOtherBlocks() throws Exception {
+        Set<String> keys = new TreeSet<>();
         try (Stream<Path> files = Files.walk(READERS)) {
-            for (Path file : files.toList()) {
-                Matcher reader = READER.matcher(file.getFileName().toString());
-                if (reader.matches()) {
-                    WORD.matcher(Files.readString(file))
-                            .results()
-                            .forEach(word -> missing.add(reader.group(1) + " " + word.group(1)));
-                }
+            for (Path file : files.filter(each -> each.toString().matches(".*(Keys|Reader)\\.java"))
+                    .toList()) {
+                String name =
+                        READERS.relativize(file).toString().replace(".java", "").replaceAll("\\W", ".");
+                addDeclared(Class.forName(getClass().getPackageName() + "." + name), keys);
+                CASE.matcher(Files.readString(file))
+                        .results()
+                        .flatMap(label -> WORD.matcher(label.group(1)).results())
+                        .forEach(word -> keys.add(word.group(1)));
             }
         }
-        missing.removeAll(known);
+        samples().forEach(sample -> keys.remove(sample.key()));
 
-        assertThat(missing)
-                .as("keys without a row in accepted-keys.txt; what is no key belongs in a line 'words'")
-                .isEmpty();
+        assertThat(keys).as("keys without a row in accepted-keys.txt").isSubsetOf(NO_SAMPLES);
+    }
+
+    private static void addDeclared(Class<?> type, Set<String> keys) throws IllegalAccessException {
+        for (Field field : type.getDeclaredFields()) {
+            field.setAccessible(true);
+            if (Modifier.isStatic(field.getModifiers()) && field.get(null) instanceof OptionBlock block) {
+                block.declarations().forEach(option -> keys.addAll(option.names()));
+            }
+        }
     }
 
     @Test

@@ -92,6 +92,23 @@ class BrokerOptionsTest {
     }
 
     @Test
+    void shouldKeepAnOptionThatHasNoComponent() {
+        BrokerOptions options =
+                BrokerOptions.builder().set(MqttKeys.MAX_SESSIONS, 7L).build();
+
+        BrokerOptions changed = options.toBuilder()
+                .mqtt(mqtt -> MqttOptions.builder().port(1883))
+                .build();
+
+        assertThat(options).isNotEqualTo(BrokerOptions.defaults());
+        assertThat(changed.get(MqttKeys.MAX_SESSIONS)).isEqualTo(7);
+        assertThat(changed.get(MqttKeys.PORT)).isEqualTo(1883);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> options.toBuilder().set(MqttKeys.MAX_SESSIONS, 0L))
+                .withMessageContaining("mqtt max_sessions is 0");
+    }
+
+    @Test
     void shouldTakeAnEmptyAllowListForNoRestriction() {
         assertThat(new SubjectRules(List.of(), List.of())).isEqualTo(SubjectRules.allowAll());
     }

@@ -23,11 +23,13 @@ class ConfigurationPageTest {
         try (Stream<String> lines = Files.lines(PAGE)) {
             keys = lines.filter(
                             line -> line.contains("| yes |") || line.contains("| no |") || line.contains("| grow |"))
+                    .filter(line -> line.startsWith("| `"))
                     .flatMap(ConfigurationPageTest::keysOfRow)
                     .toList();
         }
 
         assertThat(keys).hasSizeGreaterThan(80);
+        // As in nats-server, ocsp_peer calls a switch unknown unless its value is a boolean.
         assertThat(keys).allSatisfy(key -> assertThat(errorsOf(key)).doesNotContain("unknown field"));
     }
 
@@ -44,7 +46,7 @@ class ConfigurationPageTest {
     }
 
     private static String errorsOf(String key) {
-        String text = key.replace(".", " { ") + ": 1"
+        String text = key.replace(".", " { ") + ": true"
                 + " }".repeat((int) key.chars().filter(c -> c == '.').count());
         try {
             new ConfigLoader(path -> new byte[0], name -> null, MappingCheck.NONE)

@@ -67,6 +67,12 @@ class JetStreamConfigTest {
         assertThat(load(config).jetStream().enabled()).isEqualTo(on);
     }
 
+    @Test
+    void shouldReadTheElectionTimeout() {
+        assertThat(load("jetstream { election_timeout: \"2.5s\" }").get(JetStreamKeys.ELECTION_TIMEOUT))
+                .isEqualTo(Duration.ofMillis(2_500));
+    }
+
     record Setting(String fields, Function<JetStreamOptions, Object> read, Object expected) {
         @Override
         public String toString() {
@@ -93,7 +99,6 @@ class JetStreamConfigTest {
                 new Setting("sync_interval: \"0s\"", JetStreamOptions::syncAlways, true),
                 new Setting("sync_interval: \"5s\"", JetStreamOptions::syncAlways, false),
                 new Setting("sync: \"5s\"", JetStreamOptions::syncInterval, Duration.ofSeconds(5)),
-                new Setting("election_timeout: \"2.5s\"", JetStreamOptions::electionTimeout, Duration.ofMillis(2_500)),
                 new Setting("unique_tag: \"az:\"", JetStreamOptions::uniqueTag, "az:"),
                 new Setting("request_queue_limit: 5", JetStreamOptions::requestQueueLimit, 5),
                 new Setting("request_queue_limit: 5", JetStreamOptions::infoQueueLimit, 5),

@@ -53,9 +53,12 @@ class MqttOptionsTest {
 
     @Test
     void shouldHaveTheQueueLimitsOfAStreamWithoutMetadata() {
-        MqttOptions defaults = MqttOptions.defaults();
+        BrokerOptions defaults = BrokerOptions.defaults();
 
-        assertThat(QueueLimits.of(defaults.maxQueuedMessages(), defaults.maxQueuedBytes(), defaults.maxQueuedAge()))
+        assertThat(QueueLimits.of(
+                        defaults.get(MqttKeys.MAX_QUEUED_MESSAGES),
+                        defaults.get(MqttKeys.MAX_QUEUED_BYTES),
+                        defaults.get(MqttKeys.MAX_QUEUED_AGE)))
                 .isEqualTo(QueueLimits.of(Map.of()));
     }
 

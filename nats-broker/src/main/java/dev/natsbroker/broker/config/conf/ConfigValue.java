@@ -2,10 +2,12 @@ package dev.natsbroker.broker.config.conf;
 
 import java.time.Instant;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,27 @@ public final class ConfigValue {
     /** Creates a scalar value. */
     ConfigValue(Object data, ConfigPosition position) {
         this(data, position, null, 0, 1);
+    }
+
+    /**
+     * Creates a value from a string, boolean or long, or from lists and maps of these.
+     *
+     * @hidden
+     */
+    @API(status = API.Status.INTERNAL)
+    public static ConfigValue of(Object plain, ConfigPosition position) {
+        if (plain instanceof Map<?, ?> map) {
+            Map<String, ConfigValue> fields = new LinkedHashMap<>();
+            map.forEach((key, field) ->
+                    fields.put(key.toString(), of(field, position).at(key.toString(), position)));
+            return container(fields, fields.values(), position);
+        }
+        if (plain instanceof List<?> list) {
+            List<ConfigValue> elements =
+                    list.stream().map(element -> of(element, position)).toList();
+            return container(elements, elements, position);
+        }
+        return new ConfigValue(plain, position);
     }
 
     /** A map or an array, which holds {@code children}. */

@@ -1,9 +1,10 @@
 package dev.natsbroker.broker.config.reader;
 
-import dev.natsbroker.broker.config.AuthorizationOptions;
+import dev.natsbroker.broker.config.AuthorizationKeys;
 import dev.natsbroker.broker.config.UserOptions;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import dev.natsbroker.broker.config.option.ConfigEntry;
 import dev.natsbroker.broker.config.value.Problems;
 import java.util.HashSet;
 import java.util.List;
@@ -24,10 +25,12 @@ final class LoginNames {
     }
 
     /** Adds the single user, the single token or the users of the {@code authorization} block. */
-    boolean addAuthorization(ConfigValue block, AuthorizationOptions authorization, boolean usersGiven) {
-        boolean user = authorization.user() != null;
-        boolean token = authorization.token() != null;
-        if ((user || authorization.password() != null) && token) {
+    boolean addAuthorization(ConfigEntry entry) {
+        ConfigValue block = entry.value();
+        boolean user = entry.values().get(AuthorizationKeys.USER) != null;
+        boolean token = entry.values().get(AuthorizationKeys.TOKEN) != null;
+        boolean usersGiven = block.map().keySet().stream().anyMatch("users"::equalsIgnoreCase);
+        if ((user || entry.values().get(AuthorizationKeys.PASSWORD) != null) && token) {
             problems.error(block, "Cannot have a user/pass and token");
             return false;
         }
@@ -43,7 +46,7 @@ final class LoginNames {
         }
         singleUser = user;
         singleToken = token;
-        return addUsers(block, authorization.users());
+        return addUsers(block, entry.values().get(AuthorizationKeys.USERS));
     }
 
     /** Adds the users of one account. */

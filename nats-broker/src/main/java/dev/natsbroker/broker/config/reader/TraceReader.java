@@ -3,7 +3,7 @@ package dev.natsbroker.broker.config.reader;
 import dev.natsbroker.broker.config.TraceOptions;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
-import dev.natsbroker.broker.config.value.Problems;
+import dev.natsbroker.broker.config.option.ConfigEntry;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -12,18 +12,17 @@ final class TraceReader {
     private TraceReader() {}
 
     /** Reads the options; returns null if they have no destination. */
-    static @Nullable TraceOptions read(String key, ConfigValue value, Problems problems) {
+    static @Nullable TraceOptions read(ConfigEntry entry) {
+        String key = entry.key();
+        ConfigValue value = entry.value();
         if (value.data().equals(false) || value.data().equals("")) {
             return null;
         }
         if (value.stringOrNull() != null) {
             return new TraceOptions(destination(key, value), TraceOptions.ALL);
         }
-        Map<String, ConfigValue> fields = value.mapOrNull();
-        if (fields == null) {
-            throw value.error("Expected account message trace " + GoFormat.quote(key) + " to be a string or a map, got "
-                    + value.typeName());
-        }
+        Map<String, ConfigValue> fields =
+                entry.map("Expected account message trace {key} to be a string or a map, got {type}");
         String destination = null;
         int percent = 0;
         for (Map.Entry<String, ConfigValue> field : fields.entrySet()) {
@@ -39,7 +38,8 @@ final class TraceReader {
             }
         }
         if (destination == null && percent > 0) {
-            problems.warning(value.position() + ": Trace destination sampling ignored since no destination was set");
+            entry.problems()
+                    .warning(value.position() + ": Trace destination sampling ignored since no destination was set");
         }
         return destination == null ? null : new TraceOptions(destination, percent == 0 ? TraceOptions.ALL : percent);
     }

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.config.value;
 
-import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import java.math.BigDecimal;
@@ -137,28 +136,14 @@ public final class ConfigScalars {
         return texts;
     }
 
-    /** The value, or the default if it is zero, which nats-server treats as unset. */
-    public static Duration orDefault(Duration value, Duration ifZero) {
-        return value.isZero() ? ifZero : value;
+    /** The number, clamped to the range of an int. */
+    public static int toInt(long number) {
+        return (int) Math.max(Integer.MIN_VALUE, Math.min(Integer.MAX_VALUE, number));
     }
 
+    /** The value, or the default if it is zero, which nats-server treats as unset. */
     public static int orDefault(int value, int ifZero) {
         return value == 0 ? ifZero : value;
-    }
-
-    /** Fails with the position of the value if the file cannot be read. */
-    public static void requireReadable(ConfigValue value, String prefix, Runnable read) {
-        try {
-            read.run();
-        } catch (ConfigException e) {
-            throw value.error(prefix + e.getMessage());
-        }
-    }
-
-    /** A duration; null if it is not positive, which selects the default. */
-    public static @Nullable Duration positiveDuration(String key, ConfigValue value, Problems problems) {
-        Duration given = duration(key, value, problems);
-        return given.isZero() || given.isNegative() ? null : given;
     }
 
     /** An empty string counts as unset. */

@@ -4,9 +4,10 @@ import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import java.math.BigInteger;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Parses the numbers and sizes of the {@code jetstream} block, with that block's formats and error messages. */
+/** Parses the switch, numbers and sizes of the {@code jetstream} block, with that block's formats and error messages. */
 public final class JetStreamSizes {
     private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]+");
     private static final String UNITS = "KMGT";
@@ -64,23 +65,40 @@ public final class JetStreamSizes {
         if (number == null) {
             throw unexpected("a parseable size for " + GoFormat.quote(key), value);
         }
-        return Keys.toInt(number);
+        return ConfigScalars.toInt(number);
     }
 
     /** A number that may not be negative. */
-    public static void absolute(String key, ConfigValue value) {
+    public static long absolute(String key, ConfigValue value) {
         Long number = value.integerOrNull();
         if (number == null || number < 0) {
             throw unexpected("an absolute size for " + GoFormat.quote(key), value);
         }
+        return number;
     }
 
-    public static void between(String key, ConfigValue value, int least, int most) {
+    public static long between(String key, ConfigValue value, int least, int most) {
         Long number = value.integerOrNull();
         if (number == null || number < least || number > most) {
             throw unexpected(
                     "an absolute size for " + GoFormat.quote(key) + " between " + least + " and " + most, value);
         }
+        return number;
+    }
+
+    /** Whether a short form such as {@code true} or {@code enabled} enables JetStream, for the server or an account. */
+    public static boolean isEnabled(ConfigValue value) {
+        if (value.data() instanceof Boolean enabled) {
+            return enabled;
+        }
+        if (!(value.data() instanceof String text)) {
+            throw value.error("Expected map, bool or string to define JetStream, got " + value.typeName());
+        }
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "enabled", "enable" -> true;
+            case "disabled", "disable" -> false;
+            default -> throw value.error("Expected 'enabled' or 'disabled' for string value, got '" + text + "'");
+        };
     }
 
     private static ConfigException unexpected(String expected, ConfigValue value) {

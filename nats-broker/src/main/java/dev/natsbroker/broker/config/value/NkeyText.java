@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.config.value;
 
+import dev.natsbroker.broker.config.conf.ConfigValue;
+import dev.natsbroker.broker.config.conf.GoFormat;
 import java.util.stream.IntStream;
 
 /** The format of public NKeys: the Base32 encoding of a prefix, a 32-byte key and a checksum. */
@@ -21,6 +23,14 @@ public final class NkeyText {
     /** Whether the string is a public key of a type that can sign. */
     public static boolean isSigningKey(String text) {
         return IntStream.of(OPERATOR, ACCOUNT, USER, SERVER, CLUSTER).anyMatch(prefix -> isPublic(text, prefix));
+    }
+
+    /** Returns the string if it is a public key of this type; otherwise fails with it, quoted between two texts. */
+    public static String require(ConfigValue key, int prefix, String before, String after) {
+        if (!isPublic(key.string(), prefix)) {
+            throw key.error(before + GoFormat.quote(key.string()) + after);
+        }
+        return key.string();
     }
 
     /** Whether the string is a public key of the type with this prefix byte. */

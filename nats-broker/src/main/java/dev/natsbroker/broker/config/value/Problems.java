@@ -21,9 +21,13 @@ public final class Problems {
         try {
             step.run();
         } catch (ConfigException e) {
-            errors.addAll(e.errors());
-            warnings.addAll(e.warnings());
+            add(e);
         }
+    }
+
+    public void add(ConfigException failure) {
+        errors.addAll(failure.errors());
+        warnings.addAll(failure.warnings());
     }
 
     /** Reports an unknown key, unless it is used as a variable. */

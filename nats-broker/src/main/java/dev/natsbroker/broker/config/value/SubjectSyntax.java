@@ -1,6 +1,8 @@
 package dev.natsbroker.broker.config.value;
 
+import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,27 @@ public final class SubjectSyntax {
             }
         }
         return true;
+    }
+
+    /** Reads a permission subject or a list of them. */
+    public static List<String> subjects(ConfigValue value, boolean queuesAllowed) {
+        List<ConfigValue> elements = value.stringOrNull() == null ? value.arrayOrNull() : List.of(value);
+        if (elements == null) {
+            throw value.error(
+                    "Expected subject permissions to be a subject, or array of subjects, got " + value.typeName());
+        }
+        List<String> subjects = new ArrayList<>();
+        for (ConfigValue element : elements) {
+            if (element.stringOrNull() == null) {
+                throw element.error("Subject in permissions array cannot be cast to string");
+            }
+            subjects.add(element.string());
+        }
+        String problem = problem(subjects, queuesAllowed);
+        if (problem != null) {
+            throw value.error(problem);
+        }
+        return subjects;
     }
 
     /** Returns why a list of permission subjects is invalid; null if it is valid. */

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.config.value;
 
-import dev.natsbroker.broker.config.conf.ConfigException;
 import dev.natsbroker.broker.config.conf.ConfigValue;
 import dev.natsbroker.broker.config.conf.GoFormat;
 import java.util.List;
@@ -18,20 +17,10 @@ public final class UnsupportedParts {
 
     private UnsupportedParts() {}
 
-    /** Adds the top-level keys. */
-    public static void addTo(Keys keys) {
-        add(keys, "OCSP responses are cached in memory only", "ocsp_cache");
-        add(keys, "Go profiles do not exist in a JVM; use its own tools", "prof_port", "prof_block_rate");
-    }
-
-    private static void add(Keys keys, String reason, String... names) {
-        keys.add((key, value) -> requireOff(key, value, reason), names);
-    }
-
     /** Fails unless the value disables the feature: false, 0, or empty. */
     public static void requireOff(String key, ConfigValue value, String reason) {
         if (!isOff(value)) {
-            throw unsupported(key, value, reason);
+            throw value.error(GoFormat.quote(key) + " is not supported by this version: " + reason);
         }
     }
 
@@ -43,9 +32,5 @@ public final class UnsupportedParts {
                 || data.equals("")
                 || data instanceof Map<?, ?> map && map.isEmpty()
                 || data instanceof List<?> list && list.isEmpty();
-    }
-
-    private static ConfigException unsupported(String key, ConfigValue value, String reason) {
-        return value.error(GoFormat.quote(key) + " is not supported by this version: " + reason);
     }
 }

@@ -166,9 +166,7 @@ public final class MqttSession {
     /** Whether the account's limit allows it so many filters more. */
     public boolean hasRoomForFilters(int more) {
         return !state.outlivesConnection()
-                || lease.sessions
-                        .quota()
-                        .hasRoomForFilters(more, lease.stores.loop.options().mqtt());
+                || lease.sessions.quota().hasRoomForFilters(more, lease.stores.loop.options());
     }
 
     /** Sets the expiry that a DISCONNECT names. */

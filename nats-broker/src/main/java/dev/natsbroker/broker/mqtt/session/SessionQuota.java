@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.mqtt.session;
 
-import dev.natsbroker.broker.config.MqttOptions;
+import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.config.MqttKeys;
 import dev.natsbroker.broker.mqtt.packet.PacketException;
 import dev.natsbroker.broker.mqtt.packet.ReasonCode;
 import dev.natsbroker.broker.mqtt.store.MqttCounters;
@@ -68,19 +69,21 @@ final class SessionQuota {
         if (filtersByKey.containsKey(key)) {
             return;
         }
-        MqttOptions options = loop.options().mqtt();
-        if (exceeds(filtersByKey.size() + 1L, options.maxSessions())) {
+        BrokerOptions options = loop.options();
+        if (exceeds(filtersByKey.size() + 1L, options.get(MqttKeys.MAX_SESSIONS))) {
             hasRefused = true;
             throw refusal(
                     loop,
-                    "the account may keep " + options.maxSessions()
+                    "the account may keep " + options.get(MqttKeys.MAX_SESSIONS)
                             + " sessions: raise mqtt max_sessions, or end unused ones");
         }
         long now = loop.clients().clock().nanoTime();
-        if (exceeds(minute.updateAndGet(last -> last.plusOne(now)).sessions, options.maxNewSessionsPerMinute())) {
+        if (exceeds(
+                minute.updateAndGet(last -> last.plusOne(now)).sessions,
+                options.get(MqttKeys.MAX_NEW_SESSIONS_PER_MINUTE))) {
             throw refusal(
                     loop,
-                    "the account may begin " + options.maxNewSessionsPerMinute()
+                    "the account may begin " + options.get(MqttKeys.MAX_NEW_SESSIONS_PER_MINUTE)
                             + " kept sessions in a minute: raise mqtt max_new_sessions_per_minute, or reuse client ids");
         }
         filtersByKey.putIfAbsent(key, 0);
@@ -92,8 +95,8 @@ final class SessionQuota {
     }
 
     /** Whether the kept sessions may have so many filters more than are stored. */
-    boolean hasRoomForFilters(int more, MqttOptions options) {
-        if (exceeds(filters.get() + more, options.maxSessionFilters())) {
+    boolean hasRoomForFilters(int more, BrokerOptions options) {
+        if (exceeds(filters.get() + more, options.get(MqttKeys.MAX_SESSION_FILTERS))) {
             hasRefused = true;
             return false;
         }

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.mqtt.store;
 
 import dev.natsbroker.broker.config.BrokerOptions;
-import dev.natsbroker.broker.config.MqttOptions;
+import dev.natsbroker.broker.config.MqttKeys;
 import dev.natsbroker.broker.jetstream.model.MqttAssets;
 import dev.natsbroker.broker.jetstream.model.QueueLimits;
 import java.time.Duration;
@@ -91,8 +91,11 @@ public final class MqttStreams {
     }
 
     private QueueLimits queueLimits() {
-        MqttOptions options = loop.options().mqtt();
-        return QueueLimits.of(options.maxQueuedMessages(), options.maxQueuedBytes(), options.maxQueuedAge());
+        BrokerOptions options = loop.options();
+        return QueueLimits.of(
+                options.get(MqttKeys.MAX_QUEUED_MESSAGES),
+                options.get(MqttKeys.MAX_QUEUED_BYTES),
+                options.get(MqttKeys.MAX_QUEUED_AGE));
     }
 
     /** The defaults need no metadata, so that the stream of an earlier release needs no update. */

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.server.jetstream;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.config.JetStreamKeys;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.events.AdvisoryPublisher;
@@ -47,9 +48,8 @@ final class Replication implements AutoCloseable {
                 broker.loops(),
                 environment.random(),
                 server.log());
-        this.electionTimeout = environment
-                .machine()
-                .electionTimeout(broker.options().jetStream().electionTimeout());
+        this.electionTimeout =
+                environment.machine().electionTimeout(broker.options().get(JetStreamKeys.ELECTION_TIMEOUT));
         Tuning tuning = Tuning.DEFAULT.withElectionTimeout(electionTimeout);
         this.consensus = new RatisConsensus(broker.serverName(), network, operatorLogOf(server.log()), tuning, disk);
     }
