@@ -72,8 +72,10 @@ public final class Declarations {
     private static List<Declaration<@Nullable TlsOptions>> ofTypes(List<OptionType<TlsOptions>> types) {
         List<Declaration<@Nullable TlsOptions>> found = new ArrayList<>();
         for (Declaration<?> option : all()) {
-            if (types.contains(option.type())) {
-                found.add((Declaration<@Nullable TlsOptions>) option);
+            for (OptionType<?> type : types) {
+                if (type.parser() == option.type().parser()) {
+                    found.add((Declaration<@Nullable TlsOptions>) option);
+                }
             }
         }
         return found;

@@ -48,30 +48,34 @@ public final class OptionValues {
         values.remove(option);
     }
 
-    /** An immutable copy. Two of them are equal if each option has the same value, whether it was set or not. */
+    /** An immutable copy. */
     public OptionValues frozen() {
-        Map<Option<?>, @Nullable Object> changed = new HashMap<>();
-        for (Option<?> option : values.keySet()) {
-            if (!Objects.equals(values.get(option), option.defaultValue())) {
-                changed.put(option, values.get(option));
-            }
-        }
-        return new OptionValues(Collections.unmodifiableMap(changed));
+        return new OptionValues(Collections.unmodifiableMap(new HashMap<>(values)));
     }
 
+    /** The values that differ from their defaults. Not computed in advance: the first comparison of records delays a start. */
+    private Map<Option<?>, @Nullable Object> changed() {
+        Map<Option<?>, @Nullable Object> changed = new HashMap<>(values);
+        changed.entrySet()
+                .removeIf(
+                        entry -> Objects.equals(entry.getValue(), entry.getKey().defaultValue()));
+        return changed;
+    }
+
+    /** Whether each option has the same value, be it set or its default. */
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof OptionValues that && values.equals(that.values);
+        return other instanceof OptionValues that && changed().equals(that.changed());
     }
 
     @Override
     public int hashCode() {
-        return values.hashCode();
+        return changed().hashCode();
     }
 
     /** Omits the values, which may be secrets. */
     @Override
     public String toString() {
-        return values.keySet().stream().map(Option::key).sorted().toList().toString();
+        return changed().keySet().stream().map(Option::key).sorted().toList().toString();
     }
 }
