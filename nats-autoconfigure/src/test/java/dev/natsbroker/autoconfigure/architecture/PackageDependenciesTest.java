@@ -12,9 +12,11 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which package may use which others, and where optional libraries may be. */
+@Tag("full")
 class PackageDependenciesTest {
     private static final String BASE = "dev.natsbroker.autoconfigure";
 

@@ -10,6 +10,7 @@ import io.nats.client.NKey;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** What is typed as in {@code nats.conf} means what it means there, or is refused with its name and the accepted forms. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("full")
 class ConfFormsTest {
 
     private static BrokerOptions ofFile(String text) {

@@ -44,6 +44,7 @@ import org.springframework.util.ReflectionUtils;
  * Every option has a property, and every property an effect. The options and the properties are found by reflection, so a new one fails
  * here until {@code every-property.txt} sets it.
  */
+@Tag("full")
 class EveryOptionTest {
     private static final Map<String, String> NOT_CONFIGURED = Map.of(
             "AuthorizationOptions.required", "stands for an empty block, which is refused as a property",
@@ -192,7 +193,6 @@ class EveryOptionTest {
     }
 
     @Test
-    @Tag("full")
     void shouldGiveEveryPropertyAnEffect() throws Exception {
         for (List<String> example : examples) {
             String whole = describe(bind(example));

@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.BeanCreationException;
@@ -91,6 +92,7 @@ class FailureAnalyzersTest {
     }
 
     @Test
+    @Tag("full")
     void shouldExplainARefusedConnection() {
         for (String mode : new String[] {"fail-fast", "wait"}) {
             ApplicationContextRunner refused = contextRunner.withPropertyValues(
@@ -210,6 +212,7 @@ class FailureAnalyzersTest {
     }
 
     @Test
+    @Tag("full")
     void shouldExplainInvalidProperties() {
         for (String mode : new String[] {"fail-fast", "wait", "background"}) {
             ApplicationContextRunner runner = contextRunner.withPropertyValues("nats.startup=" + mode);

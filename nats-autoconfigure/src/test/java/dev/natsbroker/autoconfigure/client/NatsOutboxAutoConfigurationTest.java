@@ -42,6 +42,7 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
+@Tag("full")
 class NatsOutboxAutoConfigurationTest {
     @RegisterExtension
     static final ClientFixture NATS = new ClientFixture();
@@ -193,7 +194,6 @@ class NatsOutboxAutoConfigurationTest {
     }
 
     @Test
-    @Tag("full")
     void shouldGetItsTablesFromLiquibase() throws Exception {
         // given
         SpringLiquibase liquibase = new SpringLiquibase();
@@ -209,7 +209,6 @@ class NatsOutboxAutoConfigurationTest {
     }
 
     @Test
-    @Tag("full")
     void shouldJoinJpaTransactions() {
         withoutDatabase
                 .withBean(DataSource.class, () -> dataSource)

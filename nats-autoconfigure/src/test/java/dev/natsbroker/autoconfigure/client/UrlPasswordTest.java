@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.springframework.context.event.EventListener;
 
 /** {@code nats://user:password@host} is shown as {@code nats://host}, wherever it is shown. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("full")
 class UrlPasswordTest {
     private static final String SECRET = "s3cret";
 

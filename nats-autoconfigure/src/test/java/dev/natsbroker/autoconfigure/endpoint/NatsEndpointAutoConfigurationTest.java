@@ -15,6 +15,7 @@ import dev.natsbroker.spring.listener.ListenerState;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.actuate.autoconfigure.endpoint.EndpointAutoConfiguration;
@@ -127,6 +128,7 @@ class NatsEndpointAutoConfigurationTest {
     }
 
     @Test
+    @Tag("full")
     void shouldWorkOverHttp() {
         webContextRunner.run(context -> {
             WebTestClient client = WebTestClient.bindToApplicationContext(context)
