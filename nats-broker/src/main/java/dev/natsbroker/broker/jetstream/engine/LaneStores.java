@@ -148,6 +148,7 @@ final class LaneStores implements StreamStores {
     public void endRestore(Stream stream) {
         StreamStorage storage = storageOf(stream);
         storage.save(storage.definition().unassigned());
+        storage.requireSync(); // a store that keeps the mark is deleted as a whole
     }
 
     /** Creates the store of a new stream; {@code use} gets it on its lane. */

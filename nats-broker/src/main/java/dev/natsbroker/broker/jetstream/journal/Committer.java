@@ -29,6 +29,8 @@ final class Committer {
 
     /** The highest position for whose sync a client waits. */
     private long awaitedPosition;
+    /** With a sync interval: nothing more becomes durable before this position is synced. */
+    private long positionToSync;
 
     private boolean checkpointDue;
 
@@ -97,8 +99,12 @@ final class Committer {
         if (hasSyncInterval()) {
             tryToPlace(true);
             reportSpace();
-            forceLater(setup.options().syncPolicy().interval());
-            becomeDurable(group.placed());
+            if (group.forced() < positionToSync) {
+                requestForce();
+            } else {
+                forceLater(setup.options().syncPolicy().interval());
+                becomeDurable(group.placed());
+            }
         } else {
             if (awaitedPosition <= group.placed()) {
                 if (!group.hasUnwritten() && !files.areWrittenPastCache(group.isRunning())) {
@@ -112,6 +118,11 @@ final class Committer {
         if (checkpointDue && pendingBlock.isEmpty() && !status.hasFailed()) {
             beginCheckpoint();
         }
+    }
+
+    /** See {@link SharedLog#requireSync}. */
+    void requireSync() {
+        positionToSync = pendingBlock.position();
     }
 
     /** Commits, and begins a checkpoint as soon as nothing is pending. */

@@ -18,7 +18,6 @@ import java.util.Objects;
  * ({@link FullDiskCheckpoint}), and {@link #isFull} asks the caller to reject more meanwhile.
  */
 public final class Journal implements SharedLog {
-
     /** The maximum of unsynced bytes in memory before the journal is overloaded. */
     private static final long UNFORCED_BYTES_MAX = 32 << 20;
 
@@ -150,6 +149,11 @@ public final class Journal implements SharedLog {
     @Override
     public void commit(boolean awaited) {
         committer.commit(awaited);
+    }
+
+    @Override
+    public void requireSync() {
+        committer.requireSync();
     }
 
     @Override

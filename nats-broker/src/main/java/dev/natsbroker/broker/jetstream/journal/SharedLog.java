@@ -18,6 +18,9 @@ public interface SharedLog extends CommandLog {
      */
     void commit(boolean awaited);
 
+    /** Makes the entries appended so far count as durable only when they are synced, even with a sync interval. */
+    default void requireSync() {}
+
     /** Whether publishers should be slowed down, because the log or its checkpoints do not keep up. */
     boolean isOverloaded();
 

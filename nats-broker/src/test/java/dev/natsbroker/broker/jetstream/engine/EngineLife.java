@@ -297,13 +297,17 @@ final class EngineLife implements AutoCloseable {
 
     /** Publishes as the client; what follows from it waits to be moved. */
     void publish(String subject, @Nullable String reply, String headers, String payload) {
+        publish(subject, reply, headers, bytes(payload));
+    }
+
+    void publish(String subject, @Nullable String reply, String headers, byte[] payload) {
         OutboundMessage message = new OutboundMessage();
         message.to(bytes(subject));
         if (reply != null) {
             message.reply(bytes(reply), 0, bytes(reply).length);
         }
-        message.body(bytes(headers), bytes(payload));
-        message.view().origin(FaultyServers.senderOf(ACCOUNT, payload));
+        message.body(bytes(headers), payload);
+        message.view().origin(FaultyServers.senderOf(ACCOUNT, text(payload, 0, payload.length)));
         clientRouter.publish(message.view(), clientRouter.cacheOf(account), MessageSource.SYSTEM);
         clientRouter.batch().flush();
         served().snapshot().stream()

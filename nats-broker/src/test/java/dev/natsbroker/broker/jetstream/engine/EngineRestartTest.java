@@ -1,12 +1,16 @@
 package dev.natsbroker.broker.jetstream.engine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.natsbroker.broker.disk.SimulatedDisk;
+import dev.natsbroker.broker.jetstream.api.archive.ArchiveEntry;
+import dev.natsbroker.broker.jetstream.api.archive.ArchiveWriter;
 import dev.natsbroker.broker.jetstream.journal.JournalOptions;
 import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.store.file.IndexSizes;
 import dev.natsbroker.broker.jetstream.store.file.segment.FileStoreOptions;
+import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.runtime.ManualClock;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,6 +76,31 @@ class EngineRestartTest {
             assertThat(ask(each, "A", "a2")).contains("\"seq\":2");
             assertThat(ask(each, "B", "b2")).contains("\"seq\":2");
         }
+    }
+
+    @Test
+    void shouldKeepARestoredStreamAfterAPowerCutDespiteASyncInterval() throws IOException {
+        // given
+        disk.createDirectories(EngineLife.STORE);
+        disk.syncDirectory(EngineLife.STORE.getParent());
+        EngineLife.Shape lazy = new EngineLife.Shape(2, false, SHAPE.journal(), SHAPE.files());
+        EngineLife server = new EngineLife(disk, clock, lazy, 1, heard::add);
+        server.start();
+        ArchiveWriter archive = new ArchiveWriter();
+        archive.add(new ArchiveEntry(new byte[] {'A'}, 1, 1, new byte[0], new byte[100]));
+        archive.end();
+        String chunks = GoJson.tree(ask(server, "$JS.API.STREAM.RESTORE.A", "{\"config\":" + config("A") + "}")
+                        .getBytes(UTF_8))
+                .path("deliver_subject")
+                .asString();
+        server.publish(chunks, "_R.1", "", archive.take());
+        server.settle();
+
+        // when
+        assertThat(ask(server, chunks, "")).contains("\"messages\":1,");
+
+        // then
+        assertThat(ask(startOn(disk.image(true)), "$JS.API.STREAM.INFO.A", "")).contains("\"messages\":1,");
     }
 
     @Test

@@ -87,6 +87,11 @@ public record FileStorage(LaneResources lane, LaneLog log, FileStreamStore store
     }
 
     @Override
+    public void requireSync() {
+        log.log().requireSync();
+    }
+
+    @Override
     public ConsumerStore consumerStore(ConsumerDefinition definition, DurableState state) {
         // The next leader resumes all consumers except those of mirrors and sources, which request new ones.
         return (isReplicated()

@@ -55,6 +55,9 @@ public interface StreamStorage {
     /** Logs a changed stream definition and applies its store settings. */
     void save(StreamDefinition definition);
 
+    /** Makes those who wait for the changes so far wait until a power cut cannot undo them, even with a sync interval. */
+    default void requireSync() {}
+
     /** Creates the store of a new consumer. */
     ConsumerStore consumerStore(ConsumerDefinition definition, DurableState state);
 
