@@ -3,12 +3,12 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.jetstream.cluster.ClusterMember;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
-import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes which servers lead and hold streams. Called on the control lane. */
 final class PeerApi {
-
     private static final int STREAM = 3;
     private static final int CONSUMER = 4;
 

@@ -9,7 +9,6 @@ import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
-import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
@@ -18,6 +17,7 @@ import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.runtime.ServerLog;
@@ -48,7 +48,6 @@ record ClusterContext(
         ReplicaContext replicas,
         Catalog catalog,
         LivePeers livePeers) {
-
     String self() {
         return replicas.self();
     }

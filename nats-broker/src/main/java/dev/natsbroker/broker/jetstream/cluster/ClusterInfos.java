@@ -12,13 +12,13 @@ import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.meta.Assignment;
 import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.meta.Move;
-import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamSource;
 import dev.natsbroker.broker.jetstream.model.Utf8Order;
+import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import dev.natsbroker.broker.jetstream.store.StreamStore;
 import dev.natsbroker.broker.json.GoTime;
 import dev.natsbroker.broker.replication.GroupStatus;
@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The parts of infos that come from the cluster, and the infos of streams that do not run here. Thread-safe. */
 public final class ClusterInfos {
-
     private static final long SILENCE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private final ClusterContext cluster;

@@ -10,7 +10,6 @@ import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.meta.MetaMaintenance;
 import dev.natsbroker.broker.jetstream.meta.MoveDecisions;
 import dev.natsbroker.broker.jetstream.meta.RescueDecisions;
-import dev.natsbroker.broker.jetstream.meta.ServerRecord;
 import dev.natsbroker.broker.jetstream.meta.StepDownDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
@@ -18,6 +17,7 @@ import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
 import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import dev.natsbroker.broker.jetstream.replica.LeaderTerm;
 import dev.natsbroker.broker.replication.GroupStatus;
 import java.time.Duration;
@@ -31,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** A server that has joined its cluster: wires the components and dispatches events to them. Owned by the control lane. */
 public final class ClusterMember implements MetaGroup.Listener {
-
     private static final Call<String, Long> STARTED = new Call<>("started", String.class, Long.class);
     private static final Duration RETRY = Duration.ofMillis(50);
 

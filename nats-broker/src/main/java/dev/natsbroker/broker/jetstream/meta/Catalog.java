@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import dev.natsbroker.broker.subject.SubjectSet;
 import java.util.Collections;
 import java.util.List;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * control lane; any thread may read.
  */
 public final class Catalog {
-
     private record Entry(StreamRecord stream, SubjectSet subjects) {}
 
     private final Map<String, ServerRecord> servers = new ConcurrentSkipListMap<>();

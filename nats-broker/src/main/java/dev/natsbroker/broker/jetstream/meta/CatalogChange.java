@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.meta;
 
+import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +25,6 @@ public record CatalogChange(
         List<Long> removedGroups,
         List<StreamKey> removedStreams,
         List<Rescue> rescues) {
-
     /** Version 0.2.0 has written no rescues. */
     public CatalogChange {
         rescues = Objects.requireNonNullElse(rescues, List.of());

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
 import dev.natsbroker.broker.jetstream.peer.ClusterClock;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
+import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,7 +21,6 @@ import java.util.stream.Collectors;
  * unused groups. Owned by the control lane.
  */
 public final class MetaMaintenance {
-
     /** After this time, a frozen stream runs again where it is. */
     public static final Duration FROZEN_MAX = Duration.ofSeconds(10);
 

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
+import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +15,6 @@ import java.util.function.UnaryOperator;
  * @param meta the inputs of the decisions
  */
 public record RescueDecisions(MetaContext meta) {
-
     /**
      * Replaces a group by its continuation.
      *

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The load that the catalog's streams put on servers and groups. Owned by the control lane. */
 final class ServerLoads {
-
     private record Space(String server, StorageType storage) {}
 
     private final Map<String, Integer> streams = new HashMap<>();

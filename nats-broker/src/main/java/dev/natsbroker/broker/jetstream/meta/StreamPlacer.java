@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.model.Placement;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
+import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -23,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the assignment for one stream: first its servers, then one of the few groups that they share. Used once, on the control lane. */
 final class StreamPlacer {
-
     /** A server with this many groups, or one for each lane, gets no more if the stream fits into an existing one. */
     private static final int GROUPS_OF_SERVER = 12;
 

@@ -9,6 +9,7 @@ import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
+import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

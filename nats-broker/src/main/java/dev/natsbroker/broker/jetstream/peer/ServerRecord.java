@@ -1,6 +1,4 @@
-package dev.natsbroker.broker.jetstream.meta;
-
-import dev.natsbroker.broker.jetstream.peer.ServerProfile;
+package dev.natsbroker.broker.jetstream.peer;
 
 /**
  * A server in the catalog.
