@@ -115,6 +115,39 @@ class PackageDependenciesTest {
                 .allSatisfy(cycle -> assertThat(cycle).hasSizeLessThanOrEqualTo(CLASS_CYCLE_MAX));
     }
 
+    /** Everything else knows only today's formats and protocols. */
+    @Test
+    void shouldUseLegacyPackagesOnlyAtTheEdges() {
+        Map<String, Set<String>> edges = Map.of(
+                "journal", Set.of("JournalFiles", "LaneRecovery", "OwnFiles", "StoreEncryption"),
+                "engine", Set.of("StreamConsumerFactory"),
+                "replica", Set.of("ClusterNode"),
+                "peer",
+                        Set.of(
+                                "Catalog",
+                                "ClusterNode",
+                                "ExtensionGuard",
+                                "FileCopies",
+                                "GroupStores",
+                                "MetaRescue",
+                                "Repairs",
+                                "RescueDecisions",
+                                "SiblingGroups"));
+        edges.forEach((parent, users) -> {
+            String legacy = "jetstream." + parent + ".legacy";
+            noClasses()
+                    .that(resideOutside(legacy))
+                    .and(describe(
+                            "are none of " + users,
+                            type -> !users.contains(type.getName().replaceAll(".*\\.|\\$.*", ""))))
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAPackage(PackageTable.BASE + '.' + legacy)
+                    .because("an old form is translated once, where it is read or where a peer's version is checked")
+                    .check(ENGINE);
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"mqtt", "console"})
     void shouldNameAnOptionalPartOnlyInTheListOfServices(String part) {

@@ -107,7 +107,8 @@ final class PackageTable {
         row("jetstream.model", "json", "subject", "runtime", "text");
         row("jetstream.info", "jetstream.model", "json");
         row("jetstream.rules", "jetstream.model", "json", "subject", "runtime", "text");
-        row("jetstream.journal", "disk", "runtime");
+        row("jetstream.journal.legacy", "disk");
+        row("jetstream.journal", "jetstream.journal.legacy", "disk", "runtime");
         jetStreamRow("jetstream.store", "jetstream.journal", "jetstream.model");
         jetStreamRow("jetstream.store.file.format", "jetstream.store");
         fileStoreRow("jetstream.store.file.state");
@@ -142,7 +143,7 @@ final class PackageTable {
         streamRow("jetstream.stream.read", "jetstream.stream.core");
         streamRow("jetstream.stream", STREAM_PARTS);
         streamRow("jetstream.consumer", with(STREAM_PARTS, "jetstream.stream"));
-        jetStreamRow("jetstream.engine.encryption", "jetstream.engine.disk", "jetstream.journal");
+        jetStreamRow("jetstream.engine.encryption", "jetstream.engine.disk", "jetstream.journal", "jetstream.journal.legacy");
         streamRow(
                 "jetstream.redrive",
                 "operation",
@@ -151,8 +152,10 @@ final class PackageTable {
                 "jetstream.stream.core",
                 "jetstream.peer");
         streamRow("jetstream.engine.limits", "jetstream.stream.core");
+        streamRow("jetstream.engine.legacy", "jetstream.engine.storage");
         streamRow(
                 "jetstream.engine.disk",
+                "jetstream.journal.legacy",
                 "jetstream.store.file",
                 "jetstream.store.file.format",
                 "jetstream.store.file.segment");
@@ -184,15 +187,24 @@ final class PackageTable {
                         "account",
                         "routing"));
         row("jetstream.peer", "replication", "jetstream.model", "json");
+        row("jetstream.peer.legacy", "jetstream.peer", "jetstream.model");
         row("jetstream.replica", "jetstream.peer", "replication", "jetstream.model", "disk", "runtime");
+        row(
+                "jetstream.replica.legacy",
+                "jetstream.replica",
+                "jetstream.peer",
+                "jetstream.peer.legacy",
+                "disk",
+                "runtime");
         replicaRow(
                 "jetstream.group",
+                "jetstream.peer.legacy",
                 "jetstream.store.file",
                 "jetstream.store.file.format",
                 "jetstream.stream",
                 "jetstream.stream.core",
                 "jetstream.stream.read");
-        replicaRow("jetstream.meta");
+        replicaRow("jetstream.meta", "jetstream.peer.legacy");
         streamRow("jetstream.takeover.format", "jetstream.store.file.format", "s2");
         streamRow(
                 "jetstream.takeover",
@@ -207,6 +219,8 @@ final class PackageTable {
         streamRow("jetstream.move", "jetstream.engine");
         replicaRow(
                 "jetstream.cluster",
+                "jetstream.peer.legacy",
+                "jetstream.replica.legacy",
                 "operation",
                 "jetstream.consumer",
                 "jetstream.group",
@@ -231,6 +245,7 @@ final class PackageTable {
                         "jetstream.cluster",
                         "jetstream.meta",
                         "jetstream.peer",
+                        "jetstream.peer.legacy",
                         "account",
                         "routing"));
         monitoringRow("monitoring");

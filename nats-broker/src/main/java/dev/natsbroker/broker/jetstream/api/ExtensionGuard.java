@@ -9,10 +9,8 @@ import dev.natsbroker.broker.jetstream.engine.StreamConsumers;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerArchive;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
-import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
-import dev.natsbroker.broker.jetstream.peer.LivePeers;
-import dev.natsbroker.broker.jetstream.peer.ServerRecord;
+import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import dev.natsbroker.broker.jetstream.redrive.RedriveSelection;
 import dev.natsbroker.broker.jetstream.redrive.Redrives;
 import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
@@ -194,18 +192,9 @@ final class ExtensionGuard {
 
     private void requireUpgraded() {
         ClusterMember member = member();
-        if (member == null) {
-            return;
-        }
-        for (ServerRecord server : member.meta().catalog().servers().values()) {
-            LivePeers peers = member.meta().livePeers();
-            boolean isOld = peers.isOnline(server.name())
-                    ? peers.copiesFilesOnly(server.name())
-                    : !server.profile().importsStores();
-            if (isOld && !server.removed()) {
-                throw JetStreamError.STREAM_GENERAL_ERROR.toException("server " + server.name()
-                        + " runs release 0.2.0: upgrade it before you use dead letters or order by key");
-            }
+        if (member != null) {
+            OlderServers.requireExtensions(
+                    member.meta().livePeers(), member.meta().catalog().servers().values());
         }
     }
 

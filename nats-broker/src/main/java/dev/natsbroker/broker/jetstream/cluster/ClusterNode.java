@@ -17,7 +17,9 @@ import dev.natsbroker.broker.jetstream.peer.RecoveryStatus;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.peer.ServerProfile;
 import dev.natsbroker.broker.jetstream.peer.Topology;
+import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
+import dev.natsbroker.broker.jetstream.replica.legacy.FileCopies;
 import dev.natsbroker.broker.jetstream.takeover.MemberTakeover;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -36,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * a {@link ClusterMember} from then on. Owned by the control lane, except where noted.
  */
 public final class ClusterNode {
-
     private static final String TOPIC = "heartbeat";
     private static final Duration BOOTSTRAP_TICK = Duration.ofMillis(50);
     private static final Duration TICK = Duration.ofMillis(500);
@@ -265,7 +266,7 @@ public final class ClusterNode {
                             + ", and this server that of "
                             + OtherClusters.nameOf(identity.bootstrapRecord(), identity.epoch())
                             + ": start the one that does not belong here with an empty store_dir");
-        } else if (OtherClusters.isLeftBehind(heartbeat, identity)) {
+        } else if (OlderServers.isLeftBehind(heartbeat, identity.epoch())) {
             others.heard(from, heartbeat);
             warnIgnored(from, "its version cannot join a meta group that was continued without a majority: upgrade it");
         } else {
@@ -361,7 +362,8 @@ public final class ClusterNode {
                 setup.disk(),
                 setup.storage().background(),
                 parts.checkpointBytes(),
-                setup.log());
+                setup.log(),
+                FileCopies::new);
         ClusterContext cluster =
                 new ClusterContext(engine, hosting, parts, bootstrapRecord, replicas, new Catalog(), livePeers);
         member = new ClusterMember(cluster, identity, this::beatSoon);

@@ -12,6 +12,7 @@ import dev.natsbroker.broker.jetstream.peer.Continuation;
 import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.MetaEpoch;
 import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.operation.Operation;
 import dev.natsbroker.broker.operation.OperationState;
@@ -184,11 +185,7 @@ public final class MetaRescue {
         if (!own.isVoter() && cluster.catalog().serverNames(true).contains(cluster.self())) {
             return "raft: not a voting member";
         }
-        return cluster.livePeers().online().keySet().stream()
-                .filter(cluster.livePeers()::copiesFilesOnly)
-                .findFirst()
-                .map(server -> "server '" + server + "' runs an older version: upgrade or stop it")
-                .orElse(null);
+        return OlderServers.objectionToMetaRescue(cluster.livePeers());
     }
 
     /** The quorum that an operator has allowed; 0 if there is none, or the group has continued. */

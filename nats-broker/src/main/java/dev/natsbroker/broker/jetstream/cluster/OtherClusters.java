@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * those servers are only strays: they have no meta leader and claim no server of this cluster. Owned by the control lane.
  */
 final class OtherClusters {
-
     private final LivePeers foreignPeers;
 
     OtherClusters(ClusterClock clusterClock) {
@@ -33,11 +32,6 @@ final class OtherClusters {
         return own != null
                 && other != null
                 && (!own.equals(other) || heartbeat.recovery().epoch().divergesFrom(identity.epoch()));
-    }
-
-    /** Whether the sender runs version 0.2.0, and so stays in the first epoch of the meta group, which this store has left. */
-    static boolean isLeftBehind(Heartbeat heartbeat, StoreIdentity identity) {
-        return heartbeat.replicas() == null && !identity.epoch().equals(MetaEpoch.FIRST);
     }
 
     /** The name of a cluster for an operator. */

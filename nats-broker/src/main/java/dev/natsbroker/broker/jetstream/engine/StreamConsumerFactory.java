@@ -3,11 +3,11 @@ package dev.natsbroker.broker.jetstream.engine;
 import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.jetstream.consumer.Consumer;
+import dev.natsbroker.broker.jetstream.engine.legacy.UncheckedKeys;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.Nuid;
-import dev.natsbroker.broker.jetstream.rules.DeadLetterRules;
 import dev.natsbroker.broker.jetstream.store.ConsumerState;
 import dev.natsbroker.broker.jetstream.store.ConsumerStore;
 import dev.natsbroker.broker.jetstream.stream.Stream;
@@ -90,26 +90,10 @@ public final class StreamConsumerFactory {
     /** Creates a consumer that resumes from its stored state; {@code whenIdle} as for a new one. */
     ConsumerEntry resume(
             Stream stream, ConsumerDefinition definition, ConsumerState state, ConsumerStore store, Runnable whenIdle) {
-        Consumer consumer = consumer(stream, checked(stream, definition, state, store), state, store, whenIdle);
+        ConsumerDefinition checked = UncheckedKeys.suspend(stream.config(), definition, state, store);
+        Consumer consumer = consumer(stream, checked, state, store, whenIdle);
         consumer.resume();
         return new ConsumerEntry(consumer);
-    }
-
-    /** Under release 0.3.0 a consumer with dead letters has an extended state. Without that, an earlier release has stored the key. */
-    private static ConsumerDefinition checked(
-            Stream stream, ConsumerDefinition definition, ConsumerState state, ConsumerStore store) {
-        ConsumerConfig config = definition.config();
-        if (state.isExtended() || !DeadLetterRules.isDoubtful(stream.config(), config)) {
-            return definition;
-        }
-        ConsumerDefinition suspended = new ConsumerDefinition(
-                definition.name(),
-                definition.created(),
-                config.toBuilder()
-                        .metadata(DeadLetterRules.suspended(config.metadata()))
-                        .build());
-        store.update(suspended.toBytes());
-        return suspended;
     }
 
     private Consumer consumer(

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Codec;
 import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import dev.natsbroker.broker.jetstream.replica.DamagedReplicaException;
 import dev.natsbroker.broker.jetstream.replica.Replica;
 import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
@@ -35,7 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The stores of a group, from one load of a checkpoint until they are unloaded. Owned by the group's lane, except where noted. */
 final class GroupStores implements BlockLog.Listener {
-
     /** A store, and the stream in it. */
     record Member(FileStreamStore store, StreamReplica copy) {
         long number() {
@@ -447,7 +447,7 @@ final class GroupStores implements BlockLog.Listener {
 
     @Override
     public boolean mayHaveOldServer() {
-        return host.servers().stream().anyMatch(context.livePeers()::mayCopyFilesOnly);
+        return host.servers().stream().anyMatch(server -> OlderServers.mayCopyFilesOnly(context.livePeers(), server));
     }
 
     /** Only that stream stops, unless it has logged a partial change: then none of the batched entries may be committed. */

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.journal;
 
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.jetstream.journal.legacy.DowngradeGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

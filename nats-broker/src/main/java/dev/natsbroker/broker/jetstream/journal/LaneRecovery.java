@@ -5,6 +5,7 @@ import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.journal.BlockReader.Begun;
 import dev.natsbroker.broker.jetstream.journal.BlockReader.Block;
 import dev.natsbroker.broker.jetstream.journal.RecoveryReport.Damage;
+import dev.natsbroker.broker.jetstream.journal.legacy.DowngradeGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.ServerRecord;
+import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import dev.natsbroker.broker.subject.SubjectSet;
 import java.util.Collections;
 import java.util.List;
@@ -50,13 +51,7 @@ public final class Catalog {
 
     /** A server that was last known to run a release before 0.4.0, or null. */
     public @Nullable String olderServer(LivePeers livePeers) {
-        return servers.values().stream()
-                .filter(server -> !server.removed() || livePeers.isOnline(server.name()))
-                .filter(server ->
-                        !livePeers.profileOf(server.name(), server.profile()).keepsMessages())
-                .map(ServerRecord::name)
-                .findFirst()
-                .orElse(null);
+        return OlderServers.keepingNoMessages(livePeers, servers.values());
     }
 
     /** The groups by their ids. */

@@ -2,7 +2,7 @@ package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
-import dev.natsbroker.broker.jetstream.peer.ServerRecord;
+import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -42,19 +42,12 @@ public record RescueDecisions(MetaContext meta) {
         });
     }
 
-    /**
-     * Fails with 10224 if a server of version 0.2.0 prevents the rescue: as a member it would delete its replica instead of handing it to the
-     * new group, and as any other server it would pass on a catalog that does not say what has to be kept.
-     */
+    /** Fails with 10224 if one of these servers is too old for a rescue or, if messages may be lost, any that is online. */
     public void requireSupport(Set<String> servers, boolean isLossless) {
-        for (ServerRecord server : meta.catalog().servers().values()) {
-            boolean takesPart = servers.contains(server.name())
-                    || !isLossless && meta.livePeers().isOnline(server.name());
-            if (takesPart && !server.profile().importsStores()) {
-                throw JetStreamError.CLUSTER_RESCUE.toException(
-                        "server '" + server.name() + "' runs an older version: upgrade or stop it");
-            }
-        }
+        meta.catalog().servers().values().stream()
+                .filter(server -> servers.contains(server.name())
+                        || !isLossless && meta.livePeers().isOnline(server.name()))
+                .forEach(OlderServers::requireRescue);
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.natsbroker.broker.jetstream.meta;
 
-import dev.natsbroker.broker.jetstream.peer.Heartbeat;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
+import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -24,20 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param stream a stream with replicas
  */
 public record SiblingGroups(Catalog catalog, LivePeers livePeers, StreamRecord stream) {
-    /**
-     * Whether the stream can move in place. The catalog supplies the version of a server that is down. For the other servers it may be wrong:
-     * what this server stored while it ran version 0.2.0 lacks that field.
-     */
+    /** Whether the stream can move in place. */
     public boolean areReachable() {
-        Map<String, Heartbeat> online = livePeers.online();
         return catalog.servers().values().stream()
                 .filter(server ->
                         !server.removed() || stream.assignment().servers().contains(server.name()))
-                .allMatch(server -> {
-                    Heartbeat heard = online.get(server.name());
-                    return (heard == null ? server.profile() : heard.profile()).importsStores()
-                            && !livePeers.copiesFilesOnly(server.name());
-                });
+                .allMatch(server -> OlderServers.movesInPlace(livePeers, server));
     }
 
     /** Whether the stream is the only one in its group. */

@@ -32,7 +32,6 @@ public record Heartbeat(
         boolean isExtension,
         @Nullable Map<String, ReplicaProgress> replicas,
         RecoveryStatus recovery) {
-
     /** Whether a server stays. */
     public enum Presence {
         STAYING,
@@ -48,5 +47,12 @@ public record Heartbeat(
         Objects.requireNonNull(presence);
         leads = Map.copyOf(leads);
         recovery = Objects.requireNonNullElse(recovery, RecoveryStatus.NONE); // version 0.2.0 sends none
+    }
+
+    /** The progress of its replica of a group. */
+    ReplicaProgress progressOf(String group) {
+        return replicas == null
+                ? ReplicaProgress.ALWAYS_COMPLETE
+                : replicas.getOrDefault(group, ReplicaProgress.UNKNOWN);
     }
 }

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The JetStream servers from which this one receives heartbeats, itself included. Changed on the control lane; any thread may read. */
 public final class LivePeers {
-
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
     private record Heard(Heartbeat heartbeat, List<Usage> usage, long atNanos) {}
@@ -79,13 +78,7 @@ public final class LivePeers {
     /** The progress that a server last reported for its replica of a group. */
     public ReplicaProgress progressOf(String server, String group) {
         Heard heard = servers.get(server);
-        if (heard == null) {
-            return ReplicaProgress.UNKNOWN;
-        }
-        Map<String, ReplicaProgress> replicas = heard.heartbeat.replicas();
-        return replicas == null
-                ? ReplicaProgress.ALWAYS_COMPLETE
-                : replicas.getOrDefault(group, ReplicaProgress.UNKNOWN);
+        return heard == null ? ReplicaProgress.UNKNOWN : heard.heartbeat.progressOf(group);
     }
 
     /** The profile that a server last reported; {@code otherwise} if it has not been heard since this one started. */
@@ -94,15 +87,10 @@ public final class LivePeers {
         return heard == null ? otherwise : heard.heartbeat.profile();
     }
 
-    /** Whether a server runs version 0.2.0, which can only send all its files to other replicas. */
-    public boolean copiesFilesOnly(String server) {
+    /** The last heartbeat of a server, however old; null if it has not been heard since this one started. */
+    public @Nullable Heartbeat lastOf(String server) {
         Heard heard = servers.get(server);
-        return heard != null && heard.heartbeat.replicas() == null;
-    }
-
-    /** Like {@link #copiesFilesOnly}, but also true for a server that has not been heard since this one started. */
-    public boolean mayCopyFilesOnly(String server) {
-        return !servers.containsKey(server) || copiesFilesOnly(server);
+        return heard == null ? null : heard.heartbeat;
     }
 
     /** The server that serves a group, or null. */

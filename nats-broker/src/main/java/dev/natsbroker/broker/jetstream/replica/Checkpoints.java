@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.replica;
 
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.replication.LogPosition;
 import java.io.IOException;
 import java.time.Duration;
@@ -7,7 +8,6 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -17,14 +17,12 @@ import org.jspecify.annotations.Nullable;
  * where noted.
  */
 final class Checkpoints {
-
     private static final Duration INTERVAL = Duration.ofMinutes(1);
 
     private static final int UNRELEASED_MAX = 4;
 
+    private final ReplicaScope replica;
     private final ReplicaContext context;
-    private final Executor lane;
-    private final ReplicaFiles files;
     private final AtomicLong bytesSince = new AtomicLong();
     private volatile Manifest last = Manifest.EMPTY;
     private volatile @Nullable Instant writtenAt;
@@ -40,10 +38,9 @@ final class Checkpoints {
     private boolean isRunning;
     private boolean isWriting;
 
-    Checkpoints(ReplicaContext context, Executor lane, ReplicaFiles files) {
-        this.context = context;
-        this.lane = lane;
-        this.files = files;
+    Checkpoints(ReplicaScope replica) {
+        this.replica = replica;
+        this.context = replica.context();
     }
 
     /** Records that the state was loaded from this checkpoint. */
@@ -58,9 +55,14 @@ final class Checkpoints {
         return last;
     }
 
-    /** Whether the files of the last checkpoint lack nothing. */
-    boolean isComplete() {
-        return isComplete;
+    /** The last checkpoint if it reaches {@code index} and its files lack nothing; else null, and another is requested. */
+    @Nullable
+    Manifest completeAt(long index) {
+        if (last.mark().index() < index || !isComplete) {
+            request();
+            return null;
+        }
+        return last;
     }
 
     /** The latest checkpoint up to which the log may be compacted, unless that was returned before; else null. */
@@ -79,8 +81,13 @@ final class Checkpoints {
      * The checkpoint for a replica that needs one at or after {@code index}: if possible one that a majority has applied. What it skips beyond that
      * might be left on this server alone.
      */
-    Manifest toSkipTo(long index) {
-        return released != null && released.mark().index() >= index ? released : last;
+    CompletableFuture<Manifest> toSkipTo(long index) {
+        Manifest manifest = released != null && released.mark().index() >= index ? released : last;
+        if (manifest.mark().index() < index) {
+            request();
+            return Retries.unavailable();
+        }
+        return CompletableFuture.completedFuture(manifest);
     }
 
     /** Thread-safe. */
@@ -122,7 +129,7 @@ final class Checkpoints {
         return committed
                 .thenCompose(mark -> {
                     isWriting = true;
-                    return context.read(lane, () -> write(capture, mark));
+                    return replica.read(() -> write(capture, mark));
                 })
                 .thenAccept(written -> {
                     last = written;
@@ -144,7 +151,7 @@ final class Checkpoints {
     private Manifest write(ReplicaState.Capture capture, LogPosition mark) throws IOException {
         capture.write().run();
         Manifest manifest = new Manifest(mark, capture.folders(), capture.note().get());
-        files.write(manifest);
+        replica.files().write(manifest);
         return manifest;
     }
 }

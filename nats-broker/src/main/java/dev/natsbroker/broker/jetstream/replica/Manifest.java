@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.replica;
 
 import dev.natsbroker.broker.replication.LogPosition;
+import java.io.IOException;
 import java.util.List;
 
 /**
@@ -11,6 +12,11 @@ import java.util.List;
  * @param note the rest of the state; empty before the first checkpoint
  */
 public record Manifest(LogPosition mark, List<String> folders, byte[] note) {
+    /** Writes a replica's new files; runs in the background while its state is unloaded. */
+    public interface Replacement {
+        /** Returns their manifest. */
+        Manifest install() throws IOException;
+    }
 
     /** The manifest of a replica that has applied nothing. */
     static final Manifest EMPTY = new Manifest(LogPosition.START, List.of(), new byte[0]);

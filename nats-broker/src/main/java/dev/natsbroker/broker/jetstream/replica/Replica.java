@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Owned by its lane, except where noted.
  */
 public final class Replica {
-
     private static final Duration TICK = Duration.ofMillis(250);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
@@ -54,7 +52,7 @@ public final class Replica {
     private final ReplicaState state;
     private final ReplicaFiles files;
     private final Checkpoints checkpoints;
-    private final CopySource copies;
+    private final OlderReplicas older;
     private final CheckpointFetch fetch;
     private final ReplicaProblems problems;
     private final Candidacy candidacy;
@@ -88,9 +86,10 @@ public final class Replica {
         this.group = group;
         this.state = state;
         this.files = new ReplicaFiles(context.disk(), directory);
-        this.checkpoints = new Checkpoints(context, lane, files);
-        this.copies = new CopySource(context, lane, files, checkpoints);
-        this.fetch = new CheckpointFetch(context, lane, group, files, state);
+        ReplicaScope scope = new ReplicaScope(context, lane, group, files);
+        this.checkpoints = new Checkpoints(scope);
+        this.older = context.olderReplicas().apply(scope, state);
+        this.fetch = new CheckpointFetch(scope, state, older);
         this.problems = new ReplicaProblems(context.log(), group);
         this.candidacy = new Candidacy(context);
         this.retryAt = context.clusterClock().nanoTime();
@@ -109,15 +108,10 @@ public final class Replica {
                         new Events());
         context.calls()
                 .answer(
-                        CopyCalls.MANIFEST.about(group),
+                        CheckpointFetch.MANIFEST.about(group),
                         lane,
-                        index -> isSound() ? copies.manifest(index) : Retries.unavailable());
-        context.calls().answer(CopyCalls.OFFER.about(group), lane, this::offer);
-        context.calls().answer(CopyCalls.PIECE.about(group), lane, copies::read);
-        context.calls().answer(CopyCalls.DAMAGE.about(group), lane, finding -> {
-            scrub(finding);
-            return CompletableFuture.completedFuture(true);
-        });
+                        index -> isSound() ? checkpoints.toSkipTo(index) : Retries.unavailable());
+        older.open(this::completeCheckpoint, this::scrub);
         lane.execute(this::tick);
     }
 
@@ -196,7 +190,7 @@ public final class Replica {
         if (isBusy) {
             return;
         }
-        if (isSound() && checkpoints.isDue() && !copies.isInUse()) {
+        if (isSound() && checkpoints.isDue() && !older.areCopying()) {
             checkpoint();
         }
         if (isSound() && !isClosing) {
@@ -256,7 +250,7 @@ public final class Replica {
 
     private CompletableFuture<Void> load() {
         condition = Condition.SPOILED;
-        return context.read(lane, files::takeDamageMark)
+        return context.read(lane, older::takeDamageMark)
                 .thenCompose(isMarked -> {
                     scrubs |= isMarked;
                     return context.read(lane, this::revert);
@@ -270,7 +264,10 @@ public final class Replica {
         if (files.mendManifest()) {
             context.log().warn(logPrefix(group) + "has restored its manifest from a copy; check this server's disk");
         }
-        return files.revert();
+        Manifest manifest = files.requireManifest();
+        older.removeLeftovers();
+        files.revertTo(manifest);
+        return manifest;
     }
 
     private void loaded(Manifest manifest) {
@@ -310,7 +307,7 @@ public final class Replica {
                     return checkpoints
                             .write(
                                     capture,
-                                    mark.whenComplete((reached, failure) -> copies.withdraw()),
+                                    mark.whenComplete((reached, failure) -> older.withdraw()),
                                     state.isComplete())
                             .thenRunAsync(this::step, lane);
                 })
@@ -320,10 +317,8 @@ public final class Replica {
                 });
     }
 
-    private CompletableFuture<CopyCalls.Offer> offer(long index) {
-        return isSound() && state.isComplete() && !checkpoints.isWriting()
-                ? copies.offer(index)
-                : Retries.unavailable();
+    private @Nullable Manifest completeCheckpoint(long index) {
+        return isSound() && state.isComplete() && !checkpoints.isWriting() ? checkpoints.completeAt(index) : null;
     }
 
     private CompletableFuture<Void> copy() {
@@ -347,7 +342,7 @@ public final class Replica {
 
     private CompletableFuture<Void> unload() {
         endTerm();
-        copies.withdraw();
+        older.withdraw();
         condition = Condition.UNLOADED;
         return state.unload();
     }
@@ -420,9 +415,8 @@ public final class Replica {
             isClosing = true;
             problems.silence();
             fetch.cancel();
-            copies.withdraw();
-            List.of(CopyCalls.MANIFEST, CopyCalls.OFFER, CopyCalls.PIECE, CopyCalls.DAMAGE)
-                    .forEach(call -> context.calls().forget(call.about(group)));
+            older.close();
+            context.calls().forget(CheckpointFetch.MANIFEST.about(group));
             checkpoints.request();
             step();
         });

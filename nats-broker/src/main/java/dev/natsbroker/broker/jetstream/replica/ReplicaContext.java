@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 
 /**
  * The dependencies shared by the replicas of a server. Thread-safe.
@@ -26,6 +27,7 @@ import java.util.concurrent.Executor;
  * @param background runs blocking disk I/O
  * @param checkpointBytes the log bytes after which a checkpoint is written
  * @param log the operational log
+ * @param olderReplicas creates what deals with older releases for a replica
  */
 public record ReplicaContext(
         String self,
@@ -37,8 +39,8 @@ public record ReplicaContext(
         Disk disk,
         Executor background,
         long checkpointBytes,
-        ServerLog log) {
-
+        ServerLog log,
+        BiFunction<ReplicaScope, ReplicaState, OlderReplicas> olderReplicas) {
     /** Blocking disk I/O with a result. */
     @FunctionalInterface
     public interface Reading<T> {

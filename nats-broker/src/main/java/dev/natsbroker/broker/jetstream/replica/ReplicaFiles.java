@@ -5,6 +5,7 @@ import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.replication.LogPosition;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,36 +15,35 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   log/             the replicated log and the votes
- *   data/manifest    the last checkpoint, see {@link ManifestFile}
+ *   data/manifest    the last checkpoint, stored twice
  *   data/FOLDER/…    the directories that it lists
- *   data/damaged     version 0.2.0 has found damage, and has not repaired it
  *   data/waiting/    see {@link ImportedFolders}
- *   incoming/        the data of a replica of version 0.2.0, while it is being copied
- *   outdated/        the data that it replaces, while that is being removed
  * </pre>
+ *
+ * <p>The manifest has a copy because without it the replica cannot apply its own log, and that may hold the only intact copy of a message.
+ *
+ * @param disk the file layer
+ * @param root the directory
  */
-record ReplicaFiles(Disk disk, Path root) {
+public record ReplicaFiles(Disk disk, Path root) {
+    private static final String MANIFEST = "manifest";
+    private static final String COPY = "manifest.copy";
+
+    private record Marked(LogPosition mark) {}
 
     Path log() {
         return root.resolve("log");
     }
 
-    Path data() {
+    /** The directory of the checkpoint. */
+    public Path data() {
         return root.resolve("data");
-    }
-
-    Path incoming() {
-        return root.resolve("incoming");
-    }
-
-    private Path damageMark() {
-        return data().resolve("damaged");
     }
 
     /** The last checkpoint; null if its manifest and the copy of that are damaged or missing. A new replica gets an empty one. */
     @Nullable
     Manifest manifest() throws IOException {
-        Manifest found = manifestIn(data()).read();
+        Manifest found = read(Manifest.class);
         if (found != null || !new ImportedFolders(disk, data()).inUse().isEmpty()) {
             return found;
         }
@@ -54,32 +54,52 @@ record ReplicaFiles(Disk disk, Path root) {
 
     /** The log position of the last checkpoint, without decoding the state in its manifest. */
     LogPosition mark() throws IOException {
-        LogPosition found = manifestIn(data()).mark();
+        Marked found = read(Marked.class);
         return found != null
-                ? found
+                ? found.mark()
                 : Objects.requireNonNullElse(manifest(), Manifest.EMPTY).mark();
     }
 
     void write(Manifest manifest) throws IOException {
-        manifestIn(data()).write(manifest);
+        writeTo(data(), manifest);
     }
 
-    /** See {@link ManifestFile#mend}. */
+    /** A crash in between leaves the copy one checkpoint behind; reverting to that is like an interrupted checkpoint. */
+    public void writeTo(Path folder, Manifest manifest) throws IOException {
+        new RecordFile<>(disk, folder.resolve(MANIFEST), Manifest.class).write(manifest);
+        new RecordFile<>(disk, folder.resolve(COPY), Manifest.class).write(manifest);
+    }
+
+    /** Makes the manifest and its copy equal if one of them can be read; returns whether only the copy was readable. */
     boolean mendManifest() throws IOException {
-        return manifestIn(data()).mend();
+        Path original = data().resolve(MANIFEST);
+        Path copy = data().resolve(COPY);
+        if (disk.exists(original) && disk.exists(copy) && Arrays.equals(disk.read(original), disk.read(copy))) {
+            return false;
+        }
+        boolean isOriginalLost = new RecordFile<>(disk, original, Marked.class).read() == null;
+        Manifest found = read(Manifest.class);
+        if (found != null) {
+            write(found);
+        }
+        return found != null && isOriginalLost;
     }
 
-    private ManifestFile manifestIn(Path folder) {
-        return new ManifestFile(disk, folder);
+    private <T> @Nullable T read(Class<T> type) throws IOException {
+        T found = new RecordFile<>(disk, data().resolve(MANIFEST), type).read();
+        return found == null ? new RecordFile<>(disk, data().resolve(COPY), type).read() : found;
+    }
+
+    Manifest requireManifest() throws IOException {
+        Manifest manifest = manifest();
+        if (manifest == null) {
+            throw new DamagedReplicaException(data().resolve(MANIFEST) + " is missing or damaged");
+        }
+        return manifest;
     }
 
     /** Reverts to the last checkpoint: the log recreates later directories if they were committed. */
-    Manifest revert() throws IOException {
-        Manifest manifest = manifest();
-        if (manifest == null) {
-            throw new DamagedReplicaException(manifestIn(data()).original() + " is missing or damaged");
-        }
-        Folders.remove(disk, incoming());
+    void revertTo(Manifest manifest) throws IOException {
         disk.syncDirectory(data()); // after a kill, a loss of power could still bring back the manifest before this one
         Set<String> named = Set.copyOf(manifest.folders());
         ImportedFolders folders = new ImportedFolders(disk, data());
@@ -92,35 +112,5 @@ record ReplicaFiles(Disk disk, Path root) {
                 disk.syncDirectory(data()); // its name may be used again
             }
         }
-        return manifest;
-    }
-
-    /** Whether version 0.2.0 has marked damage; returns true only once. */
-    boolean takeDamageMark() throws IOException {
-        boolean isThere = disk.exists(damageMark());
-        if (isThere) {
-            disk.delete(damageMark());
-        }
-        return isThere;
-    }
-
-    void clearIncoming() throws IOException {
-        Folders.remove(disk, incoming());
-        Folders.make(disk, incoming());
-    }
-
-    /** Replaces the current files with the copied ones. A crash in between leaves none, and they are copied again. */
-    void install(Manifest manifest) throws IOException {
-        Path outdated = root.resolve("outdated");
-        Folders.sync(disk, incoming());
-        manifestIn(incoming()).write(manifest);
-        Folders.remove(disk, outdated);
-        if (disk.exists(data())) {
-            disk.move(data(), outdated);
-            disk.syncDirectory(root);
-        }
-        disk.move(incoming(), data());
-        disk.syncDirectory(root);
-        Folders.remove(disk, outdated);
     }
 }

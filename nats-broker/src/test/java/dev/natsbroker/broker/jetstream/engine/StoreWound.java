@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.engine;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.SimulatedDisk;
-import dev.natsbroker.broker.jetstream.journal.DowngradeGuard;
+import dev.natsbroker.broker.jetstream.journal.legacy.DowngradeGuard;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.natsbroker.broker.jetstream.engine.disk;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.Folders;
-import dev.natsbroker.broker.jetstream.journal.DowngradeGuard;
+import dev.natsbroker.broker.jetstream.journal.legacy.DowngradeGuard;
 import dev.natsbroker.broker.jetstream.store.file.StreamDirectories;
 import java.io.IOException;
 import java.nio.file.Path;

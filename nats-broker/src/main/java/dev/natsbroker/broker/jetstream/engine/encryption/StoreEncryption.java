@@ -6,7 +6,7 @@ import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.jetstream.engine.disk.OwnFiles;
 import dev.natsbroker.broker.jetstream.engine.disk.StartReport;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreRoot;
-import dev.natsbroker.broker.jetstream.journal.DowngradeGuard;
+import dev.natsbroker.broker.jetstream.journal.legacy.DowngradeGuard;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,15 +1,12 @@
-package dev.natsbroker.broker.jetstream.replica;
+package dev.natsbroker.broker.jetstream.replica.legacy;
 
 import dev.natsbroker.broker.jetstream.peer.Call;
+import dev.natsbroker.broker.jetstream.replica.Manifest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The calls with which a replica fetches another replica's checkpoint. Files are copied only from and to servers of version 0.2.0. */
+/** The calls with which a replica copies the files of another replica's checkpoint. */
 final class CopyCalls {
-
-    /** Requests the manifest of a checkpoint at or after an index. */
-    static final Call<Long, Manifest> MANIFEST = new Call<>("manifest", Long.class, Manifest.class);
-
     /** Requests the manifest and the list of its files. */
     static final Call<Long, Offer> OFFER = new Call<>("copy-offer", Long.class, Offer.class);
 

@@ -1,8 +1,12 @@
-package dev.natsbroker.broker.jetstream.replica;
+package dev.natsbroker.broker.jetstream.replica.legacy;
 
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.jetstream.peer.Retries;
+import dev.natsbroker.broker.jetstream.replica.Manifest;
+import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
+import dev.natsbroker.broker.jetstream.replica.ReplicaFiles;
+import dev.natsbroker.broker.jetstream.replica.ReplicaScope;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -10,30 +14,26 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the last checkpoint to other replicas. While a replica of version 0.2.0 copies its files, no new checkpoint is written, so that they
- * do not change and the log retains the entries after it. Owned by the replica's lane.
+ * Serves the files of the last checkpoint. While another replica copies them, no new checkpoint is written, so that they do not change and the
+ * log retains the entries after it. Owned by the replica's lane.
  */
 final class CopySource {
-
     /** A replica that sends no request for this long has finished or is gone. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    private final ReplicaScope replica;
     private final ReplicaContext context;
-    private final Executor lane;
     private final ReplicaFiles files;
-    private final Checkpoints checkpoints;
     private @Nullable CompletableFuture<CopyCalls.Offer> offer;
     private long usedAt;
 
-    CopySource(ReplicaContext context, Executor lane, ReplicaFiles files, Checkpoints checkpoints) {
-        this.context = context;
-        this.lane = lane;
-        this.files = files;
-        this.checkpoints = checkpoints;
+    CopySource(ReplicaScope replica) {
+        this.replica = replica;
+        this.context = replica.context();
+        this.files = replica.files();
     }
 
     /** Whether the files have to stay as they are. */
@@ -47,25 +47,11 @@ final class CopySource {
         offer = null;
     }
 
-    CompletableFuture<Manifest> manifest(long index) {
-        Manifest manifest = checkpoints.toSkipTo(index);
-        if (manifest.mark().index() < index) {
-            checkpoints.request();
-            return Retries.unavailable();
-        }
-        return CompletableFuture.completedFuture(manifest);
-    }
-
-    CompletableFuture<CopyCalls.Offer> offer(long index) {
-        Manifest manifest = checkpoints.last();
-        if (manifest.mark().index() < index || !checkpoints.isComplete()) {
-            checkpoints.request();
-            return Retries.unavailable();
-        }
+    CompletableFuture<CopyCalls.Offer> offer(Manifest manifest) {
         usedAt = context.clusterClock().nanoTime();
         if (offer == null || offer.isCompletedExceptionally()) {
             long number = usedAt;
-            offer = context.read(lane, () -> new CopyCalls.Offer(number, manifest, filesOf(manifest)));
+            offer = replica.read(() -> new CopyCalls.Offer(number, manifest, filesOf(manifest)));
         }
         return offer;
     }
@@ -87,7 +73,7 @@ final class CopySource {
         }
         usedAt = context.clusterClock().nanoTime();
         Path path = files.data().resolve(present.join().files().get(piece.file()));
-        return context.read(lane, () -> read(path, piece.position()))
+        return replica.read(() -> read(path, piece.position()))
                 .thenCompose(
                         bytes -> offer == present ? CompletableFuture.completedFuture(bytes) : Retries.unavailable());
     }
