@@ -17,7 +17,6 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.Usage;
-import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.json.GoJson;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStreamAccount> accounts)
         implements StreamAdmin {
-
     /** A standalone nats-server also sets {@code did_create} for an existing stream. */
     @Override
     public CompletableFuture<Created> create(JetStreamAccount account, StreamConfigRequest request) {
@@ -156,11 +154,11 @@ record LocalStreamAdmin(ApiContext context, Function<String, @Nullable JetStream
     }
 
     private static CompletableFuture<StreamInfo> infoOf(StreamConsumers consumers) {
-        return consumers.whenShown(StreamInfos.of(consumers, false, ""));
+        return consumers.whenShown(StreamInfos.of(consumers));
     }
 
     private String json(StreamInfo info) {
-        return GoJson.compactText(StreamInfos.withConfig(info, ApiLevel.shown(info.config(), context.serverVersion())));
+        return GoJson.compactText(StreamInfos.shown(info, context.serverVersion()));
     }
 
     @Override

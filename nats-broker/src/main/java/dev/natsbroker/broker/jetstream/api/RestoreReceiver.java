@@ -354,7 +354,7 @@ final class RestoreReceiver extends SteppedOperation<RestoreReceiver.Step> {
                     advisories.publish(AssetAction.ofConsumer(name, consumer.name(), AssetAction.Action.CREATE));
                 }
             }
-            return consumers.whenAllDurable(StreamInfos.of(consumers, false, ""));
+            return consumers.whenAllDurable(StreamInfos.of(consumers));
         });
     }
 

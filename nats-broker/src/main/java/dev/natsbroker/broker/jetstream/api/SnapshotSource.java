@@ -29,7 +29,7 @@ final class SnapshotSource {
 
     SnapshotSource(StreamConsumers stream, boolean withConsumers) {
         this.config = stream.stream().config();
-        this.state = StreamInfos.state(stream, false, "");
+        this.state = StreamInfos.state(stream);
         this.epochNanos = stream.stream().services().clock().epochNanos();
         this.next = state.firstSeq();
         // Mirrors and sources recreate their direct consumers, and no server restores one.

@@ -8,7 +8,6 @@ import dev.natsbroker.broker.jetstream.info.StreamAlternate;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
-import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import dev.natsbroker.broker.jetstream.stream.StreamOperations;
 import dev.natsbroker.broker.json.Unsigned;
@@ -83,8 +82,7 @@ final class StreamApi {
         SubjectCounts subjects = new SubjectCounts();
         DeletedSequences deleted = new DeletedSequences();
         return entry.submit(consumers -> show(consumers.stream().operations(), details, subjects, deleted))
-                .thenCompose(
-                        shown -> entry.submit(consumers -> consumers.whenShown(StreamInfos.of(consumers, false, ""))))
+                .thenCompose(shown -> entry.submit(consumers -> consumers.whenShown(StreamInfos.of(consumers))))
                 .thenApplyAsync(
                         info -> infoResponse(
                                 StreamInfos.withAlternates(withLeader(shown(info)), alternates),
@@ -103,7 +101,7 @@ final class StreamApi {
     }
 
     private StreamInfo shown(StreamInfo info) {
-        return StreamInfos.withConfig(info, ApiLevel.shown(info.config(), context.serverVersion()));
+        return StreamInfos.shown(info, context.serverVersion());
     }
 
     private StreamInfo withLeader(StreamInfo info) {

@@ -7,7 +7,6 @@ import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountResources;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountTotals;
-import dev.natsbroker.broker.jetstream.engine.limits.RemainingLimits;
 import dev.natsbroker.broker.jetstream.engine.limits.Tier;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.StorageType;
@@ -24,7 +23,6 @@ import java.util.stream.Collectors;
 
 /** Counts what accounts use on this server, and applies their limits to what they use on all servers. Owned by the control lane. */
 final class ClusterAccountUsage {
-
     private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(10);
 
     private final ClusterContext cluster;
@@ -86,7 +84,8 @@ final class ClusterAccountUsage {
         for (JetStreamAccount account : cluster.engine().accounts()) {
             List<Usage> usage = byAccount.getOrDefault(account.name(), List.of());
             AccountResources resources = account.resources();
-            resources.share(new RemainingLimits(ceilings(resources, usage, true), ceilings(resources, usage, false)));
+            resources.share(new AccountResources.RemainingLimits(
+                    ceilings(resources, usage, true), ceilings(resources, usage, false)));
             report(resources, usage);
         }
         countFollowed();

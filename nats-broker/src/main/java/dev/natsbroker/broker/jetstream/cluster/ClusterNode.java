@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
 import dev.natsbroker.broker.jetstream.engine.JetStream;
+import dev.natsbroker.broker.jetstream.engine.JetStreamSetup;
 import dev.natsbroker.broker.jetstream.engine.StreamHosting;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreSizes;
 import dev.natsbroker.broker.jetstream.meta.Catalog;
@@ -47,7 +48,7 @@ public final class ClusterNode {
 
     private final JetStream engine;
     private final StreamHosting hosting;
-    private final JetStream.Setup setup;
+    private final JetStreamSetup setup;
     private final ClusterParts parts;
     private final StoreIdentity identity;
     private final String self;

@@ -15,7 +15,6 @@ import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Retries;
-import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.json.GoJson;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Queries streams on their leaders, and answers such queries for this server. Owned by the control lane. */
 public final class StreamQueries {
-
     /**
      * A request for stream infos.
      *
@@ -201,8 +199,7 @@ public final class StreamQueries {
                 infos,
                 keys.map(streamOwners::running)
                         .filter(Objects::nonNull)
-                        .map(entry -> entry.submit(
-                                        consumers -> consumers.whenShown(StreamInfos.of(consumers, false, "")))
+                        .map(entry -> entry.submit(consumers -> consumers.whenShown(StreamInfos.of(consumers)))
                                 .thenAcceptAsync(
                                         info -> infos.byName.put(entry.name(), json(info, version)),
                                         cluster.control())));
@@ -210,8 +207,7 @@ public final class StreamQueries {
 
     /** An info as JSON, with the metadata of a server of this version; empty for none. */
     public static String json(StreamInfo info, String version) {
-        return GoJson.compactText(
-                version.isEmpty() ? info : StreamInfos.withConfig(info, ApiLevel.shown(info.config(), version)));
+        return GoJson.compactText(version.isEmpty() ? info : StreamInfos.shown(info, version));
     }
 
     /** What this server's replica holds of a stream that has no leader; null if there is none here. */

@@ -17,6 +17,9 @@ import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,40 +41,34 @@ final class AccountOnLane implements StreamHost {
 
     private static final byte[] SID = {'0'};
 
+    private final JetStreamSetup setup;
     private final Account account;
     private final LaneResources lane;
-    private final ServerNames server;
     private final LimitOptions limits;
     private final AccountResources resources;
     private final MessageHeap heap;
     private final StorageWatch storageWatch;
     private final Publisher publisher;
     private final Replicas replicas;
-    private final Supplier<@Nullable Account> systemAccount;
-    private final ServedSubjects served;
+    private final ServedSubjects served = new ServedSubjects();
     private @Nullable StreamQuantum share;
     private boolean isWithdrawn;
 
     AccountOnLane(
+            JetStreamSetup setup,
             Account account,
-            LaneResources lane,
-            ServerNames server,
-            LimitOptions limits,
             AccountResources resources,
             MessageHeap heap,
             StorageWatch storageWatch,
-            Replicas replicas,
-            Supplier<@Nullable Account> systemAccount) {
-        this.systemAccount = systemAccount;
+            Replicas replicas) {
+        this.setup = setup;
         this.replicas = replicas;
         this.account = account;
-        this.lane = lane;
-        this.server = server;
-        this.limits = limits;
+        this.lane = replicas.storage.lane();
+        this.limits = setup.limits();
         this.resources = resources;
         this.heap = heap;
         this.storageWatch = storageWatch;
-        this.served = new ServedSubjects(account.interest(), lane.intake());
         this.publisher = lane.publishers().of(account);
     }
 
@@ -82,12 +79,12 @@ final class AccountOnLane implements StreamHost {
 
     @Override
     public @Nullable String domain() {
-        return server.domain();
+        return setup.server().domain();
     }
 
     @Override
     public String serverName() {
-        return server.name();
+        return setup.server().name();
     }
 
     @Override
@@ -112,7 +109,7 @@ final class AccountOnLane implements StreamHost {
 
     @Override
     public @Nullable Publisher systemPublisher() {
-        Account system = systemAccount.get();
+        Account system = setup.systemAccount().get();
         return system == null ? null : lane.publishers().of(system);
     }
 
@@ -227,5 +224,47 @@ final class AccountOnLane implements StreamHost {
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /**
+     * The subscriptions through which a replicated stream and its consumers receive requests. A request from another server is dropped silently if
+     * its subscription has ended when it arrives, so the other servers are notified first. Owned by the lane.
+     */
+    private final class ServedSubjects {
+        private final Map<Subscription, LaneReceiver> announced = new LinkedHashMap<>();
+        private final Map<Subscription, Subscription> standIns = new HashMap<>();
+
+        void add(Subscription subscription, LaneReceiver receiver) {
+            announced.put(subscription, receiver);
+        }
+
+        void remove(Subscription subscription) {
+            announced.remove(subscription);
+            Subscription standIn = standIns.remove(subscription);
+            if (standIn != null) {
+                account.interest().remove(standIn);
+            }
+        }
+
+        /** Withdraws the interest from other servers only. */
+        void withdraw() {
+            announced.forEach(this::withdraw);
+            announced.clear();
+        }
+
+        private void withdraw(Subscription subscription, LaneReceiver receiver) {
+            if (subscription.queue() == null) {
+                account.interest().weigh(subscription, 0); // replacing it would miss a message, or receive one twice
+            } else { // a queue member with weight 0 is never selected
+                Subscription standIn = new Subscription(
+                        lane.intake().localSinkOf(receiver),
+                        subscription.subject(),
+                        subscription.queue(),
+                        subscription.sid());
+                standIns.put(subscription, standIn);
+                account.interest().add(standIn);
+                account.interest().remove(subscription);
+            }
+        }
     }
 }

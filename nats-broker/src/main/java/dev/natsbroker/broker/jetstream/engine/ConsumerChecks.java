@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
+import dev.natsbroker.broker.jetstream.engine.limits.Tier;
 import dev.natsbroker.broker.jetstream.model.AckPolicy;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
@@ -30,13 +31,11 @@ final class ConsumerChecks {
     /** The limits that apply to a consumer: those of the tier for its own replica count. Fails if the account has no such tier. */
     static JetStreamAccountOptions limitsOf(ConsumerConfig config, StreamConfig stream, JetStreamAccount account) {
         int replicas = isLimited(config) ? config.replicasIn(stream) : stream.numReplicas();
-        JetStreamAccountOptions limits = account.resources().limits();
-        JetStreamAccountOptions tier =
-                limits.tiers().isEmpty() ? limits : limits.tiers().get("R" + replicas);
+        Tier tier = Tier.of(account.resources().limits(), replicas);
         if (tier == null) {
             throw JetStreamError.NO_LIMITS.toException();
         }
-        return tier;
+        return tier.limits();
     }
 
     /** Fails if the stream has as many consumers as it, its account or the server allows. */

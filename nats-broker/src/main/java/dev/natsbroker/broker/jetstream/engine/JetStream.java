@@ -3,12 +3,10 @@ package dev.natsbroker.broker.jetstream.engine;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
-import dev.natsbroker.broker.config.LimitOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.Folders;
 import dev.natsbroker.broker.jetstream.engine.disk.MessageHeap;
 import dev.natsbroker.broker.jetstream.engine.disk.StartReport;
-import dev.natsbroker.broker.jetstream.engine.disk.StorageParts;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreProblems;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreRoot;
 import dev.natsbroker.broker.jetstream.engine.disk.StoreSizes;
@@ -27,23 +25,16 @@ import dev.natsbroker.broker.jetstream.journal.SyncPolicy;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.store.file.segment.UnwrittenTails;
 import dev.natsbroker.broker.lane.Lane;
-import dev.natsbroker.broker.lane.LaneIntake;
-import dev.natsbroker.broker.runtime.BrokerClock;
-import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,59 +46,10 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // the superclass is its name in version 0.1.0
 public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStream {
-    /**
-     * JetStream's dependencies on its server.
-     *
-     * @param options the options of JetStream
-     * @param server the server's names
-     * @param limits what a message and a connection may use
-     * @param control the control lane, which owns the registries of the accounts
-     * @param controlIntake delivers messages to the control lane
-     * @param laneFactory creates the lanes of the streams
-     * @param acksOfSecondForm whether acknowledgement subjects name domain and account
-     * @param clock the broker's clock
-     * @param random a thread-safe random source
-     * @param log the operational log
-     * @param disk the file layer
-     * @param storage the file layout and the I/O executors; shut down by {@link #stop}
-     * @param systemAccount the system account, if there is one; callable from any thread
-     */
-    public record Setup(
-            JetStreamOptions options,
-            ServerNames server,
-            LimitOptions limits,
-            Lane control,
-            LaneIntake controlIntake,
-            LaneFactory laneFactory,
-            boolean acksOfSecondForm,
-            BrokerClock clock,
-            RandomGenerator random,
-            ServerLog log,
-            Disk disk,
-            StorageParts storage,
-            Supplier<@Nullable Account> systemAccount) {
-        private Setup withDisk(Disk other) {
-            return new Setup(
-                    options,
-                    server,
-                    limits,
-                    control,
-                    controlIntake,
-                    laneFactory,
-                    acksOfSecondForm,
-                    clock,
-                    random,
-                    log,
-                    other,
-                    storage,
-                    systemAccount);
-        }
-    }
-
     /** The reserve must hold the streams' unwritten data, in whole pages, plus what a checkpoint writes. */
     private static final int RESERVE_PARTS = 4;
 
-    private final Setup setup;
+    private final JetStreamSetup setup;
     private volatile JetStreamOptions options;
     private volatile StoreSizes sizes;
     private final StorageUsage usage;
@@ -118,47 +60,27 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     private final LaneStores stores;
     private final LaneMaintenance maintenance;
     private final Map<String, JetStreamAccount> accounts = new ConcurrentHashMap<>();
-    private final UnusedStreams unused = new UnusedStreams();
     private final SpaceReserve reserve;
     private final LogSource logs;
-    private final StreamResumption resumption;
-    private final AccountSuspension suspension;
+    private final StreamActivation activation;
     private final long unwrittenMax;
     private volatile CompletableFuture<Void> disabling = CompletableFuture.completedFuture(null);
     private List<UnreadableStream> unreadable = List.of();
     private volatile boolean isClustered;
 
     /** @param plainDisk the disk below the encryption, if there is any */
-    private JetStream(Setup setup, Disk plainDisk, StoreRoot root, StoreSizes sizes, MessageHeap heap) {
+    private JetStream(JetStreamSetup setup, Disk plainDisk, StoreRoot root, StoreSizes sizes, MessageHeap heap) {
         this.heap = heap;
         this.setup = setup;
         this.options = setup.options();
         this.root = root;
         this.sizes = sizes;
         this.usage = new StorageUsage(sizes.memoryBytes(), sizes.fileBytes());
-        this.storageWatch = new StorageWatch(
-                setup.server(),
-                setup.clock(),
-                setup.random(),
-                setup.log(),
-                setup.systemAccount(),
-                usage,
-                this::usableBytes);
+        this.storageWatch = new StorageWatch(setup, usage, this::usableBytes);
         this.lanes = setup.laneFactory().lanes();
-        this.stores = new LaneStores(
-                lanes,
-                root,
-                setup.disk(),
-                setup.storage().background(),
-                setup.storage().files().alignedTo(setup.disk()),
-                setup.random(),
-                setup.server(),
-                setup.limits(),
-                heap,
-                storageWatch,
-                setup.systemAccount());
+        this.stores = new LaneStores(setup, lanes, root, heap, storageWatch);
         stores.limitBatches(options.limits().batch());
-        this.maintenance = new LaneMaintenance(stores, setup.clock(), setup.log(), storageWatch);
+        this.maintenance = new LaneMaintenance(setup, stores, storageWatch);
         JournalOptions journal = setup.storage().journal().forDiskOf(usableBytes());
         this.reserve = new SpaceReserve(plainDisk, root.reserve(), journal.reserveBytes());
         this.unwrittenMax = journal.reserveBytes() / RESERVE_PARTS / lanes.size();
@@ -171,8 +93,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                         journal.withSyncPolicy(policy),
                         setup.storage().sync(),
                         reserve));
-        this.suspension = new AccountSuspension(stores, setup.control(), setup.log());
-        this.resumption = new StreamResumption(stores, setup.control(), setup.log());
+        this.activation = new StreamActivation(setup, stores);
     }
 
     /**
@@ -180,7 +101,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
      *
      * @throws IOException if the store cannot be used, with a message for the operator; nothing has changed then
      */
-    public static JetStream start(Setup setup) throws IOException {
+    public static JetStream start(JetStreamSetup setup) throws IOException {
         try {
             return open(setup);
         } catch (IOException e) {
@@ -188,7 +109,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         }
     }
 
-    private static JetStream open(Setup setup) throws IOException {
+    private static JetStream open(JetStreamSetup setup) throws IOException {
         StoreRoot root = StoreRoot.open(setup.disk(), setup.options().dataDirectory());
         StoreEncryption.Opened opened = openEncryption(setup, root);
         MessageHeap heap = MessageHeap.ofProcess();
@@ -205,7 +126,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         return jetStream;
     }
 
-    private static StoreEncryption.Opened openEncryption(Setup setup, StoreRoot root) throws IOException {
+    private static StoreEncryption.Opened openEncryption(JetStreamSetup setup, StoreRoot root) throws IOException {
         try {
             return new StoreEncryption(setup.disk(), root, setup.options().encryption(), setup.log()).open();
         } catch (IOException | RuntimeException e) {
@@ -219,15 +140,14 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         if (setup.disk().exists(root.scratch())) {
             Folders.remove(setup.disk(), root.scratch());
         }
-        JetStreamRecovery recovery = new JetStreamRecovery(
-                root, logs.recovery(), stores, lanes.size(), setup.storage().background(), setup.log());
+        JetStreamRecovery recovery = new JetStreamRecovery(setup, root, logs.recovery(), stores, lanes.size());
         try {
-            recovery.run(this::streamsOnLanes);
+            recovery.run();
         } catch (IOException | RuntimeException e) {
             reserve.restore();
             throw e;
         }
-        unreadable = List.copyOf(recovery.unreadable());
+        unreadable = recovery.unreadable();
         recovery.recovered().forEach(this::keepIfComplete);
         for (LaneResources lane : lanes) {
             LaneLog local = lane.local();
@@ -244,19 +164,8 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
             stream.lane().streams().decrementAndGet();
             setup.log().warn("JetStream: deleted " + stream.directory() + ", whose restore was interrupted");
         } else {
-            unused.add(stream);
+            activation.add(stream);
         }
-    }
-
-    /** The directories of all stored streams, with their lanes. */
-    private Map<Path, LaneResources> streamsOnLanes() throws IOException {
-        Map<Path, LaneResources> directories = new LinkedHashMap<>();
-        for (Path directory : root.streams()) {
-            LaneResources lane = stores.leastLoaded();
-            lane.streams().incrementAndGet();
-            directories.put(directory, lane);
-        }
-        return directories;
     }
 
     /** The dead letters that consumers on this server have written since the start. */
@@ -298,14 +207,10 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
         account.receiveAcks(setup.controlIntake());
         List<CompletableFuture<?>> resuming = new ArrayList<>();
         if (!isClustered) {
-            resuming.add(account.changes().add(suspension.resume(account)));
+            resuming.add(account.changes().add(activation.restart(account)));
         }
-        for (JetStreamRecovery.Recovered each : unused.take(core.name())) {
-            resuming.add(account.changes()
-                    .add(resumption
-                            .resume(account, each)
-                            .thenAcceptAsync(
-                                    resumed -> account.adopt(resumed.stream(), resumed.consumers()), setup.control())));
+        for (JetStreamRecovery.Recovered each : activation.take(core.name())) {
+            resuming.add(account.changes().add(activation.resume(account, each)));
         }
         return CompletableFuture.allOf(resuming.toArray(CompletableFuture[]::new))
                 .thenApply(done -> account);
@@ -325,7 +230,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
                             accounts.remove(account.name(), account);
                             return isClustered
                                     ? CompletableFuture.<Void>completedFuture(null)
-                                    : suspension.stop(account);
+                                    : activation.stop(account);
                         },
                         setup.control());
         disabling = done;
@@ -360,18 +265,18 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     public StreamHosting joinCluster() {
         isClustered = true;
         List<JetStreamRecovery.Recovered> stored = new ArrayList<>();
-        unused.accounts().forEach(account -> stored.addAll(unused.take(account)));
+        activation.waitingAccounts().forEach(account -> stored.addAll(activation.take(account)));
         return new StreamHosting(setup, stores, lanes, stored, root.cluster());
     }
 
     /** What the engine was started with; its disk encrypts if a key is configured. */
-    public Setup setup() {
+    public JetStreamSetup setup() {
         return setup;
     }
 
     /** Adds streams that another server has stored. */
     public StreamImports imports() {
-        return new StreamImports(this, root, stores, unused);
+        return new StreamImports(setup, root, stores, activation);
     }
 
     /** The accounts that have JetStream. */
@@ -430,7 +335,7 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
     /** Accounts that have stored streams but are not enabled. */
     @Override
     public Collection<String> waitingAccounts() {
-        Set<String> names = new HashSet<>(unused.accounts());
+        Set<String> names = new HashSet<>(activation.waitingAccounts());
         stores.stopped().stream()
                 .map(StreamReplica::account)
                 .filter(name -> !accounts.containsKey(name))
@@ -486,11 +391,10 @@ public final class JetStream extends dev.natsbroker.broker.jetstream.meta.JetStr
 
     /** Stops accepting work and writes everything. */
     CompletableFuture<Void> closeLanes() {
-        return disabling.exceptionally(failure -> null).thenCompose(done -> closeAll());
-    }
-
-    private CompletableFuture<Void> closeAll() {
-        return CompletableFuture.allOf(lanes.stream().map(maintenance::close).toArray(CompletableFuture[]::new));
+        return disabling
+                .exceptionally(failure -> null)
+                .thenCompose(done -> CompletableFuture.allOf(
+                        lanes.stream().map(maintenance::close).toArray(CompletableFuture[]::new)));
     }
 
     /** Terminates the threads. */

@@ -43,7 +43,6 @@ public final class JetStreamAccount {
     private final Account account;
     private final AccountResources resources;
     private final Map<String, StreamEntry> streams = new ConcurrentSkipListMap<>(Utf8Order.INSTANCE);
-    private final StreamDeletions deletions = new StreamDeletions(runner());
     private final PendingChanges changes = new PendingChanges(runner());
     private final StreamRestores restores = new StreamRestores(this);
     private Runnable unsubscribeAcks = () -> {};
@@ -251,8 +250,7 @@ public final class JetStreamAccount {
     /** Creates a stream without starting it, once an older stream of that name is deleted. */
     CompletableFuture<Stream> make(StreamConfig config, Instant created, String assignment) {
         StreamDefinition definition = new StreamDefinition(name(), created, config, assignment);
-        return changes.add(deletions
-                .ended(config.name())
+        return changes.add(changes.deletionOf(config.name())
                 .handleAsync((nothing, failure) -> context.stores().open(this, definition), runner())
                 .thenCompose(opening -> opening));
     }
@@ -352,8 +350,8 @@ public final class JetStreamAccount {
 
     /** Deletes what is stored of a stream once it has stopped. */
     CompletableFuture<Void> deleting(String name, CompletableFuture<Stream> stopping) {
-        return changes.add(deletions.add(
-                name, stopping.thenComposeAsync(stream -> context.stores().delete(this, stream), runner())));
+        return changes.addDeletion(
+                name, stopping.thenComposeAsync(stream -> context.stores().delete(this, stream), runner()));
     }
 
     /** Runs tasks on the control lane; inline if the caller is on it. */

@@ -17,12 +17,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Recovers stores: opens each stream as its last checkpoint left it, applies what the logs hold after that, and makes the result durable. Runs
@@ -48,47 +50,38 @@ final class JetStreamRecovery {
         }
     }
 
-    /** Finds the stream directories and their lanes. */
-    interface Streams {
-        Map<Path, LaneResources> find() throws IOException;
-    }
-
     private final StoreRoot root;
     private final LogRecovery logs;
     private final LaneStores stores;
     private final int laneCount;
     private final Executor workers;
     private final ServerLog log;
-    private final ReentrantLock lists = new ReentrantLock();
-    private final List<Recovered> recovered = new ArrayList<>();
-    private final List<UnreadableStream> unreadable = new ArrayList<>();
+    private final Queue<Recovered> opened = new ConcurrentLinkedQueue<>();
+    private final Queue<UnreadableStream> unreadable = new ConcurrentLinkedQueue<>();
+    private List<Recovered> recovered = List.of();
     private long startPosition;
 
-    /** @param laneCount the number of lanes of the server */
-    JetStreamRecovery(
-            StoreRoot root, LogRecovery logs, LaneStores stores, int laneCount, Executor workers, ServerLog log) {
+    JetStreamRecovery(JetStreamSetup setup, StoreRoot root, LogRecovery logs, LaneStores stores, int laneCount) {
         this.root = root;
         this.logs = logs;
         this.stores = stores;
         this.laneCount = laneCount;
-        this.workers = workers;
-        this.log = log;
+        this.workers = setup.storage().background();
+        this.log = setup.log();
     }
 
     /**
      * Recovers all readable streams.
      *
-     * @param streams finds the streams once the logs can be read
      * @throws IOException if the disk fails, or the journal is of another version: then nothing was changed
      */
-    void run(Streams streams) throws IOException {
+    void run() throws IOException {
         boolean logsAreWhole = logs.scan();
-        openAll(streams.find(), logsAreWhole);
+        openAll(logsAreWhole);
         Map<Long, StoreAsset> byAsset = new HashMap<>();
-        recovered.forEach(
-                each -> byAsset.put(each.store().assetId(), each.store().asset()));
+        opened.forEach(each -> byAsset.put(each.store().assetId(), each.store().asset()));
         RecoveryReport report = logs.replay(byAsset::get);
-        recovered.replaceAll(Recovered::withReplayedDefinition);
+        recovered = opened.stream().map(Recovered::withReplayedDefinition).toList();
         boolean isMissing = logs.isMissing();
         recovered.forEach(each -> each.endReplay(isMissing || logs.lacksItsEnd(), logs.unknownBytes()));
         if (isMissing && !(recovered.isEmpty() && unreadable.isEmpty())) {
@@ -107,7 +100,13 @@ final class JetStreamRecovery {
         startPosition = logs.startPosition();
     }
 
-    private void openAll(Map<Path, LaneResources> directories, boolean logsAreWhole) throws IOException {
+    private void openAll(boolean logsAreWhole) throws IOException {
+        Map<Path, LaneResources> directories = new LinkedHashMap<>();
+        for (Path directory : root.streams()) {
+            LaneResources lane = stores.leastLoaded();
+            lane.streams().incrementAndGet();
+            directories.put(directory, lane);
+        }
         List<CompletableFuture<?>> opening = new ArrayList<>();
         directories.forEach((directory, lane) ->
                 opening.add(CompletableFuture.runAsync(() -> open(directory, lane, logsAreWhole), workers)));
@@ -125,31 +124,13 @@ final class JetStreamRecovery {
         try {
             FileStreamStore store = FileStreamStore.open(
                     stores.fileContext(lane.local().commands()), directory, ConsumerStates.USUAL, logsAreWhole);
-            found(new Recovered(directory, store, StreamDefinition.fromBytes(store.meta()), lane));
+            opened.add(new Recovered(directory, store, StreamDefinition.fromBytes(store.meta()), lane));
         } catch (UnreadableStoreException | GoJsonException e) {
             lane.streams().decrementAndGet();
-            unreadable(directory, String.valueOf(e.getMessage()));
+            unreadable.add(UnreadableStream.in(directory, String.valueOf(e.getMessage())));
+            log.error("JetStream: cannot read the stream in " + directory + ", it is left as it is: " + e.getMessage());
         } catch (IOException e) {
             throw new CompletionException(e);
-        }
-    }
-
-    private void found(Recovered stream) {
-        lock(() -> recovered.add(stream));
-    }
-
-    private void unreadable(Path directory, String problem) {
-        lock(() -> unreadable.add(UnreadableStream.in(directory, problem)));
-        log.error("JetStream: cannot read the stream in " + directory + ", it is left as it is: " + problem);
-    }
-
-    /** Streams are opened by several workers, which all add to the lists. */
-    private void lock(Runnable change) {
-        lists.lock();
-        try {
-            change.run();
-        } finally {
-            lists.unlock();
         }
     }
 
@@ -175,7 +156,7 @@ final class JetStreamRecovery {
 
     /** The streams that could not be read. */
     List<UnreadableStream> unreadable() {
-        return unreadable;
+        return List.copyOf(unreadable);
     }
 
     /** Where the logs start. */

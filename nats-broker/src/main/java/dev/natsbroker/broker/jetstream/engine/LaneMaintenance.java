@@ -2,34 +2,20 @@ package dev.natsbroker.broker.jetstream.engine;
 
 import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
 import dev.natsbroker.broker.jetstream.stream.Stream;
-import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.runtime.ClockWatch;
-import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Maintains all streams of a lane: periodically while the server runs, and at shutdown. Thread-safe; the work runs on the lane. */
-final class LaneMaintenance {
+record LaneMaintenance(JetStreamSetup setup, LaneStores stores, StorageWatch storageWatch) {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final LaneStores stores;
-    private final BrokerClock clock;
-    private final ServerLog log;
-    private final StorageWatch storageWatch;
-
-    LaneMaintenance(LaneStores stores, BrokerClock clock, ServerLog log, StorageWatch storageWatch) {
-        this.storageWatch = storageWatch;
-        this.stores = stores;
-        this.clock = clock;
-        this.log = log;
-    }
-
     void start(LaneResources lane) {
         lane.lane().execute(() -> tick(lane));
-        lane.lane().execute(() -> watch(lane, new ClockWatch(clock)));
+        lane.lane().execute(() -> watch(lane, new ClockWatch(setup.clock())));
     }
 
     /** Periodically has the stores release unused memory, and measures their growth. */
@@ -40,10 +26,10 @@ final class LaneMaintenance {
         }
         stores.placed().forEach((stream, storage) -> {
             if (storage.lane() == lane) {
-                storage.tick(stream.host().account(), log);
+                storage.tick(stream.host().account(), setup.log());
             }
         });
-        stores.stoppedOn(lane).forEach(copy -> copy.storage().tick(copy.account(), log));
+        stores.stoppedOn(lane).forEach(copy -> copy.storage().tick(copy.account(), setup.log()));
     }
 
     /** Notifies the streams when the wall clock has jumped, and the operator when the disk is full. */

@@ -1,9 +1,6 @@
 package dev.natsbroker.broker.jetstream.engine;
 
-import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.JetStreamBatchOptions;
-import dev.natsbroker.broker.config.LimitOptions;
-import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.engine.disk.MessageHeap;
 import dev.natsbroker.broker.jetstream.engine.disk.ScratchSpace;
@@ -40,10 +37,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,18 +49,13 @@ final class LaneStores implements StreamStores {
     /** The cluster info of a stream on a standalone server. */
     static final Supplier<@Nullable ClusterInfo> NO_CLUSTER = () -> null;
 
+    private final JetStreamSetup setup;
     private final List<LaneResources> lanes;
     private final StoreRoot root;
-    private final Disk disk;
-    private final Executor background;
     private final FileStoreOptions options;
     private final IndexMemory indexMemory;
-    private final RandomGenerator random;
-    private final ServerNames server;
-    private final LimitOptions limits;
     private final MessageHeap heap;
     private final StorageWatch storageWatch;
-    private final Supplier<@Nullable Account> systemAccount;
     private final BatchQuota batches = new BatchQuota(JetStreamBatchOptions.defaults());
     private final Map<Stream, StreamStorage> placed = new ConcurrentHashMap<>();
     private final Set<StreamReplica> stopped = ConcurrentHashMap.newKeySet();
@@ -73,27 +63,16 @@ final class LaneStores implements StreamStores {
     private volatile @Nullable Function<StreamDefinition, PublishHandover.Coordinator> handovers;
 
     LaneStores(
+            JetStreamSetup setup,
             List<LaneResources> lanes,
             StoreRoot root,
-            Disk disk,
-            Executor background,
-            FileStoreOptions options,
-            RandomGenerator random,
-            ServerNames server,
-            LimitOptions limits,
             MessageHeap heap,
-            StorageWatch storageWatch,
-            Supplier<@Nullable Account> systemAccount) {
-        this.systemAccount = systemAccount;
+            StorageWatch storageWatch) {
+        this.setup = setup;
         this.lanes = lanes;
         this.root = root;
-        this.disk = disk;
-        this.background = background;
-        this.options = options;
+        this.options = setup.storage().files().alignedTo(setup.disk());
         this.indexMemory = new IndexMemory(options.diskIndexes());
-        this.random = random;
-        this.server = server;
-        this.limits = limits;
         this.heap = heap;
         this.storageWatch = storageWatch;
     }
@@ -113,12 +92,12 @@ final class LaneStores implements StreamStores {
 
     /** The context for a file store that writes to {@code log}. */
     FileStoreContext fileContext(CommandLog log) {
-        return new FileStoreContext(disk, log, background, options, indexMemory);
+        return new FileStoreContext(setup.disk(), log, setup.storage().background(), options, indexMemory);
     }
 
     @Override
     public ScratchSpace scratch() {
-        return new ScratchSpace(disk, root.scratch(), background);
+        return new ScratchSpace(setup.disk(), root.scratch(), setup.storage().background());
     }
 
     /** The lane with the fewest streams. */
@@ -157,9 +136,10 @@ final class LaneStores implements StreamStores {
         LaneResources lane = memory ? leastLoaded() : leastLoadedForFiles();
         lane.streams().incrementAndGet();
         CompletableFuture<StreamStorage> storage = memory
-                ? CompletableFuture.completedFuture(
-                        new MemoryStorage(lane, new MemoryStreamStore(random.nextLong(), heap::add), definition))
-                : CompletableFuture.supplyAsync(() -> createFiles(lane, definition), background);
+                ? CompletableFuture.completedFuture(new MemoryStorage(
+                        lane, new MemoryStreamStore(setup.random().nextLong(), heap::add), definition))
+                : CompletableFuture.supplyAsync(
+                        () -> createFiles(lane, definition), setup.storage().background());
         return storage.thenCompose(made -> lane.lane().ask(() -> use.apply(made)))
                 .whenComplete((stream, failure) -> {
                     if (failure != null) {
@@ -181,7 +161,7 @@ final class LaneStores implements StreamStores {
             FileStreamStore store = FileStreamStore.create(
                     fileContext(log.commands()),
                     root.stream(account, config.name()),
-                    random.nextLong() & Long.MAX_VALUE,
+                    setup.random().nextLong() & Long.MAX_VALUE,
                     config.name(),
                     definition.toBytes());
             return new FileStorage(lane, log, store);
@@ -217,16 +197,7 @@ final class LaneStores implements StreamStores {
             Supplier<@Nullable ClusterInfo> cluster) {
         AccountOnLane.Replicas replicas =
                 new AccountOnLane.Replicas(config.numReplicas(), storage, cluster, () -> olderServer.get());
-        return new AccountOnLane(
-                account.core(),
-                storage.lane(),
-                server,
-                limits,
-                account.resources(),
-                heap,
-                storageWatch,
-                replicas,
-                systemAccount);
+        return new AccountOnLane(setup, account.core(), account.resources(), heap, storageWatch, replicas);
     }
 
     StreamStorage storageOf(Stream stream) {

@@ -5,7 +5,6 @@ import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.model.Names;
-import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.rules.ConsumerConfigRules;
 import dev.natsbroker.broker.jetstream.rules.ServerLimits;
@@ -49,10 +48,7 @@ final class RestoreChecks {
     /** Fails unless the account and the server have space for {@code bytes} more, an unsigned number. */
     static void requireSpaceFor(Stream stream, long bytes) {
         if (bytes < 0 || bytes > BYTES_MAX || stream.usage().spaceFor(bytes) != null) {
-            throw (stream.config().storage() == StorageType.MEMORY
-                            ? JetStreamError.MEMORY_RESOURCES_EXCEEDED
-                            : JetStreamError.STORAGE_RESOURCES_EXCEEDED)
-                    .toException();
+            throw StreamAdmission.noSpaceFor(stream.config());
         }
     }
 

@@ -13,23 +13,18 @@ import dev.natsbroker.broker.jetstream.engine.limits.StorageUsage;
 import dev.natsbroker.broker.jetstream.engine.storage.LaneResources;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.runtime.BrokerClock;
-import dev.natsbroker.broker.runtime.ServerLog;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the operator when a server or an account runs out of storage: beforehand with the time that is left, and at the first refusal. Thread-safe. */
 public final class StorageWatch {
+    private final JetStreamSetup setup;
     private final ServerNames server;
     private final BrokerClock clock;
-    private final RandomGenerator random;
-    private final ServerLog log;
-    private final Supplier<@Nullable Account> systemAccount;
     private final StorageUsage usage;
     private final LongSupplier freeBytes;
     private final Growth memoryGrowth = new Growth();
@@ -40,19 +35,10 @@ public final class StorageWatch {
     /** The name of the JetStream cluster; null for a standalone server. */
     private volatile @Nullable String cluster;
 
-    StorageWatch(
-            ServerNames server,
-            BrokerClock clock,
-            RandomGenerator random,
-            ServerLog log,
-            Supplier<@Nullable Account> systemAccount,
-            StorageUsage usage,
-            LongSupplier freeBytes) {
-        this.server = server;
-        this.clock = clock;
-        this.random = random;
-        this.log = log;
-        this.systemAccount = systemAccount;
+    StorageWatch(JetStreamSetup setup, StorageUsage usage, LongSupplier freeBytes) {
+        this.setup = setup;
+        this.server = setup.server();
+        this.clock = setup.clock();
         this.usage = usage;
         this.freeBytes = freeBytes;
     }
@@ -106,8 +92,9 @@ public final class StorageWatch {
     void refusedByServer(LaneResources lane, boolean memory) {
         if (usage.refusals(memory).note(clock)) {
             String remedy = memory ? "max_memory_store and the Java heap" : "max_file_store";
-            log.error(
-                    "JetStream resource limits exceeded for server: " + refusal(usage, memory) + " or raise " + remedy);
+            setup.log()
+                    .error("JetStream resource limits exceeded for server: " + refusal(usage, memory) + " or raise "
+                            + remedy);
             adviseSystem(lane);
         }
     }
@@ -115,8 +102,9 @@ public final class StorageWatch {
     /** Called on the lane that has refused a message at the limit of {@code account}. */
     void refusedByAccount(LaneResources lane, Account account, StorageUsage ofAccount, boolean memory) {
         if (ofAccount.refusals(memory).note(clock)) {
-            log.warn("JetStream resource limits exceeded for account " + account.name() + ": "
-                    + refusal(ofAccount, memory) + " or raise the account's limit");
+            setup.log()
+                    .warn("JetStream resource limits exceeded for account " + account.name() + ": "
+                            + refusal(ofAccount, memory) + " or raise the account's limit");
             publish(lane, account, new AccountOutOfSpace(server.name(), account.name(), storage(memory)));
         }
     }
@@ -131,7 +119,7 @@ public final class StorageWatch {
     }
 
     private void adviseSystem(LaneResources lane) {
-        Account system = systemAccount.get();
+        Account system = setup.systemAccount().get();
         if (system != null) {
             String name = cluster;
             publish(lane, system, new OutOfSpace(server.name(), server.id(), name == null ? "" : name));
@@ -140,7 +128,11 @@ public final class StorageWatch {
 
     private void publish(LaneResources lane, Account account, Advisory advisory) {
         new AdvisoryPublisher(
-                        lane.publishers().of(account), lane.outbound(), clock, new Nuid(random)::next, server.domain())
+                        lane.publishers().of(account),
+                        lane.outbound(),
+                        clock,
+                        new Nuid(setup.random())::next,
+                        server.domain())
                 .publish(advisory);
     }
 }

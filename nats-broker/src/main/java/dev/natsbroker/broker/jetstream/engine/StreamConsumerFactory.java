@@ -5,6 +5,7 @@ import dev.natsbroker.broker.events.AdvisoryPublisher;
 import dev.natsbroker.broker.jetstream.consumer.Consumer;
 import dev.natsbroker.broker.jetstream.engine.legacy.UncheckedKeys;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
+import dev.natsbroker.broker.jetstream.engine.storage.StoppedConsumer;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
 import dev.natsbroker.broker.jetstream.model.Nuid;
@@ -16,21 +17,14 @@ import java.time.Instant;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the consumers of this server's streams. Immutable; called on the stream's lane. */
-public final class StreamConsumerFactory {
-    private final StreamStores stores;
-    private final @Nullable String ackScope;
-
-    /**
-     * A factory whose consumer stores are created by {@code stores}.
-     *
-     * @param ackScope the prefix of acknowledgement subjects of the second form, see {@link Consumer}; null for the first form
-     */
-    public StreamConsumerFactory(StreamStores stores, @Nullable String ackScope) {
-        this.stores = stores;
-        this.ackScope = ackScope;
-    }
-
+/**
+ * Creates the consumers of this server's streams. Called on the stream's lane.
+ *
+ * @param stores creates their stores
+ * @param ackScope the prefix of acknowledgement subjects of the second form, see {@link Consumer}; null for the first form
+ */
+public record StreamConsumerFactory(
+        StreamStores stores, @Nullable String ackScope) {
     /**
      * Creates a consumer with its store, logs its creation and starts it.
      *
@@ -88,10 +82,9 @@ public final class StreamConsumerFactory {
     }
 
     /** Creates a consumer that resumes from its stored state; {@code whenIdle} as for a new one. */
-    ConsumerEntry resume(
-            Stream stream, ConsumerDefinition definition, ConsumerState state, ConsumerStore store, Runnable whenIdle) {
-        ConsumerDefinition checked = UncheckedKeys.suspend(stream.config(), definition, state, store);
-        Consumer consumer = consumer(stream, checked, state, store, whenIdle);
+    ConsumerEntry resume(Stream stream, StoppedConsumer kept, Runnable whenIdle) {
+        ConsumerDefinition checked = UncheckedKeys.suspend(stream.config(), kept);
+        Consumer consumer = consumer(stream, checked, kept.state(), kept.store(), whenIdle);
         consumer.resume();
         return new ConsumerEntry(consumer);
     }

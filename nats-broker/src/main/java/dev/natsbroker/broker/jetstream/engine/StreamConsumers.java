@@ -76,6 +76,10 @@ public final class StreamConsumers {
                 stream.host().domain());
     }
 
+    private RegistryContext context() {
+        return entry.account().context();
+    }
+
     /** The stream; callable from any thread. */
     public Stream stream() {
         return stream;
@@ -137,17 +141,14 @@ public final class StreamConsumers {
                 stream.services().clock().now(),
                 hasCheckedKey ? ApiLevel.stored(archive.config()) : archive.config());
         ConsumerState state = archive.state().toState();
-        ConsumerStore store = entry.account().context().stores().consumerStore(stream, definition, state);
+        ConsumerStore store = context().stores().consumerStore(stream, definition, state);
         resume(new StoppedConsumer(definition, state, store));
     }
 
     /** Resumes a stopped consumer. */
     void resume(StoppedConsumer kept) {
         String name = kept.definition().name();
-        ConsumerEntry consumer = entry.account()
-                .context()
-                .consumers()
-                .resume(stream, kept.definition(), kept.state(), kept.store(), () -> idle(name));
+        ConsumerEntry consumer = context().consumers().resume(stream, kept, () -> idle(name));
         register(consumer);
         consumer.followReplicasOf(stream.config()); // the stream may have been scaled while it did not run
     }
@@ -218,7 +219,7 @@ public final class StreamConsumers {
      */
     private boolean isSame(ConsumerConfig requested, ConsumerConfig existing) {
         return ConsumerConfigRules.isSame(requested, existing)
-                || entry.account().context().isClustered()
+                || context().isClustered()
                         && ConsumerConfigRules.isSame(withThreshold(requested, requested.isDurable()), existing);
     }
 
@@ -240,8 +241,7 @@ public final class StreamConsumers {
         }
         ConsumerChecks.requireValidLength(config);
         String name = wantedName.isEmpty() ? freeName() : wantedName;
-        ConsumerEntry consumer = entry.account()
-                .context()
+        ConsumerEntry consumer = context()
                 .consumers()
                 .create(stream, config, name, stream.services().clock().now(), () -> idle(name));
         register(consumer);
@@ -366,7 +366,7 @@ public final class StreamConsumers {
     /** Deletes a consumer; completes when that is durable, and the messages that only it needed are gone. */
     public CompletableFuture<Boolean> delete(ConsumerEntry consumer) {
         consumer.delete();
-        gone(consumer.name());
+        gone(consumer);
         return stream.swept().thenCompose(swept -> whenDurable(changed, true));
     }
 
@@ -375,13 +375,13 @@ public final class StreamConsumers {
         ConsumerEntry consumer = consumers.get(name);
         if (consumer != null) {
             consumer.delete();
-            gone(name);
+            gone(consumer);
         }
     }
 
     /** Called when a consumer has ended. */
-    private void gone(String name) {
-        ConsumerEntry consumer = consumers.remove(name);
+    private void gone(ConsumerEntry ended) {
+        ConsumerEntry consumer = consumers.remove(ended.name());
         if (consumer == null) {
             return;
         }
@@ -431,10 +431,7 @@ public final class StreamConsumers {
     CompletableFuture<Boolean> updateStream(StreamConfig config) {
         requireFit(config);
         StreamConfig inForce = config.inForce();
-        entry.account()
-                .context()
-                .stores()
-                .saveConfig(entry.account(), stream, inForce); // if it fails, nothing has changed
+        context().stores().saveConfig(entry.account(), stream, inForce); // if it fails, nothing has changed
         stream.operations().update(config);
         consumers.values().forEach(consumer -> consumer.followReplicasOf(config));
         advisories.publish(AssetAction.ofStream(entry.name(), AssetAction.Action.MODIFY));
@@ -454,9 +451,7 @@ public final class StreamConsumers {
         stream.store().beginDelete();
         suspendRedrive();
         stream.stop(true);
-        for (ConsumerEntry consumer : List.copyOf(consumers.values())) {
-            gone(consumer.name());
-        }
+        List.copyOf(consumers.values()).forEach(this::gone);
         advisories.publish(AssetAction.ofStream(entry.name(), AssetAction.Action.DELETE));
         return stream;
     }

@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The engine's services for a cluster: lanes for its logs, and stores for streams with one replica. Thread-safe, except where noted. */
 public final class StreamHosting {
-
-    private final JetStream.Setup setup;
+    private final JetStreamSetup setup;
     private final LaneStores stores;
     private final List<LaneResources> lanes;
     private final Map<Lane, BacklogSpace> backlogs;
@@ -36,7 +35,7 @@ public final class StreamHosting {
     private final AtomicInteger turn = new AtomicInteger();
 
     StreamHosting(
-            JetStream.Setup setup,
+            JetStreamSetup setup,
             LaneStores stores,
             List<LaneResources> lanes,
             List<JetStreamRecovery.Recovered> stored,
@@ -53,7 +52,7 @@ public final class StreamHosting {
     }
 
     /** The setup that the engine was started with. */
-    public JetStream.Setup setup() {
+    public JetStreamSetup setup() {
         return setup;
     }
 

@@ -27,16 +27,16 @@ public final class StreamImports {
         }
     };
 
-    private final JetStream.Setup setup;
+    private final JetStreamSetup setup;
     private final StoreRoot root;
     private final LaneStores stores;
-    private final UnusedStreams unused;
+    private final StreamActivation activation;
 
-    StreamImports(JetStream engine, StoreRoot root, LaneStores stores, UnusedStreams unused) {
-        this.setup = engine.setup();
+    StreamImports(JetStreamSetup setup, StoreRoot root, LaneStores stores, StreamActivation activation) {
+        this.setup = setup;
         this.root = root;
         this.stores = stores;
-        this.unused = unused;
+        this.activation = activation;
     }
 
     /** Creates a store in {@code directory}, or opens the one that is there. Only its checkpoints are durable. */
@@ -63,7 +63,7 @@ public final class StreamImports {
 
     /** Moves a closed store into the store of a standalone server, which serves it when its account is enabled. */
     public void install(Path staged, String account, String stream) throws IOException {
-        unused.add(move(staged, account, stream));
+        activation.add(move(staged, account, stream));
     }
 
     /** Moves a closed store into the store of a cluster member, for the cluster to adopt. */

@@ -6,6 +6,7 @@ import dev.natsbroker.broker.jetstream.info.StreamAlternate;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.info.StreamState;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.rules.ApiLevel;
 import dev.natsbroker.broker.jetstream.store.StoreDamage;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.StreamSummary;
@@ -18,19 +19,14 @@ import org.jspecify.annotations.Nullable;
 public final class StreamInfos {
     private StreamInfos() {}
 
-    /**
-     * The current info of a stream. Called on its lane.
-     *
-     * @param deletedDetails whether deleted sequences are listed
-     * @param subjectsFilter which subjects are listed; empty for none
-     */
-    public static StreamInfo of(StreamConsumers consumers, boolean deletedDetails, String subjectsFilter) {
+    /** The current info of a stream, without its subjects and deleted sequences. Called on its lane. */
+    public static StreamInfo of(StreamConsumers consumers) {
         Stream stream = consumers.stream();
         String domain = stream.host().domain();
         return new StreamInfo(
                 stream.config(),
                 stream.created(),
-                state(consumers, deletedDetails, subjectsFilter),
+                state(consumers),
                 domain == null ? "" : domain,
                 stream.host().cluster(),
                 stream.mirrorInfo(),
@@ -40,10 +36,8 @@ public final class StreamInfos {
     }
 
     /** The current state of a stream. Called on its lane. */
-    public static StreamState state(StreamConsumers consumers, boolean deletedDetails, String subjectsFilter) {
-        StreamSummary state = consumers.stream().operations().state(deletedDetails, subjectsFilter);
-        Map<String, Long> subjects = state.subjects();
-        List<Long> deleted = state.deleted();
+    public static StreamState state(StreamConsumers consumers) {
+        StreamSummary state = consumers.stream().operations().state(false, "");
         StoreDamage damage = state.damage();
         return new StreamState(
                 state.messages(),
@@ -53,40 +47,32 @@ public final class StreamInfos {
                 state.lastSequence(),
                 GoTime.ofEpochNanos(state.lastTimeNanos()),
                 state.subjectCount(),
-                subjects == null ? Map.of() : subjects,
+                Map.of(),
                 state.deletedCount(),
-                deleted == null ? List.of() : deleted,
+                List.of(),
                 damage == null ? null : new LostData(damage.sequences(), damage.bytes()),
                 consumers.count());
     }
 
-    /** A copy with another configuration. */
-    public static StreamInfo withConfig(StreamInfo info, StreamConfig config) {
-        return copy(info, config, info.state(), info.domain(), info.cluster());
+    /** A copy with the configuration as a server of this version shows it. */
+    public static StreamInfo shown(StreamInfo info, String serverVersion) {
+        StreamConfig config = ApiLevel.shown(info.config(), serverVersion);
+        return copy(info, config, info.state(), info.domain(), info.cluster(), info.alternates());
     }
 
     /** A copy without the domain, which the response to a create request omits. */
     public static StreamInfo withoutDomain(StreamInfo info) {
-        return copy(info, info.config(), info.state(), "", info.cluster());
+        return copy(info, info.config(), info.state(), "", info.cluster(), info.alternates());
     }
 
     /** A copy with the given cluster info. */
     public static StreamInfo withCluster(StreamInfo info, ClusterInfo cluster) {
-        return copy(info, info.config(), info.state(), info.domain(), cluster);
+        return copy(info, info.config(), info.state(), info.domain(), cluster, info.alternates());
     }
 
     /** A copy with the given alternates: the streams that have the same messages. */
     public static StreamInfo withAlternates(StreamInfo info, List<StreamAlternate> alternates) {
-        return new StreamInfo(
-                info.config(),
-                info.created(),
-                info.state(),
-                info.domain(),
-                info.cluster(),
-                info.mirror(),
-                info.sources(),
-                alternates,
-                info.time());
+        return copy(info, info.config(), info.state(), info.domain(), info.cluster(), alternates);
     }
 
     /** A copy with these subjects and deleted sequences. */
@@ -105,20 +91,17 @@ public final class StreamInfos {
                 deleted,
                 state.lost(),
                 state.consumers());
-        return copy(info, info.config(), part, info.domain(), info.cluster());
+        return copy(info, info.config(), part, info.domain(), info.cluster(), info.alternates());
     }
 
     private static StreamInfo copy(
-            StreamInfo info, StreamConfig config, StreamState state, String domain, @Nullable ClusterInfo cluster) {
+            StreamInfo info,
+            StreamConfig config,
+            StreamState state,
+            String domain,
+            @Nullable ClusterInfo cluster,
+            List<StreamAlternate> alternates) {
         return new StreamInfo(
-                config,
-                info.created(),
-                state,
-                domain,
-                cluster,
-                info.mirror(),
-                info.sources(),
-                info.alternates(),
-                info.time());
+                config, info.created(), state, domain, cluster, info.mirror(), info.sources(), alternates, info.time());
     }
 }

@@ -1,6 +1,6 @@
 package dev.natsbroker.broker.jetstream.takeover;
 
-import dev.natsbroker.broker.jetstream.engine.JetStream;
+import dev.natsbroker.broker.jetstream.engine.JetStreamSetup;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
@@ -49,7 +49,7 @@ final class StreamConversion {
     private CompletableFuture<Runnable> writing = CompletableFuture.completedFuture(() -> {});
 
     /** @param damage receives a sentence for each loss */
-    StreamConversion(ForeignStream source, FileStreamStore store, JetStream.Setup setup, Consumer<String> damage) {
+    StreamConversion(ForeignStream source, FileStreamStore store, JetStreamSetup setup, Consumer<String> damage) {
         this.source = source;
         this.store = store;
         this.background = setup.storage().background();

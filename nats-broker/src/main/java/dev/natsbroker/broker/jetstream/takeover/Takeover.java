@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
+import dev.natsbroker.broker.jetstream.engine.JetStreamSetup;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
@@ -29,9 +30,8 @@ import org.jspecify.annotations.Nullable;
  * disk I/O, except where noted.
  */
 public final class Takeover {
-
     final JetStream engine;
-    final JetStream.Setup setup;
+    final JetStreamSetup setup;
     final StoreInspection store;
     final TakeoverProgress progress;
 

@@ -240,7 +240,7 @@ public final class JszSource {
                         && (options.directConsumers() || !each.config().direct()))
                 .map(each -> each.info(each.config()))
                 .toList();
-        return new LocalReplica(StreamInfos.of(consumers, false, ""), shown, true);
+        return new LocalReplica(StreamInfos.of(consumers), shown, true);
     }
 
     private Jsz.StreamDetail stream(String account, StreamInfo info, List<ConsumerInfo> consumers, JszOptions options) {

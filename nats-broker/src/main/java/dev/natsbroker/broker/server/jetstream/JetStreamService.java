@@ -12,6 +12,7 @@ import dev.natsbroker.broker.jetstream.cluster.ClusterNode;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.JetStreamInterceptor;
+import dev.natsbroker.broker.jetstream.engine.JetStreamSetup;
 import dev.natsbroker.broker.jetstream.engine.LaneFactory;
 import dev.natsbroker.broker.jetstream.engine.ServerNames;
 import dev.natsbroker.broker.jetstream.engine.disk.StorageParts;
@@ -67,7 +68,7 @@ public final class JetStreamService implements JetStreamView, Service {
         this.accounts = server.view().accounts();
         this.accountLookup = accountLookup;
         this.defaultStore = DefaultStore.of(options, environment.disk());
-        JetStream.Setup setup;
+        JetStreamSetup setup;
         try {
             setup = setupOf(server, defaultStore);
             this.engine = JetStream.start(setup);
@@ -140,7 +141,7 @@ public final class JetStreamService implements JetStreamView, Service {
         return takeover.problem();
     }
 
-    private static JetStream.Setup setupOf(ServerContext server, DefaultStore defaultStore) {
+    private static JetStreamSetup setupOf(ServerContext server, DefaultStore defaultStore) {
         Environment environment = server.environment();
         BrokerOptions options = server.options();
         BrokerView broker = server.view();
@@ -166,7 +167,7 @@ public final class JetStreamService implements JetStreamView, Service {
                 server.log(),
                 interceptor,
                 server.memory());
-        return new JetStream.Setup(
+        return new JetStreamSetup(
                 own,
                 new ServerNames(broker.serverName(), broker.serverId(), own.domain()),
                 options.limits(),
@@ -189,7 +190,7 @@ public final class JetStreamService implements JetStreamView, Service {
     }
 
     private static JetStreamApi startApi(
-            ServerContext server, JetStream.Setup setup, Executor writer, @Nullable ClusterNode node) {
+            ServerContext server, JetStreamSetup setup, Executor writer, @Nullable ClusterNode node) {
         Lane control = setup.control();
         AccountPublishers publishers = server.environment()
                 .interceptors()

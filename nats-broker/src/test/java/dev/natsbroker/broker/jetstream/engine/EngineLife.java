@@ -146,7 +146,7 @@ final class EngineLife implements AutoCloseable {
                 new MemoryWatch(clock));
         this.control = Lane.on(hosts.get(shape.lanes()), "control", clock, failure -> fail(failure));
         this.intake = factory.intake(control);
-        this.setup = new JetStream.Setup(
+        this.setup = new JetStreamSetup(
                 options,
                 new ServerNames("server", "ID", null),
                 LimitOptions.defaults(),
@@ -171,7 +171,7 @@ final class EngineLife implements AutoCloseable {
         }
     }
 
-    private final JetStream.Setup setup;
+    private final JetStreamSetup setup;
     private final RouterPublishers ofControl;
 
     private Executor runner() {

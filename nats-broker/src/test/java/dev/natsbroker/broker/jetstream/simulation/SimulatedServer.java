@@ -16,6 +16,7 @@ import dev.natsbroker.broker.jetstream.cluster.ClusterParts;
 import dev.natsbroker.broker.jetstream.cluster.PublishRights;
 import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.JetStreamInterceptor;
+import dev.natsbroker.broker.jetstream.engine.JetStreamSetup;
 import dev.natsbroker.broker.jetstream.engine.LaneFactory;
 import dev.natsbroker.broker.jetstream.engine.ServerNames;
 import dev.natsbroker.broker.jetstream.engine.disk.StorageParts;
@@ -157,7 +158,7 @@ final class SimulatedServer implements PeerNetwork, ServerLog, BrokerClock {
                 JetStreamInterceptor.NONE,
                 new MemoryWatch(this));
         LaneIntake intake = lanes.intake(control);
-        engine = JetStream.start(new JetStream.Setup(
+        engine = JetStream.start(new JetStreamSetup(
                 options,
                 new ServerNames(name, name, null),
                 LimitOptions.defaults(),

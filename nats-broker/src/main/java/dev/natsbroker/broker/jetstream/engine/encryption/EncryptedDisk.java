@@ -17,13 +17,13 @@ final class EncryptedDisk implements Disk {
 
     private final Disk disk;
     private final Workspaces workspaces;
-    private final FileLocks locks = new FileLocks();
-    private final SectorReports reports;
+    private final EncryptedFile.FileLocks locks = new EncryptedFile.FileLocks();
+    private final EncryptedFile.SectorReports reports;
 
     EncryptedDisk(Disk disk, DataKey key, ServerLog log) {
         this.disk = disk;
         this.workspaces = new Workspaces(key);
-        this.reports = new SectorReports(log);
+        this.reports = new EncryptedFile.SectorReports(log);
     }
 
     @Override

@@ -6,9 +6,13 @@ import static dev.natsbroker.broker.jetstream.engine.encryption.SectorCipher.SEC
 
 import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.jetstream.engine.encryption.Workspaces.Workspace;
+import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -206,5 +210,61 @@ final class EncryptedFile implements DiskFile {
     @Override
     public String toString() {
         return path.toString();
+    }
+
+    /** One lock for all open handles of a path: two of them may change different bytes of one sector. Thread-safe. */
+    static final class FileLocks {
+        private record Shared(ReentrantLock lock, int handles) {}
+
+        private final Map<Path, Shared> byPath = new ConcurrentHashMap<>();
+
+        ReentrantLock opened(Path path) {
+            Shared first = new Shared(new ReentrantLock(), 1);
+            return byPath.merge(path, first, (shared, unused) -> new Shared(shared.lock, shared.handles + 1)).lock;
+        }
+
+        void closed(Path path) {
+            byPath.computeIfPresent(
+                    path, (unused, shared) -> shared.handles == 1 ? null : new Shared(shared.lock, shared.handles - 1));
+        }
+    }
+
+    /** Logs the first damaged and the first corrected sector of each file. Thread-safe. */
+    static final class SectorReports {
+        private static final int FILES_MAX = 4096;
+
+        private final ServerLog log;
+        private final Set<Path> damaged = ConcurrentHashMap.newKeySet();
+        private final Set<Path> corrected = ConcurrentHashMap.newKeySet();
+
+        SectorReports(ServerLog log) {
+            this.log = log;
+        }
+
+        void damaged(Path path, long sector) {
+            if (isFirst(damaged, path)) {
+                log.error("JetStream: " + place(path, sector)
+                        + " is damaged or was altered, and cannot be decrypted: check the disk."
+                        + " Further sectors of this file are not reported");
+            }
+        }
+
+        void corrected(Path path, long sector) {
+            if (isFirst(corrected, path)) {
+                log.warn("JetStream: nothing is lost, but: " + place(path, sector)
+                        + " has one flipped bit, which is corrected when it is read");
+            }
+        }
+
+        private static boolean isFirst(Set<Path> reported, Path path) {
+            if (reported.size() >= FILES_MAX) {
+                reported.clear();
+            }
+            return reported.add(path);
+        }
+
+        private static String place(Path path, long sector) {
+            return "the sector at offset " + sector * SectorCipher.SECTOR_BYTES + " of " + path;
+        }
     }
 }

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** An account's JetStream usage and limits. Usage and the number of consumers are thread-safe; reservations are made on the control lane. */
 public final class AccountResources {
-
     private final StorageUsage usage;
     private final StorageUsage server;
     private final AccountTotals totals;
@@ -122,5 +121,18 @@ public final class AccountResources {
     /** What a stream with this configuration reserves. */
     public static long reservationOf(StreamConfig config) {
         return Math.max(0, config.maxBytes()) * Math.max(1, config.numReplicas());
+    }
+
+    /**
+     * What is left of an account's limits for this server, by the latest reports of all servers.
+     *
+     * @param memoryCeilings by replica count: the maximum memory usage of the account on this server; negative for no limit
+     * @param fileCeilings the same for files
+     */
+    public record RemainingLimits(long[] memoryCeilings, long[] fileCeilings) {
+        boolean hasSpaceFor(StorageUsage here, boolean memory, long bytes, int replicas) {
+            long ceiling = (memory ? memoryCeilings : fileCeilings)[replicas];
+            return ceiling < 0 || here.used(memory) + bytes <= ceiling;
+        }
     }
 }

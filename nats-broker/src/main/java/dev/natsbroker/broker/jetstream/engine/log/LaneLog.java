@@ -67,7 +67,7 @@ public final class LaneLog implements LogListener {
 
     /** The log; fails if it is not open. */
     public SharedLog log() {
-        SharedLog own = current.get();
+        SharedLog own = current.log;
         if (own == null) {
             throw new IllegalStateException("The log of lane " + lane + " is not open yet");
         }
@@ -76,7 +76,7 @@ public final class LaneLog implements LogListener {
 
     /** Leaves a deleted stream out of checkpoints. */
     public void unregister(JournaledAsset deleted) {
-        SharedLog own = current.get();
+        SharedLog own = current.log;
         if (own != null) {
             own.unregister(deleted);
         }
@@ -94,7 +94,7 @@ public final class LaneLog implements LogListener {
 
     /** @param unwritten counts what the streams hold in memory only */
     public void opened(SharedLog log, UnwrittenTails unwritten) {
-        current.opened(log);
+        current.log = log;
         tails = unwritten;
         commits().durable(log.durablePosition()); // requests for older state do not wait
     }
@@ -111,7 +111,7 @@ public final class LaneLog implements LogListener {
 
     /** Closes the log; {@code whenClosed} runs on the lane, immediately if the log is not open. */
     public void close(Runnable whenClosed) {
-        SharedLog own = current.get();
+        SharedLog own = current.log;
         if (own == null) {
             whenClosed.run();
         } else {
@@ -126,7 +126,7 @@ public final class LaneLog implements LogListener {
      */
     public boolean commit() {
         commits().logAll();
-        SharedLog own = current.get();
+        SharedLog own = current.log;
         if (own == null || own.hasFailed()) {
             return false;
         }
@@ -140,7 +140,7 @@ public final class LaneLog implements LogListener {
     }
 
     public JournalFigures figures() {
-        SharedLog own = current.get();
+        SharedLog own = current.log;
         return own == null ? JournalFigures.NONE : own.figures();
     }
 
@@ -168,6 +168,48 @@ public final class LaneLog implements LogListener {
         } else {
             serverLog.info(
                     "JetStream: the disk of the store has space again, streams accept messages (lane " + lane + ")");
+        }
+    }
+
+    /** The log of stores that are opened before their real log, during recovery. Owned by the lane. */
+    private static final class DeferredLog implements CommandLog {
+        private @Nullable SharedLog log;
+
+        private SharedLog required() {
+            SharedLog own = log;
+            if (own != null) {
+                return own;
+            }
+            throw new IllegalStateException("The log is not open: its streams are being recovered");
+        }
+
+        @Override
+        public long append(long asset, byte type, byte[] bytes, int offset, int length) {
+            return required().append(asset, type, bytes, offset, length);
+        }
+
+        @Override
+        public long position() {
+            return required().position();
+        }
+
+        @Override
+        public boolean isFull() {
+            SharedLog own = log;
+            return own != null && own.isFull(); // recovery continues as long as it can
+        }
+
+        @Override
+        public void lackSpace() {
+            SharedLog own = log;
+            if (own != null) {
+                own.lackSpace();
+            }
+        }
+
+        @Override
+        public boolean hasFailed() {
+            return required().hasFailed();
         }
     }
 }
