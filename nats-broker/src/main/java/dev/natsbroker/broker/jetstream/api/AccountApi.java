@@ -17,21 +17,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Reports an account's JetStream usage and limits. Called on the control lane. */
-final class AccountApi {
+record AccountApi(ApiContext context, StreamAdmin admin) {
     /** Placeholder for the limits of an account with tiered limits, and for those of a removed tier. */
     private static final JetStreamAccountLimits OF_TIERS = new JetStreamAccountLimits(0, 0, 0, 0, 0, 0, 0, false);
 
     private static final List<String> TIERS = List.of("R1", "R2", "R3", "R4", "R5");
 
-    private final ApiContext context;
-    private final StreamAdmin admin;
-
-    AccountApi(ApiContext context, StreamAdmin admin) {
-        this.context = context;
-        this.admin = admin;
-    }
-
-    /** The endpoints. */
     List<ApiEndpoint> endpoints() {
         return List.of(
                 ApiEndpoint.of("INFO", "account_info_response", this::info).atMetaLeader());
@@ -48,8 +39,7 @@ final class AccountApi {
                 Objects.requireNonNullElse(context.options().domain(), ""),
                 account.resources().totals().api(ApiLevel.CURRENT),
                 tiers);
-        return CompletableFuture.completedFuture(
-                ApiResponse.of("account_info_response").inline(info).build());
+        return CompletableFuture.completedFuture(ApiResponse.of("account_info_response", info));
     }
 
     /** A removed tier is reported as long as it still has usage. */

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.events.Advisory;
 import dev.natsbroker.broker.events.ClientInfo;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
@@ -19,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One request, copied out of its message. Owned by the control lane; its contents do not change. */
 final class ApiRequest {
-
     static final String PREFIX = "$JS.API.";
 
     /** Prefix of the requests that nats-server does not have. It remains part of their names. */
@@ -129,6 +129,11 @@ final class ApiRequest {
     /** The requesting account's stream that a token names. */
     StreamKey stream(int index) {
         return new StreamKey(served.name(), token(index));
+    }
+
+    /** That stream as this server runs it; fails if it does not. */
+    StreamEntry entry(int index) {
+        return account().require(token(index));
     }
 
     /** The number of tokens after {@code $JS.API.}. */

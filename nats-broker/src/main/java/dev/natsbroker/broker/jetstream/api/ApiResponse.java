@@ -28,6 +28,11 @@ record ApiResponse(byte[] json, byte[] headers, boolean isError, boolean isAudit
         return new Builder(type);
     }
 
+    /** A response with the members of an object, which may be given as its JSON. */
+    static ApiResponse of(String type, Object members) {
+        return of(type).inline(members).build();
+    }
+
     /** A response that only reports success. */
     static ApiResponse success(String type) {
         return of(type).member("success", true).build();

@@ -8,7 +8,6 @@ import dev.natsbroker.broker.jetstream.meta.MetaGroup;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
-import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import java.time.Duration;
 import java.util.List;
@@ -26,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * control lane.
  */
 final class ClusterDispatch {
-
     /**
      * What the servers of a cluster subscribe to in each account. Pull requests and direct gets are omitted, so that they go to one server
      * only, and find no responders if none serves them.
@@ -239,8 +237,7 @@ final class ClusterDispatch {
     }
 
     private boolean isOffline(StreamRecord stream) {
-        LivePeers livePeers = joined().meta().livePeers();
-        return stream.assignment().isOfflineIn(livePeers);
+        return stream.assignment().isOfflineIn(joined().meta().livePeers());
     }
 
     private void reject(ApiEndpoint endpoint, ApiRequest request) {

@@ -22,17 +22,10 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Lists, shows, deletes, pauses, unpins and resets consumers. Called on the control lane. */
-final class ConsumerApi {
+record ConsumerApi(ApiContext context) {
     private static final int STREAM = 2;
     private static final int CONSUMER = 3;
 
-    private final ApiContext context;
-
-    ConsumerApi(ApiContext context) {
-        this.context = context;
-    }
-
-    /** The endpoints. */
     List<ApiEndpoint> endpoints() {
         return List.of(
                 ApiEndpoint.of("CONSUMER.NAMES.*", "consumer_names_response", this::names)
@@ -54,7 +47,7 @@ final class ConsumerApi {
 
     private CompletionStage<ApiResponse> names(ApiRequest request) {
         ListRequest wanted = request.readIfJson(ListRequest.class);
-        return stream(request)
+        return request.entry(STREAM)
                 .submit(consumers -> consumers.whenShown(page(consumers, wanted, ListPage.NAMES)))
                 .thenApplyAsync(
                         page -> ApiResponse.of("consumer_names_response")
@@ -77,7 +70,7 @@ final class ConsumerApi {
 
     private CompletionStage<ApiResponse> list(ApiRequest request) {
         ListRequest wanted = request.readIfJson(ListRequest.class);
-        return stream(request)
+        return request.entry(STREAM)
                 .submit(consumers -> {
                     ListPage<ConsumerEntry> page = page(consumers, wanted, ListPage.INFOS);
                     List<ConsumerInfo> infos = new ArrayList<>();
@@ -93,26 +86,18 @@ final class ConsumerApi {
                         context.writer());
     }
 
-    private static StreamEntry stream(ApiRequest request) {
-        return request.account().require(request.token(STREAM));
-    }
-
     private CompletionStage<ApiResponse> info(ApiRequest request) {
         request.requireEmpty();
         request.guard();
         String name = request.token(CONSUMER);
-        return stream(request)
+        return request.entry(STREAM)
                 .submit(consumers -> {
                     ConsumerEntry consumer = consumers.find(name);
                     return consumer == null
                             ? missing(consumers)
                             : consumers.whenShown(List.of(consumer), shown(consumer, context));
                 })
-                .thenApplyAsync(
-                        info -> ApiResponse.of("consumer_info_response")
-                                .inline(info)
-                                .build(),
-                        context.lane());
+                .thenApplyAsync(info -> ApiResponse.of("consumer_info_response", info), context.lane());
     }
 
     /** The consumer may have been deleted just now, which a crash could undo. */
@@ -130,7 +115,7 @@ final class ConsumerApi {
     private CompletionStage<ApiResponse> delete(ApiRequest request) {
         request.requireEmpty();
         String name = request.token(CONSUMER);
-        return stream(request)
+        return request.entry(STREAM)
                 .submit(consumers -> consumers.delete(consumers.require(name)))
                 .thenApply(done -> ApiResponse.success("consumer_delete_response"));
     }
@@ -138,7 +123,7 @@ final class ConsumerApi {
     private CompletionStage<ApiResponse> pause(ApiRequest request) {
         PauseRequest wanted = request.readIfJson(PauseRequest.class);
         String name = request.token(CONSUMER);
-        return stream(request)
+        return request.entry(STREAM)
                 .submit(consumers -> {
                     ConsumerEntry consumer = consumers.require(name);
                     consumer.pauseUntil(wanted.pauseUntil);
@@ -152,7 +137,7 @@ final class ConsumerApi {
         Pause pause = until == null || !until.isAfter(now)
                 ? new Pause(false, until == null ? GoTime.ZERO : until, 0)
                 : new Pause(true, until, nanosBetween(now, until));
-        return ApiResponse.of("consumer_pause_response").inline(pause).build();
+        return ApiResponse.of("consumer_pause_response", pause);
     }
 
     private static long nanosBetween(Instant from, Instant to) {
@@ -173,7 +158,7 @@ final class ConsumerApi {
         }
         PriorityRules.requireGroupName(wanted.group);
         String name = request.token(CONSUMER);
-        return stream(request)
+        return request.entry(STREAM)
                 .ask(consumers -> {
                     consumers.require(name).unpin(wanted.group);
                     return true;

@@ -19,22 +19,13 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Creates and updates consumers, for all four subject forms. Called on the control lane. */
-final class ConsumerCreateApi {
+record ConsumerCreateApi(ApiContext context, ExtensionGuard guard) {
     private static final String TYPE = "consumer_create_response";
     private static final String IDENTITY = "Nats-Stream-Identity";
 
     /** The result for the response; includes the stream's identity if the consumer belongs to a source. */
     private record Made(ConsumerInfo info, @Nullable String identity) {}
 
-    private final ApiContext context;
-    private final ExtensionGuard guard;
-
-    ConsumerCreateApi(ApiContext context, ExtensionGuard guard) {
-        this.context = context;
-        this.guard = guard;
-    }
-
-    /** The endpoints. */
     List<ApiEndpoint> endpoints() {
         return List.of(
                 ApiEndpoint.of("CONSUMER.CREATE.*", TYPE, this::createUnnamed).unguarded(),
@@ -137,7 +128,7 @@ final class ConsumerCreateApi {
     }
 
     private static ApiResponse response(Made made) {
-        ApiResponse response = ApiResponse.of(TYPE).inline(made.info).build();
+        ApiResponse response = ApiResponse.of(TYPE, made.info);
         return made.identity == null
                 ? response
                 : response.withHeaders(("NATS/1.0\r\n" + IDENTITY + ": " + made.identity + "\r\n\r\n")

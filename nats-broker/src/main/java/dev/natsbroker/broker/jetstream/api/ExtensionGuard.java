@@ -34,18 +34,8 @@ import org.jspecify.annotations.Nullable;
  * Admits requests that turn on dead letters or order by key. The server publishes dead letters with nobody's permissions, so those of the
  * requester are checked here; a requester who is not a known client of the account has none. Owned by the control lane.
  */
-final class ExtensionGuard {
+record ExtensionGuard(StreamAdmin admin, @Nullable ClusterNode node, Function<MessageSender, PublishRights> clients) {
     private static final CompletableFuture<Void> ADMITTED = CompletableFuture.completedFuture(null);
-
-    private final StreamAdmin admin;
-    private final @Nullable ClusterNode node;
-    private final Function<MessageSender, PublishRights> clients;
-
-    ExtensionGuard(StreamAdmin admin, @Nullable ClusterNode node, Function<MessageSender, PublishRights> clients) {
-        this.admin = admin;
-        this.node = node;
-        this.clients = clients;
-    }
 
     /** A request has arrived, whichever server handles it. */
     void arrived(ApiRequest request) {
@@ -62,7 +52,9 @@ final class ExtensionGuard {
         if (request.name().startsWith("STREAM.RESTORE.")) {
             return request.header(MigrationStep.HEADER) == null;
         }
-        String key = request.name().startsWith(RedriveApi.PREFIX) ? RedriveRequest.UNVERIFIED : Extensions.DEAD_LETTER;
+        String key = request.name().startsWith(RedriveApi.PREFIX)
+                ? RedriveApi.RedriveRequest.UNVERIFIED
+                : Extensions.DEAD_LETTER;
         return new String(request.body(), StandardCharsets.ISO_8859_1).contains(key);
     }
 
@@ -143,7 +135,8 @@ final class ExtensionGuard {
         }
         return rightsOf(request).thenAccept(known -> {
             if (!known.cover(redrive.unverified())) {
-                throw Redrives.rejection(400, RedriveRequest.UNVERIFIED + ' ' + lacksPermission(redrive.unverified()));
+                throw Redrives.rejection(
+                        400, RedriveApi.RedriveRequest.UNVERIFIED + ' ' + lacksPermission(redrive.unverified()));
             }
         });
     }

@@ -10,14 +10,24 @@ import dev.natsbroker.broker.jetstream.consumer.RedriveOutcome;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
+import dev.natsbroker.broker.jetstream.model.ApiError;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.JetStreamException;
 import dev.natsbroker.broker.jetstream.rules.ApiLevel;
+import dev.natsbroker.broker.json.GoJsonException;
+import dev.natsbroker.broker.lane.LaneReceiver;
+import dev.natsbroker.broker.message.DeliveryBatch;
+import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSender;
+import dev.natsbroker.broker.message.MessageSink;
 import dev.natsbroker.broker.message.Publisher;
+import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -32,25 +42,16 @@ import org.jspecify.annotations.Nullable;
 public final class JetStreamApi {
     private final ApiContext context;
     private final Function<Account, Publisher> publishers;
-    private final ApiTable table;
+    private final ApiEndpoints table;
     private final Map<String, ApiAccount> served = new ConcurrentHashMap<>();
     private final ApiQueue queue;
-    private final ApiTable systemTable;
+    private final ApiEndpoints systemTable;
     private final @Nullable ClusterDispatch cluster;
     private final RequestReports reports;
     private final ExtensionGuard guard;
     private final StreamAdmin admin;
     private @Nullable ApiAccount systemAccount;
     private long dropped;
-
-    /**
-     * Creates an API that serves no account yet, and knows the permissions of no client.
-     *
-     * @param publishers publish from the control lane to each account
-     */
-    public JetStreamApi(ApiContext context, Function<Account, Publisher> publishers) {
-        this(context, publishers, null, sender -> PublishRights.NONE);
-    }
 
     /** Creates the API for a clustered server, or for a standalone one if {@code node} is null. {@code rights} looks up local clients. */
     public JetStreamApi(
@@ -97,8 +98,7 @@ public final class JetStreamApi {
         stopServing(account.name());
         served.put(account.name(), account);
         ApiSink sink = new ApiSink(
-                context.intake().sinkOf(new AccountReceiver(this, account)),
-                account.account() != null || account.isSystem());
+                context.intake().sinkOf(new AccountReceiver(account)), account.account() != null || account.isSystem());
         systemAccount = account.isSystem() ? account : systemAccount;
         List<String> subjects = cluster == null || account.account() == null ? List.of(">") : ClusterDispatch.SUBJECTS;
         subjects.forEach(subject -> account.subscribe(ApiRequest.PREFIX + subject, sink));
@@ -158,11 +158,6 @@ public final class JetStreamApi {
         return account == null ? null : account.account();
     }
 
-    /** Called when a request is dropped because the queue is full. */
-    void refused() {
-        dropped++;
-    }
-
     private void reportDropped() {
         if (dropped > 0) {
             ApiLimitReached advisory = new ApiLimitReached(context.serverName(), dropped);
@@ -174,8 +169,7 @@ public final class JetStreamApi {
         }
     }
 
-    /** Accepts a request. */
-    void receive(ApiRequest request) {
+    private void accept(ApiRequest request) {
         if (request.served().isSystem()) {
             receiveBySystem(request);
         } else {
@@ -275,14 +269,26 @@ public final class JetStreamApi {
     private void finish(ApiQueue.Entry entry, @Nullable ApiResponse response, @Nullable Throwable failure) {
         ApiRequest request = entry.request();
         try {
-            answer(
-                    request,
-                    response == null
-                            ? entry.endpoint().failure(ApiErrors.errorOf(failure, request, context.log()))
-                            : response);
+            answer(request, response == null ? entry.endpoint().failure(errorOf(failure, request)) : response);
         } finally {
             queue.finished(entry, request.served().publisher().takeStallNanos());
         }
+    }
+
+    /** The error for the response; any failure other than a rejection is a server fault and is logged. */
+    private ApiError errorOf(@Nullable Throwable failure, ApiRequest request) {
+        Throwable cause = failure;
+        while (cause instanceof CompletionException && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        if (cause instanceof JetStreamException rejection) {
+            return rejection.error();
+        }
+        if (cause instanceof GoJsonException syntax) {
+            return JetStreamError.INVALID_JSON.with(String.valueOf(syntax.getMessage()));
+        }
+        context.log().error("JetStream API request " + request.subject() + " failed: " + cause);
+        return JetStreamError.STREAM_GENERAL_ERROR.with(String.valueOf(cause));
     }
 
     private void answer(ApiRequest request, ApiResponse response) {
@@ -308,6 +314,57 @@ public final class JetStreamApi {
                     request.subject(),
                     new String(request.body(), StandardCharsets.UTF_8),
                     new String(response.json(), StandardCharsets.UTF_8)));
+        }
+    }
+
+    /** Accepts the requests of one account. */
+    private final class AccountReceiver implements LaneReceiver {
+        private final ApiAccount account;
+
+        AccountReceiver(ApiAccount account) {
+            this.account = account;
+        }
+
+        @Override
+        public void receive(Message message) {
+            accept(new ApiRequest(account, message));
+        }
+
+        @Override
+        public void refused(Message message) {
+            dropped++;
+        }
+    }
+
+    /**
+     * Receives all API subjects except pull requests and direct gets: streams and consumers subscribe to those themselves, so that the requester
+     * gets "no responders" if none does. Thread-safe.
+     *
+     * @param isAnnounced whether other servers forward their clients' requests here; false if all would send the same response
+     */
+    private record ApiSink(MessageSink next, boolean isAnnounced) implements MessageSink {
+        private static final byte[] PULLS = bytes("$JS.API.CONSUMER.MSG.NEXT.");
+        private static final byte[] DIRECT_GETS = bytes("$JS.API.DIRECT.GET.");
+
+        private static byte[] bytes(String text) {
+            return text.getBytes(StandardCharsets.US_ASCII);
+        }
+
+        @Override
+        public boolean deliver(Message message, Subscription subscription, DeliveryBatch batch) {
+            return !begins(message, PULLS)
+                    && !begins(message, DIRECT_GETS)
+                    && next.deliver(message, subscription, batch);
+        }
+
+        @Override
+        public boolean isInternal() {
+            return true;
+        }
+
+        private static boolean begins(Message message, byte[] prefix) {
+            return message.shownLength() >= prefix.length
+                    && Subjects.equal(prefix, 0, message.shownBuffer(), message.shownOffset(), prefix.length);
         }
     }
 }

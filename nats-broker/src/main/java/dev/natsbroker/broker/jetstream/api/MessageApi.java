@@ -1,7 +1,8 @@
 package dev.natsbroker.broker.jetstream.api;
 
-import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.message.MessageCopy;
 import dev.natsbroker.broker.jetstream.stream.read.MessageGetRequest;
@@ -14,18 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Gets and deletes single messages. Called on the control lane. */
-final class MessageApi {
+record MessageApi(ApiContext context, StreamAdmin admin) {
     private static final int STREAM = 3;
 
-    private final ApiContext context;
-    private final StreamAdmin admin;
-
-    MessageApi(ApiContext context, StreamAdmin admin) {
-        this.context = context;
-        this.admin = admin;
-    }
-
-    /** The endpoints. */
     List<ApiEndpoint> endpoints() {
         return List.of(
                 ApiEndpoint.of(
@@ -37,11 +29,10 @@ final class MessageApi {
     }
 
     private CompletionStage<ApiResponse> get(ApiRequest request) {
-        JetStreamAccount account = request.account();
         request.requireBody();
         MessageGetRequest wanted =
                 MessageGetRequest.read(request.body(), request.served().unknownFields());
-        return account.require(request.token(STREAM))
+        return request.entry(STREAM)
                 .submit(consumers -> whenSafe(consumers.stream(), wanted, request))
                 .thenApplyAsync(
                         message -> ApiResponse.of("stream_msg_get_response")
@@ -70,10 +61,9 @@ final class MessageApi {
     }
 
     private CompletionStage<ApiResponse> delete(ApiRequest request) {
-        JetStreamAccount account = request.account();
         request.requireBody();
         DeleteRequest what = request.read(DeleteRequest.class);
-        return account.require(request.token(STREAM))
+        return request.entry(STREAM)
                 .submit(consumers -> {
                     consumers.deleteMessage(what.seq, !what.noErase);
                     return consumers.stream().operations().whenDurable(true);
@@ -95,4 +85,28 @@ final class MessageApi {
     }
 
     private record DeleteRequest(@Unsigned long seq, boolean noErase) {}
+
+    /**
+     * Reads from a stream once a quorum has confirmed its leader: a partitioned leader does not know at once that there is a new one, which may
+     * have later messages. Any confirmation that has begun after a request's arrival will do, so queued requests wait for it together. Called on
+     * the control lane.
+     *
+     * @param admin confirms the leader
+     * @param streamToken the index of the stream's name in the request's subject
+     * @param read the handler that reads
+     */
+    private record LinearizableRead(StreamAdmin admin, int streamToken, ApiHandler read) implements ApiHandler {
+        @Override
+        public ApiHandler arrived(ApiRequest request) {
+            StreamKey stream = request.stream(streamToken);
+            CompletableFuture<?> confirmation = admin.confirmLeadership(stream);
+            return same -> confirmation.thenCompose(
+                    confirmed -> admin.leads(stream) ? read.handle(same) : Retries.unavailable());
+        }
+
+        @Override
+        public CompletionStage<ApiResponse> handle(ApiRequest request) {
+            return arrived(request).handle(request);
+        }
+    }
 }

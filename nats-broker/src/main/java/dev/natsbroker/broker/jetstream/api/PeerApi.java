@@ -7,8 +7,10 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.Placement;
+import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.peer.ServerRecord;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -17,17 +19,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Changes which servers lead and hold streams. Called on the control lane. */
-final class PeerApi {
+record PeerApi(ApiContext context, StreamAdmin admin) {
     private static final int STREAM = 3;
     private static final int CONSUMER = 4;
-
-    private final ApiContext context;
-    private final StreamAdmin admin;
-
-    PeerApi(ApiContext context, StreamAdmin admin) {
-        this.context = context;
-        this.admin = admin;
-    }
 
     /** What an account may request for its own streams. A standalone server rejects it before any other check. */
     List<ApiEndpoint> endpoints() {
@@ -75,7 +69,7 @@ final class PeerApi {
     private ApiEndpoint moving(String pattern, String type, Function<ApiRequest, CompletableFuture<StreamKey>> work) {
         ApiHandler handler = request -> work.apply(request)
                 .thenCompose(stream -> member().queries().info(stream, context.serverVersion()))
-                .thenApply(info -> ApiResponse.of(type).inline(info).build());
+                .thenApply(info -> ApiResponse.of(type, info));
         return ApiEndpoint.of(pattern, type, handler).unguarded().atMetaLeader();
     }
 
@@ -188,4 +182,42 @@ final class PeerApi {
 
     /** @param placement which server should lead, or null for any */
     private record StepDownRequest(@Nullable Placement placement) {}
+
+    /** A request that names a server, by its name or its id. */
+    private interface PeerRequest {
+        record Remove(String peer, String peerId) implements PeerRequest {
+
+            @Override
+            public String server() {
+                return peerId.isEmpty() ? peer : peerId;
+            }
+        }
+
+        /**
+         * @param domain without effect: all servers that share their streams have the same
+         * @param tags required of the servers that the stream moves to
+         */
+        record Move(String server, String cluster, String domain, List<String> tags) implements PeerRequest {
+
+            /** Whether the requested server may be in this cluster. */
+            boolean allowsCluster(String name) {
+                return cluster.isEmpty() || cluster.equals(name);
+            }
+        }
+
+        /** Empty for none. */
+        String server();
+
+        default boolean namesServer() {
+            return !server().isEmpty();
+        }
+
+        /** The requested server among {@code names}; fails with {@code otherwise} if there is none. */
+        default String serverAmong(Collection<String> names, JetStreamError otherwise) {
+            return names.stream()
+                    .filter(name -> name.equals(server()) || ShortHash.of(name).equals(server()))
+                    .findFirst()
+                    .orElseThrow(otherwise::toException);
+        }
+    }
 }

@@ -27,7 +27,6 @@ final class RestoreApi {
         this.admin = admin;
     }
 
-    /** The endpoints. */
     List<ApiEndpoint> endpoints() {
         return List.of(ApiEndpoint.of("STREAM.RESTORE.*", "stream_restore_response", this::restore)
                 .alwaysWith(Map.of("deliver_subject", ""))

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.jetstream.api;
 
-import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.subject.Subjects;
@@ -27,16 +26,14 @@ final class SnapshotApi {
         this.context = context;
     }
 
-    /** The endpoints. */
     List<ApiEndpoint> endpoints() {
         return List.of(ApiEndpoint.of("STREAM.SNAPSHOT.*", "stream_snapshot_response", this::snapshot));
     }
 
     private CompletionStage<ApiResponse> snapshot(ApiRequest request) {
-        JetStreamAccount account = request.account();
         request.requireBody();
         SnapshotRequest wanted = request.read(SnapshotRequest.class);
-        StreamEntry entry = account.require(request.token(STREAM));
+        StreamEntry entry = request.entry(STREAM);
         if (!Subjects.isValid(wanted.deliverSubject) || !Subjects.isLiteral(wanted.deliverSubject)) {
             throw JetStreamError.SNAPSHOT_DELIVER_SUBJECT_INVALID.toException();
         }

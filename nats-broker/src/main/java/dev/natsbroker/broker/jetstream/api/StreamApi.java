@@ -9,29 +9,25 @@ import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
+import dev.natsbroker.broker.jetstream.store.RangeVisitor;
+import dev.natsbroker.broker.jetstream.store.SubjectTotals;
 import dev.natsbroker.broker.jetstream.stream.StreamOperations;
 import dev.natsbroker.broker.json.Unsigned;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 
 /** Creates, updates, deletes and purges streams, and returns stream info. Called on the control lane. */
-final class StreamApi {
+record StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
     private static final int STREAM = 2;
     private static final int SUBJECTS_MAX = 100_000;
 
-    private final ApiContext context;
-    private final ExtensionGuard guard;
-    private final StreamAdmin admin;
-
-    StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
-        this.context = context;
-        this.guard = guard;
-        this.admin = admin;
-    }
-
-    /** The endpoints. */
     List<ApiEndpoint> endpoints() {
         return List.of(
                 ApiEndpoint.of("STREAM.CREATE.*", "stream_create_response", this::create)
@@ -61,8 +57,7 @@ final class StreamApi {
         StreamConfigRequest wanted = configOf(request);
         return guard.admit(request, wanted.config())
                 .thenCompose(admitted -> admin.update(request.account(), wanted, request.token(STREAM)))
-                .thenApply(info ->
-                        ApiResponse.of("stream_update_response").inline(info).build());
+                .thenApply(info -> ApiResponse.of("stream_update_response", info));
     }
 
     private static StreamConfigRequest configOf(ApiRequest request) {
@@ -84,11 +79,7 @@ final class StreamApi {
         return entry.submit(consumers -> show(consumers.stream().operations(), details, subjects, deleted))
                 .thenCompose(shown -> entry.submit(consumers -> consumers.whenShown(StreamInfos.of(consumers))))
                 .thenApplyAsync(
-                        info -> infoResponse(
-                                StreamInfos.withAlternates(withLeader(shown(info)), alternates),
-                                subjects,
-                                deleted,
-                                details.offset),
+                        info -> infoResponse(shown(info, alternates), subjects, deleted, details.offset),
                         request.body().length > 0 ? context.writer() : context.lane());
     }
 
@@ -100,25 +91,18 @@ final class StreamApi {
         return details.deletedDetails ? shown.thenCompose(done -> stream.deleted(deleted)) : shown;
     }
 
-    private StreamInfo shown(StreamInfo info) {
-        return StreamInfos.shown(info, context.serverVersion());
-    }
-
-    private StreamInfo withLeader(StreamInfo info) {
-        return info.cluster() != null ? info : StreamInfos.withCluster(info, ClusterInfo.ledBy(context.serverName()));
+    private StreamInfo shown(StreamInfo info, List<StreamAlternate> alternates) {
+        StreamInfo led =
+                info.cluster() != null ? info : StreamInfos.withCluster(info, ClusterInfo.ledBy(context.serverName()));
+        return StreamInfos.withAlternates(StreamInfos.shown(led, context.serverVersion()), alternates);
     }
 
     private static ApiResponse infoResponse(
             StreamInfo info, SubjectCounts subjects, DeletedSequences deleted, long offset) {
-        if (subjects.isEmpty()) {
-            return ApiResponse.of("stream_info_response")
-                    .inline(ListPage.ZERO)
-                    .inline(StreamInfos.withDetails(info, Map.of(), deleted.first()))
-                    .build();
-        }
+
         ListPage<Integer> page = subjects.page(offset, SUBJECTS_MAX);
         return ApiResponse.of("stream_info_response")
-                .inline(page.paging())
+                .inline(subjects.isEmpty() ? ListPage.ZERO : page.paging())
                 .inline(StreamInfos.withDetails(info, subjects.of(page.items()), deleted.first()))
                 .build();
     }
@@ -130,9 +114,8 @@ final class StreamApi {
     }
 
     private CompletionStage<ApiResponse> purge(ApiRequest request) {
-        JetStreamAccount account = request.account();
         PurgeRequest what = request.readIfJson(PurgeRequest.class);
-        return account.require(request.token(STREAM))
+        return request.entry(STREAM)
                 .submit(consumers -> consumers.stream().operations().purge(what.filter, what.seq, what.keep))
                 .thenApply(purged -> ApiResponse.of("stream_purge_response")
                         .member("success", true)
@@ -144,4 +127,90 @@ final class StreamApi {
 
     private record PurgeRequest(
             @Unsigned long seq, String filter, @Unsigned long keep) {}
+
+    /** The deleted sequences of a stream, as ranges: collected on the stream's lane, expanded by the thread that writes the response. */
+    private static final class DeletedSequences implements RangeVisitor {
+        /** The most that are listed: a response must stay below a client's pending limit. */
+        static final int SHOWN_MAX = 1_000_000;
+
+        private long[] bounds = new long[32];
+        private int size;
+
+        @Override
+        public void range(long from, long to) {
+            if (size == bounds.length) {
+                bounds = Arrays.copyOf(bounds, size * 2);
+            }
+            bounds[size++] = from;
+            bounds[size++] = to;
+        }
+
+        /** The lowest sequences. */
+        List<Long> first() {
+            return IntStream.range(0, size / 2)
+                    .boxed()
+                    .flatMapToLong(i -> LongStream.rangeClosed(bounds[2 * i], bounds[2 * i + 1]))
+                    .limit(SHOWN_MAX)
+                    .boxed()
+                    .toList();
+        }
+    }
+
+    /**
+     * Message counts per subject. Only copied on the stream's lane, which must not be blocked; the thread that writes the response does the
+     * sorting and the rest.
+     */
+    private static final class SubjectCounts implements SubjectTotals {
+        private static final int FIRST = 64;
+
+        private byte[] text = new byte[FIRST * 16];
+        private int[] ends = new int[FIRST];
+        private long[] counts = new long[FIRST];
+        private int size;
+
+        @Override
+        public boolean subject(byte[] subject, int offset, int length, long count, long first, long last) {
+            int start = start(size);
+            if (text.length - start < length) {
+                text = Arrays.copyOf(text, Math.max(text.length * 2, start + length));
+            }
+            if (size == ends.length) {
+                ends = Arrays.copyOf(ends, size * 2);
+                counts = Arrays.copyOf(counts, size * 2);
+            }
+            System.arraycopy(subject, offset, text, start, length);
+            counts[size] = count;
+            ends[size++] = start + length;
+            return true;
+        }
+
+        private int start(int number) {
+            return number == 0 ? 0 : ends[number - 1];
+        }
+
+        boolean isEmpty() {
+            return size == 0;
+        }
+
+        /** The indexes of the subjects from {@code offset} on, in byte order. */
+        ListPage<Integer> page(long offset, int limit) {
+            List<Integer> sorted = IntStream.range(0, size)
+                    .boxed()
+                    .sorted((a, b) -> Arrays.compareUnsigned(text, start(a), ends[a], text, start(b), ends[b]))
+                    .toList();
+            return ListPage.of(sorted, offset, limit);
+        }
+
+        /** The subjects at these indexes, with their message counts. */
+        Map<String, Long> of(List<Integer> numbers) {
+            Map<String, Long> part = new LinkedHashMap<>();
+            numbers.forEach(number -> part.put(subject(number), counts[number]));
+            return part;
+        }
+
+        private String subject(int number) {
+            int start = start(number);
+            return new String(text, start, ends[number] - start, StandardCharsets.UTF_8);
+        }
+    }
 }

@@ -12,19 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Lists streams. Called on the control lane. */
-final class StreamListApi {
+record StreamListApi(ApiContext context, StreamAdmin admin) {
     /** Maximum number of subjects of all streams on a page. */
     private static final int SUBJECTS_MAX = 200_000;
 
-    private final ApiContext context;
-    private final StreamAdmin admin;
-
-    StreamListApi(ApiContext context, StreamAdmin admin) {
-        this.context = context;
-        this.admin = admin;
-    }
-
-    /** The endpoints. */
     List<ApiEndpoint> endpoints() {
         return List.of(
                 ApiEndpoint.of("STREAM.NAMES", "stream_names_response", this::names)

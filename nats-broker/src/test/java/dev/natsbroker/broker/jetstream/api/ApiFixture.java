@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.JetStreamAccountOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
+import dev.natsbroker.broker.jetstream.cluster.PublishRights;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.RegistryContext;
 import dev.natsbroker.broker.jetstream.engine.StreamConsumerFactory;
@@ -82,7 +83,11 @@ final class ApiFixture implements AutoCloseable {
                 options,
                 "ref",
                 "2.15.1");
-        api = ask(() -> new JetStreamApi(context, account -> new RoutedPublisher(control.router, account, () -> 0)));
+        api = ask(() -> new JetStreamApi(
+                context,
+                account -> new RoutedPublisher(control.router, account, () -> 0),
+                null,
+                sender -> PublishRights.NONE));
     }
 
     /** A fixture with one account A. */
