@@ -1,10 +1,8 @@
 package dev.natsbroker.broker.jetstream.journal;
 
-import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFullException;
 import dev.natsbroker.broker.disk.SideBySide;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,8 +31,6 @@ final class Checkpointer {
     private final JournalFiles files;
     private final PendingBlock pendingBlock;
     private final SpaceStatus space;
-    private final Disk disk;
-    private final Path directory;
     private final Consumer<Result> onEnded;
     private final Set<JournaledAsset> assets = new LinkedHashSet<>();
     private List<Work> works = new ArrayList<>();
@@ -68,16 +64,12 @@ final class Checkpointer {
             JournalFiles files,
             PendingBlock pendingBlock,
             SpaceStatus space,
-            Disk disk,
-            Path directory,
             Consumer<Result> onEnded) {
         this.setup = setup;
         this.status = status;
         this.files = files;
         this.pendingBlock = pendingBlock;
         this.space = space;
-        this.disk = disk;
-        this.directory = directory;
         this.onEnded = onEnded;
         this.finished = pendingBlock.position();
     }
@@ -241,7 +233,7 @@ final class Checkpointer {
             } else if (foundNoSpace || leavesOut) {
                 setup.lane().execute(() -> end(false));
             } else {
-                CheckpointMarker.write(disk, directory, target);
+                files.markCheckpoint(target);
                 setup.lane().execute(() -> end(true));
             }
         } catch (DiskFullException e) {

@@ -69,6 +69,10 @@ final class Committer {
 
     /** Makes space in the pending block for an entry that does not fit; throws if the journal fails in the attempt. */
     void ensureCapacity(int length) {
+        if (length > BlockFormat.ENTRY_BYTES_MAX) {
+            throw new IllegalArgumentException("An entry of " + length
+                    + " bytes does not fit into the journal: at most " + BlockFormat.ENTRY_BYTES_MAX);
+        }
         try {
             if (!isBlocked()) {
                 place(hasSyncInterval());

@@ -1,5 +1,6 @@
 package dev.natsbroker.broker.jetstream.journal;
 
+import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
@@ -27,7 +28,7 @@ public final class FlippedBit {
     public static boolean mend(byte[] bytes, int checksumAt, int from, int to) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, from, to - from);
-        int difference = (int) crc.getValue() ^ checksum(bytes, checksumAt);
+        int difference = (int) crc.getValue() ^ ByteBuffer.wrap(bytes).getInt(checksumAt);
         if (Integer.bitCount(difference) == 1) {
             int bit = Integer.numberOfTrailingZeros(difference);
             bytes[checksumAt + 3 - bit / 8] ^= (byte) (1 << bit % 8);
@@ -43,9 +44,5 @@ public final class FlippedBit {
             effect = effect >>> 1 ^ ((effect & 1) == 0 ? 0 : POLYNOMIAL);
         }
         return false;
-    }
-
-    private static int checksum(byte[] bytes, int at) {
-        return bytes[at] << 24 | (bytes[at + 1] & 0xFF) << 16 | (bytes[at + 2] & 0xFF) << 8 | bytes[at + 3] & 0xFF;
     }
 }

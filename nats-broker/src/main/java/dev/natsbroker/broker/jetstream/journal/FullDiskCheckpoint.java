@@ -1,19 +1,8 @@
 package dev.natsbroker.broker.jetstream.journal;
 
 /** A checkpoint that replaces the entries for which the journal has no space. They are set aside until it ends. Owned by the lane. */
-final class FullDiskCheckpoint {
-    private final JournalStatus status;
-    private final GroupCommit group;
-    private final PendingBlock pendingBlock;
-    private final Checkpointer checkpointer;
-
-    FullDiskCheckpoint(JournalStatus status, GroupCommit group, PendingBlock pendingBlock, Checkpointer checkpointer) {
-        this.status = status;
-        this.group = group;
-        this.pendingBlock = pendingBlock;
-        this.checkpointer = checkpointer;
-    }
-
+record FullDiskCheckpoint(
+        JournalStatus status, GroupCommit group, PendingBlock pendingBlock, Checkpointer checkpointer) {
     /** Begins, unless a sync or another checkpoint has to end first; returns whether one is running. */
     boolean begin() {
         if (status.isClosed()) {

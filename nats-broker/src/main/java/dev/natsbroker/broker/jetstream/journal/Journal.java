@@ -3,8 +3,8 @@ package dev.natsbroker.broker.jetstream.journal;
 import dev.natsbroker.broker.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The write-ahead log of a lane; {@link BlockFormat} has the layout of its files. While the sync thread writes and syncs one block, the
@@ -21,9 +21,7 @@ public final class Journal implements SharedLog {
     /** The maximum of unsynced bytes in memory before the journal is overloaded. */
     private static final long UNFORCED_BYTES_MAX = 32 << 20;
 
-    private static final SecureRandom RANDOM = new SecureRandom();
-
-    private final JournalOptions options;
+    private final JournalSetup setup;
     private final JournalStatus status;
     private final JournalFiles files;
     private final GroupCommit group;
@@ -34,23 +32,21 @@ public final class Journal implements SharedLog {
     private final FullDiskCheckpoint replacement;
     private final FullDisk fullDisk;
     private final Committer committer;
-    private final JournalClosing closing;
+    private final Closing closing = new Closing();
 
     private Journal(Disk disk, Path directory, long start, JournalSetup setup) {
-        options = setup.options();
-        status = new JournalStatus(setup, directory, this::onFailed);
-        files = new JournalFiles(disk, directory, options, setup.salts(), start);
+        this.setup = setup;
+        status = new JournalStatus(setup, directory, closing::proceed);
+        files = new JournalFiles(disk, directory, setup, start);
         group = new GroupCommit(setup, status, this::onForced, start, files.pageBytes());
         Preallocation preallocation = new Preallocation(setup, status, files, this::onPreallocationRejected);
         pendingBlock = new PendingBlock(files, group, preallocation, start);
         space = new SpaceStatus(setup.reserve(), preallocation, setup.listener());
         recycler = new FileRecycler(setup, status, files, space, this::onRecycled);
-        checkpointer =
-                new Checkpointer(setup, status, files, pendingBlock, space, disk, directory, this::onCheckpointEnded);
+        checkpointer = new Checkpointer(setup, status, files, pendingBlock, space, this::onCheckpointEnded);
         replacement = new FullDiskCheckpoint(status, group, pendingBlock, checkpointer);
         fullDisk = new FullDisk(setup, status, files, space, recycler, checkpointer, replacement, this::checkpoint);
         committer = new Committer(setup, status, files, pendingBlock, group, space, recycler, checkpointer, fullDisk);
-        closing = new JournalClosing(setup, status, files, group, recycler, checkpointer, replacement, committer);
     }
 
     /**
@@ -59,26 +55,8 @@ public final class Journal implements SharedLog {
      *
      * @param directory {@code <store>/journal/lane-<n>}
      * @param startPosition the result of {@link JournalRecovery#startPosition}, the same for all lanes
-     * @param reserve deleted when the disk is full
      * @throws IllegalStateException if the directory holds files that have not been recovered
      */
-    public static Journal open(
-            Disk disk,
-            Path directory,
-            long startPosition,
-            JournalOptions options,
-            JournalExecutor lane,
-            SyncExecutor sync,
-            LogListener listener,
-            SpaceReserve reserve)
-            throws IOException {
-        return open(
-                disk,
-                directory,
-                startPosition,
-                new JournalSetup(options, lane, sync, listener, reserve, RANDOM::nextLong));
-    }
-
     static Journal open(Disk disk, Path directory, long startPosition, JournalSetup setup) throws IOException {
         Path parent = Objects.requireNonNull(directory.getParent());
         disk.createDirectories(directory);
@@ -86,7 +64,7 @@ public final class Journal implements SharedLog {
         disk.syncDirectory(parent);
         Journal journal = new Journal(disk, directory, startPosition, setup);
         journal.files.open();
-        CheckpointMarker.write(disk, directory, startPosition);
+        journal.files.markCheckpoint(startPosition);
         return journal;
     }
 
@@ -109,17 +87,9 @@ public final class Journal implements SharedLog {
     public long append(long asset, byte type, byte[] bytes, int offset, int length) {
         status.ensureAlive();
         if (!pendingBlock.fits(length)) {
-            ensureCapacity(length);
+            committer.ensureCapacity(length);
         }
         return pendingBlock.add(asset, type, bytes, offset, length);
-    }
-
-    private void ensureCapacity(int length) {
-        if (length > BlockFormat.ENTRY_BYTES_MAX) {
-            throw new IllegalArgumentException("An entry of " + length
-                    + " bytes does not fit into the journal: at most " + BlockFormat.ENTRY_BYTES_MAX);
-        }
-        committer.ensureCapacity(length);
     }
 
     @Override
@@ -174,7 +144,7 @@ public final class Journal implements SharedLog {
     @Override
     public boolean isOverloaded() {
         boolean waitsInMemory = !committer.hasSyncInterval() && position() - group.forced() > UNFORCED_BYTES_MAX;
-        return isFull() || waitsInMemory || files.inUseCount() > options.filesMax();
+        return isFull() || waitsInMemory || files.inUseCount() > setup.options().filesMax();
     }
 
     @Override
@@ -250,7 +220,65 @@ public final class Journal implements SharedLog {
         fullDisk.retryLater();
     }
 
-    private void onFailed() {
-        closing.proceed();
+    /**
+     * Closes a journal after a last sync and checkpoint, unless it has failed or there is no space for them. Waits for background work. Owned by the
+     * lane.
+     */
+    private final class Closing {
+
+        private @Nullable Runnable whenClosed;
+        private boolean lastCheckpointTried;
+        private boolean lastReplacementTried;
+
+        void begin(Runnable then) {
+            whenClosed = then;
+            status.markClosing();
+            if (!status.hasFailed()) {
+                committer.checkpoint();
+            }
+            proceed();
+        }
+
+        /** Takes the next step if the journal is closing; called whenever background work has ended. */
+        void proceed() {
+            Runnable then = whenClosed;
+            if (then == null || status.isClosed() || !status.hasFailed() && (isBusy() || beginsAnother())) {
+                return;
+            }
+            status.markClosed();
+            checkpointer.stop(); // if the journal has failed, a checkpoint may still be running
+            // The files are closed after this journal's remaining tasks on the sync thread.
+            setup.sync().executeLater(() -> {
+                closeFiles();
+                setup.lane().execute(then);
+            });
+        }
+
+        /** Tries one more checkpoint for what the last one missed, then one that replaces the journal. Anything left was never acknowledged. */
+        private boolean beginsAnother() {
+            if (checkpointer.isBehind() && !lastCheckpointTried) {
+                lastCheckpointTried = true;
+                committer.checkpoint();
+            }
+            if (!isBusy() && checkpointer.isBehind() && !lastReplacementTried) {
+                lastReplacementTried = true;
+                replacement.begin();
+            }
+            return isBusy();
+        }
+
+        private boolean isBusy() {
+            boolean checkpointProceeds =
+                    checkpointer.isRunning() && !(checkpointer.awaitsForce() && group.lacksSpace());
+            return group.isRunning() || checkpointProceeds || recycler.isRunning();
+        }
+
+        private void closeFiles() {
+            try {
+                files.close();
+            } catch (IOException e) {
+                // Everything that matters was synced, or the journal has failed before.
+            }
+        }
     }
 }

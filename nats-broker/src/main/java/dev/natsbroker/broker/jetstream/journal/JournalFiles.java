@@ -25,11 +25,11 @@ final class JournalFiles {
     private final Deque<JournalFile> spares = new ArrayDeque<>();
     private long nextGeneration;
 
-    JournalFiles(Disk disk, Path directory, JournalOptions options, LongSupplier salts, long firstGeneration) {
+    JournalFiles(Disk disk, Path directory, JournalSetup setup, long firstGeneration) {
         this.disk = disk;
         this.directory = directory;
-        this.options = options;
-        this.salts = salts;
+        this.options = setup.options();
+        this.salts = setup.salts();
         this.through = options.syncPolicy().isAlways();
         this.nextGeneration = firstGeneration;
     }
@@ -80,6 +80,11 @@ final class JournalFiles {
 
     int inUseCount() {
         return inUse.size();
+    }
+
+    /** Records durably that the journal is not needed up to {@code position}. Called on any thread. */
+    void markCheckpoint(long position) throws IOException {
+        CheckpointMarker.write(disk, directory, position);
     }
 
     /** Starts the next file, with space for a block. Nothing of it is durable until it is synced. */

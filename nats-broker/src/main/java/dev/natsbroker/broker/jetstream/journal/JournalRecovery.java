@@ -1,8 +1,11 @@
 package dev.natsbroker.broker.jetstream.journal;
 
 import dev.natsbroker.broker.disk.Disk;
+import dev.natsbroker.broker.disk.DiskFile;
 import dev.natsbroker.broker.disk.SideBySide;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,12 +69,6 @@ public final class JournalRecovery implements LogRecovery {
         return position / START_STEP < checkpoint / START_STEP;
     }
 
-    /**
-     * Replays every entry after the checkpoints to its asset.
-     *
-     * @param assets looks up an asset by id; if it returns null, the entries are skipped
-     * @throws JournalFormatException if a file cannot be read by this version
-     */
     @Override
     public RecoveryReport replay(LongFunction<? extends @Nullable JournaledAsset> assets) throws IOException {
         if (!scanned) {
@@ -93,12 +90,7 @@ public final class JournalRecovery implements LogRecovery {
         return report();
     }
 
-    /**
-     * Scans all files before the first entry is replayed, so that an unreadable file leaves the assets unchanged.
-     *
-     * @return whether all entries that an asset may need are present
-     * @throws JournalFormatException if a file cannot be read by this version
-     */
+    /** {@inheritDoc} So an unreadable file leaves the assets unchanged. */
     @Override
     public boolean scan() throws IOException {
         scanned = true;
@@ -125,13 +117,11 @@ public final class JournalRecovery implements LogRecovery {
         return lanes.stream().allMatch(lane -> lane.damages().isEmpty());
     }
 
-    /** Whether the last file of a lane is missing, so that any of its streams may lack its latest changes. */
     @Override
     public boolean lacksItsEnd() {
         return lanes.stream().anyMatch(LaneRecovery::lacksItsEnd);
     }
 
-    /** The number of damaged bytes that may have belonged to any asset; known after the replay. */
     @Override
     public long unknownBytes() {
         return lanes.stream().mapToLong(LaneRecovery::unknownBytes).sum();
@@ -152,19 +142,16 @@ public final class JournalRecovery implements LogRecovery {
         return new RecoveryReport(entries, skippedEntries, damages, mended, torn, cut, foreign);
     }
 
-    /** Whether no journal exists at all. */
     @Override
     public boolean isMissing() {
         return startPosition == START_STEP && entries == 0 && lanes.stream().allMatch(LaneRecovery::isMissing);
     }
 
-    /** Makes the journals start after {@code position}, which an asset has recorded: the asset may have outlived its journal. */
     @Override
     public void startBehind(long position) {
         startPosition = Math.max(startPosition, (position / START_STEP + 1) * START_STEP);
     }
 
-    /** The position at which the journals now start: higher than any earlier one. */
     @Override
     public long startPosition() {
         return startPosition;
@@ -184,14 +171,7 @@ public final class JournalRecovery implements LogRecovery {
         finish(assets, laneCount, task -> {});
     }
 
-    /**
-     * Makes the replayed state durable, so that the old journals are no longer needed. Files of a lane with damage are kept under another name
-     * ({@code .damaged}).
-     *
-     * @param assets all assets; the dirty ones are checkpointed by this call
-     * @param laneCount how many lanes there will be; files of others are deleted
-     * @param helpers checkpoint several assets in parallel, along with the calling thread
-     */
+    /** {@inheritDoc} Files of a lane with damage are kept under another name ({@code .damaged}). */
     @Override
     public void finish(Iterable<? extends JournaledAsset> assets, int laneCount, Executor helpers) throws IOException {
         if (disk.usableBytes(directory) < LITTLE_SPACE) {
@@ -211,5 +191,45 @@ public final class JournalRecovery implements LogRecovery {
             lanes.get(i).finish(startPosition, laneNumbers.get(i) < laneCount);
         }
         BootMarker.write(disk, directory); // last: writes torn by a power loss must never appear to belong to this boot
+    }
+
+    /**
+     * Records the boot of the operating system, and the attachment of the disk, during which the journals are written. If both are unchanged at
+     * recovery, only the process has died and the page cache has survived: no write is torn, and anything missing is damage.
+     */
+    private static final class BootMarker {
+        static final String NAME = "boot";
+        private static final int LENGTH_MAX = 256;
+
+        private BootMarker() {}
+
+        /** Whether the operating system has not rebooted since {@link #write}. */
+        static boolean isOfThisBoot(Disk disk, Path journals) throws IOException {
+            Path path = journals.resolve(NAME);
+            if (disk.bootId().isEmpty() || !disk.exists(path)) {
+                return false;
+            }
+            ByteBuffer bytes = ByteBuffer.allocate(LENGTH_MAX);
+            try (DiskFile file = disk.openExisting(path)) {
+                int length = file.read(bytes, 0);
+                return new String(bytes.array(), 0, length, StandardCharsets.UTF_8).equals(idOf(disk, journals));
+            }
+        }
+
+        private static String idOf(Disk disk, Path journals) {
+            return (disk.bootId() + ' ' + disk.attachmentId(journals)).strip();
+        }
+
+        /** Not synced: a power loss that loses the marker causes a reboot anyway. */
+        static void write(Disk disk, Path journals) throws IOException {
+            Path path = journals.resolve(NAME);
+            disk.delete(path);
+            if (!disk.bootId().isEmpty()) {
+                disk.createDirectories(journals);
+                try (DiskFile file = disk.open(path)) {
+                    file.write(ByteBuffer.wrap(idOf(disk, journals).getBytes(StandardCharsets.UTF_8)), 0);
+                }
+            }
+        }
     }
 }

@@ -3,6 +3,7 @@ package dev.natsbroker.broker.jetstream.journal;
 import dev.natsbroker.broker.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 
 /**
  * The journals of a store on this server's disk, one for each lane.
@@ -15,6 +16,9 @@ import java.nio.file.Path;
  */
 public record LocalJournals(Disk disk, Path directory, JournalOptions options, SyncExecutor sync, SpaceReserve reserve)
         implements LogSource {
+
+    private static final SecureRandom SALTS = new SecureRandom();
+
     @Override
     public LogRecovery recovery() {
         return new JournalRecovery(disk, directory);
@@ -23,7 +27,7 @@ public record LocalJournals(Disk disk, Path directory, JournalOptions options, S
     @Override
     public SharedLog open(int lane, long startPosition, JournalExecutor owner, LogListener listener)
             throws IOException {
-        return Journal.open(
-                disk, directory.resolve("lane-" + lane), startPosition, options, owner, sync, listener, reserve);
+        JournalSetup setup = new JournalSetup(options, owner, sync, listener, reserve, SALTS::nextLong);
+        return Journal.open(disk, directory.resolve("lane-" + lane), startPosition, setup);
     }
 }

@@ -89,7 +89,7 @@ public final class SyncThread implements SyncExecutor, AutoCloseable {
     private void run() {
         while (true) {
             boolean worked = runForces();
-            worked |= !isHelperBusy && runOne(works);
+            worked |= !isHelperBusy && runWork();
             if (!worked && !sleep()) {
                 return;
             }
@@ -122,8 +122,8 @@ public final class SyncThread implements SyncExecutor, AutoCloseable {
         }
     }
 
-    private boolean runOne(Queue<Runnable> queue) {
-        Runnable task = queue.poll();
+    private boolean runWork() {
+        Runnable task = works.poll();
         if (task == null) {
             return false;
         }

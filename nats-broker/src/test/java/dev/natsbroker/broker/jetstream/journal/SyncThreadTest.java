@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -126,11 +127,13 @@ class SyncThreadTest {
                     Disk.system(),
                     journals.resolve("lane-0"),
                     start,
-                    options,
-                    lane,
-                    sync,
-                    lane,
-                    new SpaceReserve(Disk.system(), journals.resolveSibling("reserve"), 4096));
+                    new JournalSetup(
+                            options,
+                            lane,
+                            sync,
+                            lane,
+                            new SpaceReserve(Disk.system(), journals.resolveSibling("reserve"), 4096),
+                            new SplittableRandom(1)::nextLong));
             end[0] = start + 1000 * (BlockFormat.ENTRY_HEADER_BYTES + 8L);
             for (int i = 0; i < 1000; i++) {
                 journal.append(1, (byte) 0, TestAsset.bytes(i, 8), 0, 8);
