@@ -22,6 +22,7 @@ import dev.natsbroker.broker.jetstream.replica.ReplicaContext;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * @param bootstrapRecord identifies the cluster
  * @param replicas what the replicas share
  * @param catalog the cluster's servers, groups and streams
- * @param livePeers the servers that are online
  */
 record ClusterContext(
         JetStream engine,
@@ -46,10 +46,13 @@ record ClusterContext(
         ClusterParts parts,
         BootstrapRecord bootstrapRecord,
         ReplicaContext replicas,
-        Catalog catalog,
-        LivePeers livePeers) {
+        Catalog catalog) {
     String self() {
         return replicas.self();
+    }
+
+    LivePeers livePeers() {
+        return replicas.livePeers();
     }
 
     /** The name of this server's cluster; empty until the catalog has the server. */
@@ -86,10 +89,15 @@ record ClusterContext(
         return new Retries(clusterClock(), control());
     }
 
+    /** Runs a task on the control lane after a delay. */
+    void after(Duration delay, Runnable task) {
+        clusterClock().after(delay, control(), task);
+    }
+
     /** A server that was last known to run a release before 0.4.0, or null. Callable from any thread. */
     @Nullable
     String olderServer() {
-        return catalog.olderServer(livePeers);
+        return catalog.olderServer(livePeers());
     }
 
     /** Holds the directories of the groups. */
@@ -109,9 +117,7 @@ record ClusterContext(
 
     /** The definition for a copy number; fails with 10008 if the catalog is too old to know it. Callable from any thread. */
     StreamDefinition definitionOf(long copy) {
-        if (catalog.revision() < copy) {
-            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
-        }
+        requireKnown(copy);
         for (StreamRecord stream : catalog.streams()) {
             for (Assignment assignment : stream.assignments()) {
                 if (assignment.copy() == copy) {
@@ -128,13 +134,17 @@ record ClusterContext(
     /** The assignment with a copy number, null if there is none any more; fails like {@link #definitionOf(long)}. Callable from any thread. */
     @Nullable
     Assignment findAssignment(long copy) {
-        if (catalog.revision() < copy) {
-            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
-        }
+        requireKnown(copy);
         return assignments()
                 .filter(assignment -> assignment.copy() == copy)
                 .findAny()
                 .orElse(null);
+    }
+
+    private void requireKnown(long copy) {
+        if (catalog.revision() < copy) {
+            throw JetStreamError.CLUSTER_NOT_AVAILABLE.toException();
+        }
     }
 
     /** The stream whose move is at a stage; fails with 10008 if this server's catalog shows another. */
@@ -163,7 +173,7 @@ record ClusterContext(
     }
 
     <Q, A> CompletableFuture<A> askMetaLeader(Call<Q, A> call, Q question) {
-        return ask(livePeers.leaderOf(MetaGroup.ID), call, question);
+        return ask(livePeers().leaderOf(MetaGroup.ID), call, question);
     }
 
     /** The assignments of all streams, with the targets of their moves. Callable from any thread. */

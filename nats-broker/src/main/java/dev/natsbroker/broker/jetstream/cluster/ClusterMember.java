@@ -120,7 +120,7 @@ public final class ClusterMember implements MetaGroup.Listener {
                 streamOwners.local().fence(revision);
                 reviewStreams();
             } else if (!isClosed) {
-                cluster.clusterClock().after(RETRY, cluster.control(), this::fenceLocalStreams);
+                cluster.after(RETRY, this::fenceLocalStreams);
             }
         });
     }

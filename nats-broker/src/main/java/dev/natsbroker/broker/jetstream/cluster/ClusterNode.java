@@ -54,7 +54,7 @@ public final class ClusterNode {
     private final String self;
     private final LivePeers livePeers;
     private final Bootstrap bootstrap;
-    private final PeerClocks clocks;
+    private final PeerClocks clocks = new PeerClocks();
     private final OtherClusters others;
     private final ClusterTakeover takeover;
     private final Map<String, Long> warnedAt = new HashMap<>();
@@ -83,7 +83,6 @@ public final class ClusterNode {
                 new ClusterTakeover(setup.control().operations(), parts.clusterClock(), foreignFiles, livePeers);
         this.bootstrap = new Bootstrap(self, parts.clusterClock(), setup.random());
         this.others = new OtherClusters(parts.clusterClock());
-        this.clocks = new PeerClocks(setup.clock(), parts.clusterClock(), setup.log());
     }
 
     /** Starts discovering the other servers. */
@@ -365,16 +364,19 @@ public final class ClusterNode {
                 parts.checkpointBytes(),
                 setup.log(),
                 FileCopies::new);
-        ClusterContext cluster =
-                new ClusterContext(engine, hosting, parts, bootstrapRecord, replicas, new Catalog(), livePeers);
+        ClusterContext cluster = new ClusterContext(engine, hosting, parts, bootstrapRecord, replicas, new Catalog());
         member = new ClusterMember(cluster, identity, this::beatSoon);
         takeover.joined(cluster);
         member.start();
     }
 
     private void warn(String about, String problem) {
+        warn(about, problem, WARNING_INTERVAL);
+    }
+
+    private void warn(String about, String problem, Duration interval) {
         Long last = warnedAt.get(about);
-        if (last == null || parts.clusterClock().hasPassed(WARNING_INTERVAL, last)) {
+        if (last == null || parts.clusterClock().hasPassed(interval, last)) {
             warnedAt.put(about, parts.clusterClock().nanoTime());
             setup.log().warn("JetStream: " + problem);
         }
@@ -401,5 +403,34 @@ public final class ClusterNode {
         presence = Heartbeat.Presence.GONE;
         beat(null);
         listening.run();
+    }
+
+    /** Warns of servers whose clocks differ from this one's. Owned by the control lane. */
+    private final class PeerClocks {
+        private static final Duration TOLERANCE = Duration.ofSeconds(10);
+        /** A delayed heartbeat looks like a clock that is behind, until the next ones arrive. */
+        private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+        private static final Duration INTERVAL = Duration.ofHours(1);
+
+        private final Map<String, Long> differsSince = new HashMap<>();
+
+        void heard(String server, Heartbeat heartbeat) {
+            Duration ahead = Duration.ofMillis(heartbeat.clockMillis())
+                    .minusMillis(setup.clock().now().toEpochMilli());
+            if (heartbeat.clockMillis() == 0 || ahead.abs().compareTo(TOLERANCE) <= 0) {
+                differsSince.remove(server);
+            } else if (parts.clusterClock()
+                    .hasPassed(
+                            TIMEOUT,
+                            differsSince.computeIfAbsent(
+                                    server, name -> parts.clusterClock().nanoTime()))) {
+                String problem = "the clock of server '" + server + "' is "
+                        + ahead.abs().plusMillis(500).toSeconds() + " s "
+                        + (ahead.isNegative() ? "behind" : "ahead of")
+                        + " this server's, so that messages can expire early or late: synchronize the clocks of all servers";
+                warn(" clock of " + server, problem, INTERVAL);
+            }
+        }
     }
 }

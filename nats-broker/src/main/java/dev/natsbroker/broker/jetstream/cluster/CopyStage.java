@@ -4,6 +4,7 @@ import dev.natsbroker.broker.events.AssetAction;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.group.Completeness;
 import dev.natsbroker.broker.jetstream.group.StoreExports;
+import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.move.MessagePage;
 import dev.natsbroker.broker.jetstream.peer.Call;
@@ -12,8 +13,11 @@ import dev.natsbroker.broker.operation.OperationState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * freeze that takes too long. Owned by the control lane.
  */
 final class CopyStage extends MoveStage<CopyStage.Step> {
-
     /** The states, and in {@link #successors} all transitions. */
     enum Step implements OperationState<Step> {
         /** Other streams move first. */
@@ -71,7 +74,7 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     private static final Duration RETRY = Duration.ofMillis(500);
     private static final Duration REPAIR_POLL = Duration.ofMillis(100);
 
-    private final MoveTurns turns;
+    private final Turns turns;
     private final List<String> newServers;
 
     /** The page of messages that is fetched while the one before it is committed. */
@@ -84,7 +87,7 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
     private long nextGap;
     private Step failed = Step.QUEUED;
 
-    CopyStage(ClusterContext cluster, Place place, MoveTurns turns, Runnable onEnd) {
+    CopyStage(ClusterContext cluster, Place place, Turns turns, Runnable onEnd) {
         super(cluster, place, Step.QUEUED, Step.ENDED, onEnd);
         this.turns = turns;
         this.incomplete = move.target().servers();
@@ -284,5 +287,34 @@ final class CopyStage extends MoveStage<CopyStage.Step> {
             cluster.advisories().publish(key.account(), AssetAction.ofStream(key.name(), AssetAction.Action.MODIFY));
         }
         return next;
+    }
+
+    /** Limits how many streams move to this server at a time. A stream keeps its turn from one stage to the next. Owned by the control lane. */
+    static final class Turns {
+        private static final int STREAMS_AT_ONCE = 4;
+
+        private final Set<StreamKey> moving = new HashSet<>();
+        private final Map<StreamKey, CompletableFuture<Boolean>> waiting = new LinkedHashMap<>();
+
+        /** Completes when it is the stream's turn, and at once for an urgent one. */
+        CompletableFuture<Boolean> take(StreamKey key, boolean isUrgent) {
+            if (isUrgent || moving.contains(key) || moving.size() < STREAMS_AT_ONCE) {
+                waiting.remove(key);
+                moving.add(key);
+                return CompletableFuture.completedFuture(true);
+            }
+            return waiting.computeIfAbsent(key, any -> new CompletableFuture<>());
+        }
+
+        /** Ends a stream's turn, or its wait for one. */
+        void release(StreamKey key) {
+            waiting.remove(key);
+            moving.remove(key);
+            while (moving.size() < STREAMS_AT_ONCE && !waiting.isEmpty()) {
+                StreamKey next = waiting.keySet().iterator().next();
+                moving.add(next);
+                Objects.requireNonNull(waiting.remove(next)).complete(true);
+            }
+        }
     }
 }

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** This server's membership in one group: opens the replica, with retries, and closes it. Owned by the control lane. */
 final class GroupMembership {
-
     private static final Duration RETRY = Duration.ofSeconds(5);
 
     private final ClusterContext cluster;
@@ -100,7 +99,7 @@ final class GroupMembership {
                     .error("JetStream: cannot open this server's replica of group " + status().group()
                             + ", will retry; check the disk and its free space: "
                             + Retries.causeOf(failure));
-            cluster.clusterClock().after(RETRY, cluster.control(), () -> {
+            cluster.after(RETRY, () -> {
                 if (!isClosed) {
                     opening = opening.thenCompose(done -> tryToOpen());
                 }

@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Handovers {
-
     /**
      * The start of a stream on a leader.
      *
@@ -278,7 +277,7 @@ final class Handovers {
     }
 
     private void after(Duration delay, Runnable task) {
-        cluster.clusterClock().after(cluster.clusterClock().scaled(delay), cluster.control(), task);
+        cluster.after(cluster.clusterClock().scaled(delay), task);
     }
 
     /** Passes the events of one start of a stream from its lane to the control lane. */

@@ -17,9 +17,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** What the leader of a move's target asks the stream's leader, the replicas and the meta leader, with the answers. Owned by the control lane. */
-final class MoveCalls {
-
+/**
+ * What the leader of a move's target asks the stream's leader, the replicas and the meta leader, with the answers. Owned by the control lane.
+ *
+ * @param review starts a stream again if it may run
+ */
+record MoveCalls(ClusterContext cluster, StreamOwners streamOwners, Groups groups, Consumer<StreamKey> review) {
     /** @param from the sequence that the page begins at */
     record PageRequest(MoveDecisions.Stage stage, long from) {}
 
@@ -48,19 +51,6 @@ final class MoveCalls {
             new Call<>("move-export-end", MoveDecisions.Export.class, Long.class);
     static final Call<MoveDecisions.Stage, Long> UNFREEZE =
             new Call<>("move-thaw", MoveDecisions.Stage.class, Long.class);
-
-    private final ClusterContext cluster;
-    private final StreamOwners streamOwners;
-    private final Groups groups;
-    private final Consumer<StreamKey> review;
-
-    /** @param review starts a stream again if it may run */
-    MoveCalls(ClusterContext cluster, StreamOwners streamOwners, Groups groups, Consumer<StreamKey> review) {
-        this.cluster = cluster;
-        this.streamOwners = streamOwners;
-        this.groups = groups;
-        this.review = review;
-    }
 
     void start(MoveDecisions decisions) {
         cluster.answer(MESSAGES, request -> read(request.stage, copy -> MessagePage.read(copy.store(), request.from)));

@@ -53,7 +53,7 @@ final class Reconciler {
     private final Set<StreamKey> stepping = new HashSet<>();
     private final Map<StreamKey, String> failures = new ConcurrentHashMap<>();
     private final Set<StreamKey> broken = new HashSet<>();
-    private final MoveTurns turns = new MoveTurns();
+    private final CopyStage.Turns turns = new CopyStage.Turns();
     private final Map<StreamKey, MoveStage<?>> stages = new HashMap<>();
     private boolean isStopped;
 
@@ -158,7 +158,7 @@ final class Reconciler {
                             + cause);
         }
         seen(key);
-        cluster.clusterClock().after(RETRY, cluster.control(), () -> review(List.of(key)));
+        cluster.after(RETRY, () -> review(List.of(key)));
     }
 
     private void seen(StreamKey key) {

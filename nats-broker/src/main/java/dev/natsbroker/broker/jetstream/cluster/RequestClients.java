@@ -63,8 +63,7 @@ public final class RequestClients {
     public void keep(String request, PublishRights granted) {
         if (rights.size() < RIGHTS_MAX) {
             rights.put(request, granted);
-            cluster.clusterClock()
-                    .after(cluster.clusterClock().scaled(KEPT_FOR), cluster.control(), () -> rights.remove(request));
+            cluster.after(cluster.clusterClock().scaled(KEPT_FOR), () -> rights.remove(request));
         }
     }
 

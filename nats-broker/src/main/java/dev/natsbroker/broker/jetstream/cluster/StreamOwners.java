@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The stream owners through which this server may currently change streams. Owned by the control lane. */
 final class StreamOwners {
-
     /** A copy and its owner. */
     record Held(StreamOwner streamOwner, StreamReplica copy) {
 
@@ -51,8 +50,8 @@ final class StreamOwners {
     /** Tracks a group's leadership transfer until shortly after it ends. */
     void trackTransfer(long group, CompletableFuture<?> transfer) {
         handedOver.add(group);
-        transfer.whenComplete((done, failure) -> cluster.clusterClock()
-                .after(NEWS_TIME, cluster.control(), () -> handedOver.remove(Long.valueOf(group))));
+        transfer.whenComplete(
+                (done, failure) -> cluster.after(NEWS_TIME, () -> handedOver.remove(Long.valueOf(group))));
     }
 
     /** Whether this server is transferring a group's leadership, or has just done so. */

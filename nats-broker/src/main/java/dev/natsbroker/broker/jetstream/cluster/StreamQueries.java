@@ -91,7 +91,7 @@ public final class StreamQueries {
         cluster.answer(OFFER, this::offerHere);
         cluster.answer(ORIGIN, origin -> {
             origins.put(origin.stream, origin.cluster);
-            cluster.clusterClock().after(SHORT_TIMEOUT, cluster.control(), () -> origins.remove(origin.stream));
+            cluster.after(SHORT_TIMEOUT, () -> origins.remove(origin.stream));
             return CompletableFuture.completedFuture(true);
         });
     }

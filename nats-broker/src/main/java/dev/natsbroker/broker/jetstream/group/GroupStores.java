@@ -95,7 +95,7 @@ final class GroupStores implements BlockLog.Listener {
         this.folders = new StoreFolders(hosting.fileContext(log), directory, host.formerCopies());
         this.host = host;
         this.repairs = new Repairs(context, lane, replica, host, this);
-        this.cleanup = new ExportCleanup(context, lane, folders.imports(), host, members::containsKey, isBeingExported);
+        this.cleanup = new ExportCleanup(isBeingExported);
     }
 
     CompletableFuture<Void> open(GroupNote note, boolean scrubs) {
@@ -435,7 +435,7 @@ final class GroupStores implements BlockLog.Listener {
         dropped.forEach(each -> lane.runSafely(each.store::close));
         return CompletableFuture.allOf(
                         repairs.close(),
-                        cleanup.running(),
+                        cleanup.running,
                         CompletableFuture.allOf(creating.toArray(CompletableFuture[]::new)))
                 .exceptionally(failure -> null);
     }
@@ -478,5 +478,45 @@ final class GroupStores implements BlockLog.Listener {
                 replica.fail(cause);
             }
         });
+    }
+
+    /** Removes a group's exports that will never be imported. */
+    private final class ExportCleanup {
+        /** Whether the export of a store is being written; none begins once the store is present. */
+        private final LongPredicate isBeingWritten;
+
+        /** Removed at the next review: the log may still import a store that it is about to drop. */
+        private Set<Long> obsolete = Set.of();
+
+        private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
+
+        ExportCleanup(LongPredicate isBeingWritten) {
+            this.isBeingWritten = isBeingWritten;
+        }
+
+        /** Called every few seconds; failed removals are retried then. */
+        void review() {
+            if (running.isDone()) {
+                running = context.read(lane, folders.imports()::numbers)
+                        .thenCompose(this::discardNeedless)
+                        .exceptionally(failure -> null);
+            }
+        }
+
+        private CompletableFuture<Void> discardNeedless(Set<Long> numbers) {
+            Set<Long> before = obsolete;
+            obsolete = numbers.stream().filter(host::isObsolete).collect(Collectors.toSet());
+            List<Long> needless = numbers.stream()
+                    .filter(number -> before.contains(number) || members.containsKey(number))
+                    .filter(number -> !isBeingWritten.test(number))
+                    .toList();
+            return needless.isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : context.write(lane, () -> {
+                        for (long number : needless) {
+                            folders.imports().discard(number);
+                        }
+                    });
+        }
     }
 }

@@ -15,11 +15,13 @@ import dev.natsbroker.broker.lane.Lane;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -37,7 +39,7 @@ final class Repairs {
     /** How long a page waits for this replica to apply the log as far as the page's source had. */
     private static final Duration LAG_MAX = Duration.ofSeconds(10);
 
-    private record Turn(GroupStores.Member member, RepairRound round) {}
+    private record Turn(GroupStores.Member member, Round round) {}
 
     private final ReplicaContext context;
     private final Lane lane;
@@ -142,7 +144,7 @@ final class Repairs {
                         .thenComparing(server -> server.equals(leader))
                         .thenComparing(server -> server))
                 .toList();
-        waiting.add(new Turn(member, new RepairRound(member.store().repair(), servers)));
+        waiting.add(new Turn(member, new Round(member.store().repair(), servers)));
         proceed();
     }
 
@@ -178,7 +180,7 @@ final class Repairs {
         proceed();
     }
 
-    private void failed(RepairRound round, Throwable cause) {
+    private void failed(Round round, Throwable cause) {
         if (cause instanceof JetStreamException) {
             round.skip("does not respond, or is not at the same log position");
         } else if (cause instanceof DiskFullException || cause instanceof StoreFullException) {
@@ -189,7 +191,7 @@ final class Repairs {
     }
 
     /** A checkpoint deletes the files that the repair has made obsolete so far. */
-    private void awaitSpace(RepairRound round) {
+    private void awaitSpace(Round round) {
         round.stop("space on this server's disk: purge or delete what is not needed, or make the disk larger");
         replica.requestCheckpoint();
     }
@@ -288,6 +290,78 @@ final class Repairs {
         host.review(member.copy());
         if (incomplete.isEmpty()) {
             replica.requestCheckpoint();
+        }
+    }
+
+    /**
+     * One attempt to repair a store: requests everything that is still missing from each other server of the group in turn. Owned by the group's
+     * lane.
+     */
+    private static final class Round {
+        private final StoreRepair repair;
+        private final long revision;
+        private final Deque<String> servers;
+
+        /** Why some servers could not be queried completely. */
+        private final Set<String> obstacles = new TreeSet<>();
+
+        private RepairPart part = RepairPart.DESCRIPTION;
+        private long from = 1;
+
+        /** @param servers in the order in which they are queried */
+        Round(StoreRepair repair, List<String> servers) {
+            this.repair = repair;
+            this.revision = repair.revision();
+            this.servers = new ArrayDeque<>(servers);
+        }
+
+        /** The server to query now; null at the end of the round. */
+        @Nullable
+        String server() {
+            return servers.peek();
+        }
+
+        /** The next request for the current server; null if there is none left, and then it is the next server's turn. */
+        @Nullable
+        RepairRequest request(int bytesMax) {
+            RepairRequest request = repair.request(part, from, bytesMax);
+            if (request == null) {
+                next();
+            }
+            return request;
+        }
+
+        void answered(RepairRequest request, long end) {
+            part = request.part();
+            from = end + 1;
+        }
+
+        /** Skips the current server for this round. */
+        void skip(String reason) {
+            obstacles.add("server '" + servers.element() + "', which " + reason);
+            next();
+        }
+
+        /** Ends the round because of a local problem. */
+        void stop(String awaited) {
+            obstacles.add(awaited);
+            servers.clear();
+        }
+
+        private void next() {
+            servers.remove();
+            part = RepairPart.DESCRIPTION;
+            from = 1;
+        }
+
+        /** Whether the round has found or lost anything. If so, the servers queried earlier must be queried again. */
+        boolean hasChanged() {
+            return repair.revision() != revision;
+        }
+
+        /** What the store waits for; empty if all servers were queried. */
+        String awaited() {
+            return String.join(", and for ", obstacles);
         }
     }
 }

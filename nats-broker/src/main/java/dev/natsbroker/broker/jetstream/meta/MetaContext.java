@@ -7,6 +7,8 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,13 +28,17 @@ public record MetaContext(
         BrokerClock clock,
         @Nullable String uniqueTag,
         int lanes) {
+    /** Decides a change of one stream, which has to exist; see {@link MetaGroup#decide}. */
+    CompletableFuture<Long> change(StreamKey key, BiFunction<StreamRecord, CatalogChange, StreamRecord> changed) {
+        return group.decide(change -> change.streams().add(changed.apply(catalog.require(key), change)));
+    }
 
     /** A placer for a new stream, in {@code cluster} if it fits there. */
     StreamPlacer placer(String account, StreamConfig config, String cluster) {
-        return placer(account, config, new PlacementRequest(cluster, true, List.of(), Set.of()));
+        return placer(account, config, new StreamPlacer.Request(cluster, true, List.of(), Set.of()));
     }
 
-    private StreamPlacer placer(String account, StreamConfig config, PlacementRequest request) {
+    private StreamPlacer placer(String account, StreamConfig config, StreamPlacer.Request request) {
         return new StreamPlacer(catalog, livePeers, uniqueTag, lanes, account, config, request);
     }
 
@@ -64,14 +70,15 @@ public record MetaContext(
     }
 
     /** Keeps as many of the stream's servers as possible, its leader first. */
-    private PlacementRequest requestOf(StreamRecord stream, String cluster, boolean triesOthers, Set<String> avoid) {
+    private StreamPlacer.Request requestOf(
+            StreamRecord stream, String cluster, boolean triesOthers, Set<String> avoid) {
         String leader = stream.assignment().leaderIn(livePeers);
         List<String> keep = stream.assignment().servers().stream()
                 .sorted(Comparator.comparing(server -> !server.equals(leader)))
                 .toList();
         Set<String> avoided = new HashSet<>(avoid);
         avoided.addAll(stream.evacuated());
-        return new PlacementRequest(cluster, triesOthers, keep, avoided);
+        return new StreamPlacer.Request(cluster, triesOthers, keep, avoided);
     }
 
     /** The stream with a move to the assignment that {@code placer} finds, replacing any earlier move. */
@@ -79,5 +86,10 @@ public record MetaContext(
         Move before = stream.move();
         return stream.moving(
                 Move.to(placer.place(change), clock.now(), before == null ? stream.config() : before.origin()));
+    }
+
+    /** Like {@link #moving}, but without any move if the stream's servers fit. */
+    StreamRecord fitted(StreamRecord stream, StreamPlacer placer, CatalogChange change) {
+        return placer.fits(stream.assignment().servers()) ? stream.moving(null) : moving(stream, placer, change);
     }
 }

@@ -12,8 +12,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Begins, advances and cancels moves of streams. Used by the meta leader, on the control lane; see {@link MetaGroup#decide}. */
-public final class MoveDecisions {
-
+public record MoveDecisions(MetaContext meta) {
     /**
      * The stage of a move as a requester has seen it. A request about it is rejected if the move is not in that state any more.
      *
@@ -40,15 +39,6 @@ public final class MoveDecisions {
      */
     public record Export(Stage stage, long position) {}
 
-    private final MetaContext meta;
-    private final Catalog catalog;
-
-    /** Decisions about the streams of this catalog. */
-    public MoveDecisions(MetaContext meta) {
-        this.meta = meta;
-        this.catalog = meta.catalog();
-    }
-
     /**
      * Moves a stream to servers of its cluster that fit its configuration, unless its current servers do.
      *
@@ -68,26 +58,17 @@ public final class MoveDecisions {
     }
 
     private CompletableFuture<Long> begin(StreamKey key, Function<StreamRecord, StreamPlacer> placerOf) {
-        return meta.group().decide(change -> {
-            StreamRecord stream = catalog.require(key);
-            StreamPlacer placer = placerOf.apply(stream);
-            change.streams()
-                    .add(
-                            placer.fits(stream.assignment().servers())
-                                    ? stream.moving(null)
-                                    : meta.moving(stream, placer, change));
-        });
+        return meta.change(key, (stream, change) -> meta.fitted(stream, placerOf.apply(stream), change));
     }
 
     /** Moves a stream that was adopted to where a new one would go, in {@code cluster} if it fits there. */
     public CompletableFuture<Long> placeAdopted(StreamKey key, String cluster) {
-        return meta.group().decide(change -> {
-            StreamRecord stream = catalog.require(key);
+        return meta.change(key, (stream, change) -> {
             StreamRecord moving =
                     meta.moving(stream, meta.placerAnywhere(stream, stream.config(), cluster, Set.of()), change);
             boolean isThere =
                     moveOf(moving).target().servers().equals(stream.assignment().servers());
-            change.streams().add(isThere ? stream.moving(null) : moving);
+            return isThere ? stream.moving(null) : moving;
         });
     }
 
@@ -96,7 +77,7 @@ public final class MoveDecisions {
         List<StreamKey> keys = new ArrayList<>();
         return meta.group()
                 .decide(change -> {
-                    for (StreamRecord stream : catalog.streams()) {
+                    for (StreamRecord stream : meta.catalog().streams()) {
                         if (stream.assignments().stream()
                                 .anyMatch(assignment -> assignment.servers().contains(server))) {
                             List<String> servers = new ArrayList<>(stream.evacuated());
@@ -131,22 +112,19 @@ public final class MoveDecisions {
      */
     public CompletableFuture<Long> serverStarted(String server) {
         List<CompletableFuture<?>> restarts = new ArrayList<>();
-        for (StreamRecord stream : catalog.streams()) {
+        for (StreamRecord stream : meta.catalog().streams()) {
             if (stream.move() != null && stream.assignment().servers().equals(List.of(server))) {
-                restarts.add(meta.group().decide(change -> restart(catalog.require(stream.key()), change)));
+                restarts.add(meta.change(
+                        stream.key(), (now, change) -> now.moving(moveOf(now).restarted(change.revision()))));
             }
         }
         return CompletableFuture.allOf(restarts.toArray(CompletableFuture[]::new))
                 .thenCompose(done -> meta.group().decide(change -> {}));
     }
 
-    private static void restart(StreamRecord stream, CatalogChange change) {
-        change.streams().add(stream.moving(moveOf(stream).restarted(change.revision())));
-    }
-
     /** Starts a move again, as one that copies everything. */
     public CompletableFuture<Long> restart(Stage stage) {
-        return meta.group().decide(change -> restart(requireAt(stage), change));
+        return changeMove(stage, Move::restarted);
     }
 
     /** Freezes a moving stream, so that the servers that keep it can export it to the target. */
@@ -159,45 +137,33 @@ public final class MoveDecisions {
         return changeMove(export.stage, (move, revision) -> move.exported(export.position));
     }
 
-    private CompletableFuture<Long> changeMove(Stage stage, BiFunction<Move, Long, Move> changed) {
-        return meta.group().decide(change -> {
-            StreamRecord stream = requireAt(stage);
-            change.streams().add(stream.moving(changed.apply(moveOf(stream), change.revision())));
-        });
+    /** @param changed gets the move and the new revision; null ends the move */
+    private CompletableFuture<Long> changeMove(Stage stage, BiFunction<Move, Long, @Nullable Move> changed) {
+        return meta.change(
+                stage.key, (stream, change) -> stream.moving(changed.apply(moveAt(stage, stream), change.revision())));
     }
 
     /** Advances a move whose target has fetched everything for this stage: a running stream is frozen, a frozen one continues at the target. */
     public CompletableFuture<Long> advance(Stage stage) {
-        return meta.group().decide(change -> {
-            StreamRecord stream = requireAt(stage);
-            Move move = moveOf(stream);
-            change.streams()
-                    .add(
-                            move.frozenAt() == 0
-                                    ? stream.moving(move.freeze(change.revision()))
-                                    : stream.arrivedAt(move.target()));
+        return meta.change(stage.key, (stream, change) -> {
+            Move move = moveAt(stage, stream);
+            return move.frozenAt() == 0
+                    ? stream.moving(move.freeze(change.revision()))
+                    : stream.arrivedAt(move.target());
         });
     }
 
     /** Lets a frozen stream run again where it is; a move in place ends, one that was exporting starts again, and any other continues. */
     public CompletableFuture<Long> unfreeze(Stage stage) {
-        return meta.group().decide(change -> {
-            StreamRecord stream = requireAt(stage);
-            Move move = moveOf(stream);
-            if (move.inPlace()) {
-                change.streams().add(stream.moving(null));
-            } else if (move.isExporting()) {
-                restart(stream, change);
-            } else {
-                change.streams().add(stream.moving(move.freeze(0)));
-            }
-        });
+        return changeMove(
+                stage,
+                (move, revision) ->
+                        move.inPlace() ? null : move.isExporting() ? move.restarted(revision) : move.freeze(0));
     }
 
     /** Cancels a move, restoring the stream's previous replicas and placement. */
     public CompletableFuture<Long> cancel(StreamKey key) {
-        return meta.group().decide(change -> {
-            StreamRecord stream = catalog.require(key);
+        return meta.change(key, (stream, change) -> {
             boolean waitsForServers =
                     stream.move() == null && !stream.evacuated().isEmpty();
             StreamConfig origin =
@@ -206,16 +172,15 @@ public final class MoveDecisions {
                     .numReplicas(origin.numReplicas())
                     .placement(origin.placement())
                     .build();
-            change.streams().add(stream.moving(null).leaving(List.of()).with(config));
+            return stream.moving(null).leaving(List.of()).with(config);
         });
     }
 
-    private StreamRecord requireAt(Stage stage) {
-        StreamRecord stream = catalog.require(stage.key);
+    private static Move moveAt(Stage stage, StreamRecord stream) {
         if (!stage.equals(Stage.of(stream))) {
             throw JetStreamError.STREAM_RECONFIGURE_NOT_IN_PROGRESS.toException();
         }
-        return stream;
+        return moveOf(stream);
     }
 
     private static Move moveOf(StreamRecord stream) {

@@ -11,8 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Creates, changes and deletes streams in the catalog. Used by the meta leader, on the control lane; see {@link MetaGroup#decide}. */
-public final class StreamDecisions {
-
+public record StreamDecisions(MetaContext meta) {
     /**
      * A stream that a server had before the cluster knew of it.
      *
@@ -23,20 +22,11 @@ public final class StreamDecisions {
      */
     public record UnplacedStream(String server, String account, Instant created, StreamConfig config) {}
 
-    private final MetaContext meta;
-    private final Catalog catalog;
-
-    /** Decisions about the streams of this catalog. */
-    public StreamDecisions(MetaContext meta) {
-        this.meta = meta;
-        this.catalog = meta.catalog();
-    }
-
     /** Creates a stream, in {@code cluster} if it can be placed there, or finds an existing one with the same configuration. */
     public CompletableFuture<Long> create(JetStreamAccount account, StreamConfigRequest request, String cluster) {
         return meta.group().decide(change -> {
             StreamConfig config = admission(account).forCreate(request.config(), request.pedantic());
-            if (catalog.find(new StreamKey(account.name(), config.name())) == null) {
+            if (meta.catalog().find(new StreamKey(account.name(), config.name())) == null) {
                 Assignment assignment =
                         meta.placer(account.name(), config, cluster).place(change);
                 change.streams()
@@ -47,12 +37,13 @@ public final class StreamDecisions {
 
     /** The checks of an account's streams against the catalog. */
     public StreamAdmission admission(JetStreamAccount account) {
-        return new StreamAdmission(account, catalog.configsOf(account.name()));
+        return new StreamAdmission(account, meta.catalog().configsOf(account.name()));
     }
 
     /** Fails if no servers can take a stream with this configuration now. Decides nothing. */
     public void requirePlaceable(String account, StreamConfig config) {
-        meta.placer(account, config, "").place(CatalogChange.empty(catalog.revision() + 1));
+        meta.placer(account, config, "")
+                .place(CatalogChange.empty(meta.catalog().revision() + 1));
     }
 
     /** Changes a stream; it moves if its servers do not fit any more. */
@@ -60,7 +51,7 @@ public final class StreamDecisions {
         return meta.group().decide(change -> {
             StreamConfig config = admission(account).forUpdate(request, name);
             change.streams()
-                    .add(placedFor(catalog.require(new StreamKey(account.name(), name)), config, change)
+                    .add(placedFor(meta.catalog().require(new StreamKey(account.name(), name)), config, change)
                             .with(config));
         });
     }
@@ -79,9 +70,7 @@ public final class StreamDecisions {
                 ? meta.placerAnywhere(stream, config, meta.clusterOf(stream), Set.of())
                 : meta.placerInCluster(stream, config, Set.of());
         if (scales || moves) {
-            return placer.fits(stream.assignment().servers())
-                    ? stream.moving(null)
-                    : meta.moving(stream, placer, change);
+            return meta.fitted(stream, placer, change);
         }
         if (config.maxBytes() > stream.config().maxBytes()
                 && !placer.hasSpace(stream.assignment().servers())) {
@@ -94,20 +83,21 @@ public final class StreamDecisions {
     public CompletableFuture<Long> delete(StreamKey key) {
         return meta.group()
                 .decide(change ->
-                        change.removedStreams().add(catalog.require(key).key()));
+                        change.removedStreams().add(meta.catalog().require(key).key()));
     }
 
     /** Deletes all streams of an account. */
     public CompletableFuture<Long> deleteAll(String account) {
         return meta.group()
-                .decide(change -> catalog.streamsOf(account)
+                .decide(change -> meta.catalog()
+                        .streamsOf(account)
                         .forEach(stream -> change.removedStreams().add(stream.key())));
     }
 
     /** Adds a stream to the catalog at its current location, unless another stream has its name or its subjects. */
     public CompletableFuture<Long> adopt(UnplacedStream found) {
         return meta.group().decide(change -> {
-            StreamRecord known = catalog.find(new StreamKey(found.account, found.config.name()));
+            StreamRecord known = meta.catalog().find(new StreamKey(found.account, found.config.name()));
             if (known != null
                     && known.created().equals(found.created)
                     && known.assignment().servers().equals(List.of(found.server))) {
@@ -116,7 +106,8 @@ public final class StreamDecisions {
             if (known != null) {
                 throw JetStreamError.STREAM_NAME_EXIST_RESTORE_FAILED.toException();
             }
-            if (!catalog.configsOf(found.account)
+            if (!meta.catalog()
+                    .configsOf(found.account)
                     .overlapping(found.config.subjects())
                     .isEmpty()) {
                 throw JetStreamError.STREAM_SUBJECT_OVERLAP.toException();

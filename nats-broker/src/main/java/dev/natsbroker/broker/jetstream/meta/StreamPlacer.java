@@ -33,7 +33,7 @@ final class StreamPlacer {
     private final LivePeers livePeers;
     private final int lanes;
     private final StreamConfig config;
-    private final PlacementRequest request;
+    private final Request request;
     private final ServerLoads loads;
     private final Placement placement;
     private final @Nullable String uniqueTag;
@@ -48,7 +48,7 @@ final class StreamPlacer {
             int lanes,
             String account,
             StreamConfig config,
-            PlacementRequest request) {
+            Request request) {
         this.catalog = catalog;
         this.livePeers = livePeers;
         this.lanes = lanes;
@@ -235,5 +235,24 @@ final class StreamPlacer {
                 .filter(group ->
                         server.equals(Objects.requireNonNullElse(livePeers.leaderOf(group.id()), group.firstLeader())))
                 .count();
+    }
+
+    /**
+     * Placement constraints in addition to a stream's configuration.
+     *
+     * @param cluster the cluster that is tried first
+     * @param triesOthers whether other clusters are tried after it
+     * @param keep servers that hold it already and are chosen first, in this order
+     * @param avoid servers that must not hold it
+     * @param tags the tags required of servers that do not hold it yet
+     */
+    record Request(String cluster, boolean triesOthers, List<String> keep, Set<String> avoid, List<String> tags) {
+        Request(String cluster, boolean triesOthers, List<String> keep, Set<String> avoid) {
+            this(cluster, triesOthers, keep, avoid, List.of());
+        }
+
+        Request demanding(List<String> wanted) {
+            return new Request(cluster, triesOthers, keep, avoid, wanted);
+        }
     }
 }

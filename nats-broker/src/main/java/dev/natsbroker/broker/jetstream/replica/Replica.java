@@ -91,7 +91,7 @@ public final class Replica {
         this.older = context.olderReplicas().apply(scope, state);
         this.fetch = new CheckpointFetch(scope, state, older);
         this.problems = new ReplicaProblems(context.log(), group);
-        this.candidacy = new Candidacy(context);
+        this.candidacy = new Candidacy();
         this.retryAt = context.clusterClock().nanoTime();
     }
 
@@ -479,6 +479,46 @@ public final class Replica {
                     wantCopy(index);
                 }
             });
+        }
+    }
+
+    /** Notifies the log whether this replica may become a candidate. Owned by the replica's lane. */
+    private final class Candidacy {
+        /** How long an incomplete replica leaves an election to complete ones. It may have the only log that can win. */
+        private static final Duration INCOMPLETE_DELAY = Duration.ofSeconds(2);
+
+        private long otherLeaderAt = context.clusterClock().nanoTime();
+        private boolean hasGivenUpTerm;
+        private boolean isEligible;
+
+        void restartDelay() {
+            otherLeaderAt = context.clusterClock().nanoTime();
+        }
+
+        /** A replica that has abandoned a term must lose it before it becomes a candidate again. */
+        void gaveUpTerm() {
+            hasGivenUpTerm = true;
+        }
+
+        void lostTerm() {
+            hasGivenUpTerm = false;
+        }
+
+        /** @param isPreferred whether the replica lacks nothing, or leads already */
+        void update(ReplicatedLog log, boolean isSound, boolean isPreferred) {
+            boolean may = isSound && !hasGivenUpTerm && (isPreferred || lacksLeader(log));
+            if (may != isEligible) {
+                isEligible = may;
+                log.eligible(may);
+            }
+        }
+
+        private boolean lacksLeader(ReplicatedLog log) {
+            String leader = log.status().leader();
+            if (leader != null && !leader.equals(context.self())) {
+                restartDelay();
+            }
+            return context.clusterClock().hasPassed(context.clusterClock().scaled(INCOMPLETE_DELAY), otherLeaderAt);
         }
     }
 }

@@ -62,7 +62,7 @@ class StreamPlacerTest {
                         lanes,
                         "A",
                         config,
-                        new PlacementRequest("C", true, List.of(), Set.of()))
+                        new StreamPlacer.Request("C", true, List.of(), Set.of()))
                 .place(change);
         change.streams().add(new StreamRecord("A", Instant.EPOCH, config, assignment, null));
         catalog.apply(change);
