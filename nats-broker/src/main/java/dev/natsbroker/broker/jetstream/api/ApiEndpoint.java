@@ -4,6 +4,7 @@ import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.model.ApiError;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 
 /**
  * An endpoint of the JetStream API.
@@ -17,14 +18,7 @@ import java.util.Map;
  * @param handler handles the requests
  */
 record ApiEndpoint(
-        String pattern,
-        String type,
-        Object zeroMembers,
-        boolean isGuarded,
-        int weight,
-        Scope scope,
-        ApiHandler handler) {
-
+        String pattern, String type, Object zeroMembers, boolean isGuarded, int weight, Scope scope, Handler handler) {
     /** Which server of a cluster responds. */
     enum Scope {
         /** The leader of the stream that the first wildcard names. */
@@ -43,12 +37,12 @@ record ApiEndpoint(
     static final int MEDIUM = 16;
 
     /** An ordinary endpoint. */
-    static ApiEndpoint of(String pattern, String type, ApiHandler handler) {
+    static ApiEndpoint of(String pattern, String type, Handler handler) {
         return new ApiEndpoint(pattern, type, Map.of(), true, 1, Scope.STREAM, handler);
     }
 
     /** A copy with another handler. */
-    ApiEndpoint answeredBy(ApiHandler other) {
+    ApiEndpoint answeredBy(Handler other) {
         return new ApiEndpoint(pattern, type, zeroMembers, isGuarded, weight, scope, other);
     }
 
@@ -104,5 +98,23 @@ record ApiEndpoint(
     /** The error response. */
     ApiResponse failure(ApiError error) {
         return ApiResponse.of(type).error(error).inline(zeroMembers).build();
+    }
+
+    /** Handles the requests of one endpoint. Called on the control lane; never blocks. */
+    @FunctionalInterface
+    interface Handler {
+        /**
+         * Returns the response, which may complete later and on another lane. Potentially large responses are serialized on the control lane,
+         * because the other lanes run on event loops.
+         *
+         * @throws dev.natsbroker.broker.jetstream.model.JetStreamException with the error for the response
+         * @throws dev.natsbroker.broker.json.GoJsonException if the body is invalid for this request
+         */
+        CompletionStage<ApiResponse> handle(ApiRequest request);
+
+        /** Called when a request reaches the responsible server of a cluster, before it is queued. Returns the handler that will process it. */
+        default Handler arrived(ApiRequest request) {
+            return this;
+        }
     }
 }

@@ -149,7 +149,7 @@ final class ClusterDispatch {
 
     /** The stream may stop while the request waits for its turn: that must not look as if it was deleted. */
     private void answer(ApiEndpoint endpoint, ApiRequest request) {
-        ApiHandler handler = endpoint.handler().arrived(request);
+        ApiEndpoint.Handler handler = endpoint.handler().arrived(request);
         queue.accept(
                 endpoint.answeredBy(same ->
                         leaderFor(endpoint, same) == Leader.SELF ? handler.handle(same) : Retries.unavailable()),

@@ -95,9 +95,10 @@ record MessageApi(ApiContext context, StreamAdmin admin) {
      * @param streamToken the index of the stream's name in the request's subject
      * @param read the handler that reads
      */
-    private record LinearizableRead(StreamAdmin admin, int streamToken, ApiHandler read) implements ApiHandler {
+    private record LinearizableRead(StreamAdmin admin, int streamToken, ApiEndpoint.Handler read)
+            implements ApiEndpoint.Handler {
         @Override
-        public ApiHandler arrived(ApiRequest request) {
+        public ApiEndpoint.Handler arrived(ApiRequest request) {
             StreamKey stream = request.stream(streamToken);
             CompletableFuture<?> confirmation = admin.confirmLeadership(stream);
             return same -> confirmation.thenCompose(

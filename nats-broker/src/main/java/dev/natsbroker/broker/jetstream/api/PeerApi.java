@@ -67,7 +67,7 @@ record PeerApi(ApiContext context, StreamAdmin admin) {
 
     /** An endpoint that responds with the info of the stream whose assignment it has changed. */
     private ApiEndpoint moving(String pattern, String type, Function<ApiRequest, CompletableFuture<StreamKey>> work) {
-        ApiHandler handler = request -> work.apply(request)
+        ApiEndpoint.Handler handler = request -> work.apply(request)
                 .thenCompose(stream -> member().queries().info(stream, context.serverVersion()))
                 .thenApply(info -> ApiResponse.of(type, info));
         return ApiEndpoint.of(pattern, type, handler).unguarded().atMetaLeader();

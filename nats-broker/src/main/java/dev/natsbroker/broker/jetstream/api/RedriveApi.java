@@ -33,18 +33,7 @@ record RedriveApi(ApiContext context, ExtensionGuard guard) {
             ApiRequest request, Function<Redrives, CompletableFuture<RedriveStatus>> operation) {
         return request.entry(STREAM)
                 .submit(consumers -> operation.apply(consumers.redrives()))
-                .thenApplyAsync(RedriveApi::responseOf, context.lane());
-    }
-
-    private static ApiResponse responseOf(RedriveStatus status) {
-        return ApiResponse.of(RESPONSE)
-                .member("state", status.state())
-                .member("redriven", status.redriven())
-                .member("skipped", status.skipped())
-                .member("remaining", status.remaining())
-                .member("unacknowledged", status.unacknowledged())
-                .optional("reason", status.reason())
-                .build();
+                .thenApplyAsync(status -> ApiResponse.of(RESPONSE, status), context.lane());
     }
 
     /** Selects the dead letters of a redrive. 0 or empty means no restriction. */

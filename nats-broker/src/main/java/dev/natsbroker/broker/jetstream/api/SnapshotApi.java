@@ -37,7 +37,8 @@ final class SnapshotApi {
         if (!Subjects.isValid(wanted.deliverSubject) || !Subjects.isLiteral(wanted.deliverSubject)) {
             throw JetStreamError.SNAPSHOT_DELIVER_SUBJECT_INVALID.toException();
         }
-        return turn().thenCompose(mine -> entry.ask(consumers -> new SnapshotSource(consumers, !wanted.noConsumers)))
+        return turn().thenCompose(
+                        mine -> entry.ask(consumers -> new SnapshotSender.Source(consumers, !wanted.noConsumers)))
                 .whenCompleteAsync(
                         (source, failure) -> {
                             if (failure != null) {

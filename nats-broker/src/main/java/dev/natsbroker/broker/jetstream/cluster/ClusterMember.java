@@ -15,7 +15,6 @@ import dev.natsbroker.broker.jetstream.meta.StreamDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
 import dev.natsbroker.broker.jetstream.peer.BootstrapRecord;
 import dev.natsbroker.broker.jetstream.peer.Call;
-import dev.natsbroker.broker.jetstream.peer.ReplicaProgress;
 import dev.natsbroker.broker.jetstream.peer.Retries;
 import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import dev.natsbroker.broker.jetstream.replica.LeaderTerm;
@@ -98,7 +97,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         queries.start();
         handovers.start();
         clients.start();
-        cluster.answer(RescueInventory.CALL, id -> RescueInventory.of(cluster, groups.require(id)));
+        cluster.answer(StreamRescue.Inventory.CALL, id -> StreamRescue.Inventory.of(cluster, groups.require(id)));
         metaRescue.start();
         cluster.answer(ReplicaRank.CALL, this::rankIn);
         metaMembership.open();
@@ -189,16 +188,13 @@ public final class ClusterMember implements MetaGroup.Listener {
         return cluster.onControl(cluster.hosting().takeOver(restored)).thenAccept(reconciler::offer);
     }
 
-    ClusterContext context() {
-        return cluster;
+    Groups groups() {
+        return groups;
     }
 
-    Reconciler reconciler() {
-        return reconciler;
-    }
-
-    boolean lacksSpace() {
-        return groups.isFull();
+    /** Has the takeover of a nats-server cluster begin its next step. */
+    void review(ClusterTakeover takeover) {
+        takeover.review(cluster, reconciler);
     }
 
     ClusterAccountUsage shares() {
@@ -222,11 +218,6 @@ public final class ClusterMember implements MetaGroup.Listener {
             terms.put(MetaGroup.ID, term.number());
         }
         return terms;
-    }
-
-    /** How complete this server's replicas are, by the names of their groups. */
-    Map<String, ReplicaProgress> progress() {
-        return groups.progress();
     }
 
     private void reviewStream(StreamKey key) {
@@ -267,7 +258,7 @@ public final class ClusterMember implements MetaGroup.Listener {
         if (isRemoved) {
             leadership.resignAll(Departure.REMOVAL);
         } else if (isLeaving) {
-            leadership.resignAll(lacksSpace() ? Departure.DISK_FULL : Departure.SHUTDOWN);
+            leadership.resignAll(groups.isFull() ? Departure.DISK_FULL : Departure.SHUTDOWN);
         } else {
             leadership.leaveMetaToHub();
             leadership.leaveToCompleteReplicas();

@@ -172,7 +172,7 @@ public final class ClusterNode {
         }
         report(present, ++ticks % USAGE_TICKS == 0);
         present.heard();
-        takeover.review(present.context(), present.reconciler());
+        present.review(takeover);
         String conflict = takeover.isWorking() ? others.conflict(livePeers) : conflict();
         if (conflict != null) {
             warn(" conflict", conflict.substring("JetStream ".length()));
@@ -190,7 +190,9 @@ public final class ClusterNode {
     }
 
     private Heartbeat.Presence shownPresence() {
-        return presence == Heartbeat.Presence.STAYING && member != null && member.lacksSpace()
+        return presence == Heartbeat.Presence.STAYING
+                        && member != null
+                        && member.groups().isFull()
                 ? Heartbeat.Presence.LEAVING
                 : presence;
     }
@@ -218,7 +220,7 @@ public final class ClusterNode {
                 shownPresence(),
                 setup.clock().now().toEpochMilli(),
                 identity.isExtension(),
-                member == null ? Map.of() : member.progress(),
+                member == null ? Map.of() : member.groups().progress(),
                 recoveryStatus());
         livePeers.heard(self, own);
         if (member != null) {

@@ -1,18 +1,27 @@
 package dev.natsbroker.broker.jetstream.cluster;
 
+import dev.natsbroker.broker.jetstream.cluster.RescueReport.Kept;
+import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.meta.GroupRecord;
 import dev.natsbroker.broker.jetstream.meta.RescueDecisions;
 import dev.natsbroker.broker.jetstream.meta.StreamKey;
+import dev.natsbroker.broker.jetstream.meta.StreamRecord;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.peer.Call;
 import dev.natsbroker.broker.jetstream.peer.Continuation;
+import dev.natsbroker.broker.json.GoTime;
 import dev.natsbroker.broker.operation.OperationState;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +61,7 @@ final class StreamRescue extends ClusterOperation<StreamRescue.Step> {
     private final boolean isDryRun;
     private @Nullable ReplicaRank survivor;
     private boolean hasAll;
-    private RescueInventory inventory = new RescueInventory(List.of(), List.of());
+    private Inventory inventory = new Inventory(List.of(), List.of());
     private long nextGroup;
 
     /** See {@link ClusterMember#rescue}. */
@@ -149,7 +158,7 @@ final class StreamRescue extends ClusterOperation<StreamRescue.Step> {
     }
 
     private CompletableFuture<Void> survey(@Nullable String server, long groupId) {
-        return cluster.ask(server, RescueInventory.CALL, groupId)
+        return cluster.ask(server, Inventory.CALL, groupId)
                 .thenAccept(found -> inventory = state() == Step.ELECTING ? found.lacking(inventory) : found);
     }
 
@@ -160,9 +169,8 @@ final class StreamRescue extends ClusterOperation<StreamRescue.Step> {
         servers.removeIf(server -> !cluster.livePeers().isOnline(server));
         servers.add(from.server());
         Continuation how = new Continuation(group.id(), group.initialMembers(), from.server(), from.store(), false);
-        List<Long> kept = inventory.leftOver().stream()
-                .map(RescueInventory.LeftOver::copy)
-                .toList();
+        List<Long> kept =
+                inventory.leftOver().stream().map(Inventory.LeftOver::copy).toList();
         return decisions.continueGroup(how, servers, kept).thenAccept(id -> {
             nextGroup = id;
             cluster.log()
@@ -185,10 +193,94 @@ final class StreamRescue extends ClusterOperation<StreamRescue.Step> {
                         + " and the latest acknowledgements, consumers, deletions and purges.";
         if (!inventory.leftOver().isEmpty()) {
             warning += " The server has missed that "
-                    + inventory.leftOver().stream()
-                            .map(RescueInventory.LeftOver::key)
-                            .toList() + " have left the group: its copies of them are kept on disk, but not served.";
+                    + inventory.leftOver().stream().map(Inventory.LeftOver::key).toList()
+                    + " have left the group: its copies of them are kept on disk, but not served.";
         }
         return new RescueReport(from, givenUp, !hasAll, warning, inventory.streams());
+    }
+
+    /**
+     * What a replica holds, for the rescue of its group.
+     *
+     * @param streams the streams that the catalog has in the group
+     * @param leftOver copies of streams that have left the group without this replica noticing, and that may be gone where they went
+     */
+    record Inventory(List<Kept> streams, List<LeftOver> leftOver) {
+        /** Requests the inventory of the group with the given id. */
+        static final Call<Long, Inventory> CALL = new Call<>("inventory", Long.class, Inventory.class);
+
+        /** @param copy its number */
+        record LeftOver(StreamKey key, long copy) {}
+
+        /** The inventory of this server's replica. Called on the control lane. */
+        static CompletableFuture<Inventory> of(ClusterContext cluster, Groups.Joined group) {
+            Map<Long, Long> missing = group.streams().progress().incomplete();
+            List<CompletableFuture<Kept>> kept = cluster.catalog().streams().stream()
+                    .filter(stream -> stream.assignment().group()
+                            == group.membership().group().id())
+                    .sorted(Comparator.comparing(StreamRecord::account)
+                            .thenComparing(stream -> stream.config().name()))
+                    .map(stream -> keptOf(
+                            stream.key(),
+                            group.streams().copy(stream.assignment().copy()),
+                            missing.getOrDefault(stream.assignment().copy(), 0L)))
+                    .toList();
+            List<LeftOver> leftOver = group.streams().copies().stream()
+                    .filter(copy -> isLeftOver(cluster, copy))
+                    .map(copy -> new LeftOver(StreamOwner.keyOf(copy), cluster.numberOf(copy)))
+                    .sorted(Comparator.comparingLong(LeftOver::copy))
+                    .toList();
+            return CompletableFuture.allOf(kept.toArray(CompletableFuture[]::new))
+                    .thenApply(all -> new Inventory(
+                            kept.stream().map(CompletableFuture::join).toList(), leftOver));
+        }
+
+        private static CompletableFuture<Kept> keptOf(StreamKey key, @Nullable StreamReplica copy, long missing) {
+            if (copy == null) { // the replica has missed its creation or its arrival
+                return CompletableFuture.completedFuture(
+                        new Kept(key.account(), key.name(), 0, 0, GoTime.ofEpochNanos(0), 0));
+            }
+            return copy.ask(() -> new Kept(
+                    key.account(),
+                    key.name(),
+                    copy.store().messages(),
+                    copy.store().lastSequence(),
+                    GoTime.ofEpochNanos(copy.store().lastTimeNanos()),
+                    missing));
+        }
+
+        private static boolean isLeftOver(ClusterContext cluster, StreamReplica copy) {
+            StreamRecord stream = cluster.catalog().find(StreamOwner.keyOf(copy));
+            if (stream == null
+                    || !stream.created().equals(copy.created())
+                    || cluster.numberOf(copy) >= stream.assignment().copy()) {
+                return false;
+            }
+            GroupRecord group =
+                    cluster.catalog().groups().get(stream.assignment().group());
+            boolean isRescued = group != null
+                    && group.continuation() != null
+                    && !group.continuation().isLossless();
+            return isRescued || stream.assignment().leaderIn(cluster.livePeers()) == null;
+        }
+
+        /**
+         * A copy with the missing counts from {@code before}: a replica that cannot be repaired abandons missing messages immediately, and then
+         * reports none.
+         */
+        Inventory lacking(Inventory before) {
+            Map<StreamKey, Long> missing =
+                    before.streams.stream().collect(Collectors.toMap(Inventory::keyOf, Kept::missing));
+            List<Kept> kept = new ArrayList<>();
+            for (Kept each : streams) {
+                long most = Math.max(each.missing(), missing.getOrDefault(keyOf(each), 0L));
+                kept.add(new Kept(each.account(), each.name(), each.messages(), each.lastSeq(), each.lastTs(), most));
+            }
+            return new Inventory(kept, before.leftOver);
+        }
+
+        private static StreamKey keyOf(Kept stream) {
+            return new StreamKey(stream.account(), stream.name());
+        }
     }
 }

@@ -10,6 +10,7 @@ import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
 import dev.natsbroker.broker.jetstream.model.JetStreamException;
+import dev.natsbroker.broker.jetstream.model.ShortHash;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
 import dev.natsbroker.broker.jetstream.model.Utf8Order;
@@ -18,11 +19,19 @@ import dev.natsbroker.broker.jetstream.rules.ServerLimits;
 import dev.natsbroker.broker.jetstream.store.StoreFullException;
 import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.lane.LaneIntake;
+import dev.natsbroker.broker.lane.LaneReceiver;
+import dev.natsbroker.broker.message.Message;
+import dev.natsbroker.broker.message.OutboundMessage;
+import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.subject.SubjectSet;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -100,7 +109,7 @@ public final class JetStreamAccount {
 
     /** Receives acknowledgements of the second form until the account is disabled. */
     void receiveAcks(LaneIntake intake) {
-        unsubscribeAcks = new AckDispatch(this).subscribe(intake);
+        unsubscribeAcks = new AckDispatch().subscribe(intake);
     }
 
     /**
@@ -260,10 +269,9 @@ public final class JetStreamAccount {
         return stream.services()
                 .lane()
                 .ask(() -> start(stream))
-                .exceptionallyCompose(
-                        failure -> context.stores().delete(this, stream).handle((nothing, alsoFailed) -> {
-                            throw new CompletionException(failure);
-                        }));
+                .exceptionallyCompose(failure -> context.stores().delete(stream).handle((nothing, alsoFailed) -> {
+                    throw new CompletionException(failure);
+                }));
     }
 
     private static Stream start(Stream stream) {
@@ -351,7 +359,7 @@ public final class JetStreamAccount {
     /** Deletes what is stored of a stream once it has stopped. */
     CompletableFuture<Void> deleting(String name, CompletableFuture<Stream> stopping) {
         return changes.addDeletion(
-                name, stopping.thenComposeAsync(stream -> context.stores().delete(this, stream), runner()));
+                name, stopping.thenComposeAsync(stream -> context.stores().delete(stream), runner()));
     }
 
     /** Runs tasks on the control lane; inline if the caller is on it. */
@@ -385,6 +393,108 @@ public final class JetStreamAccount {
                     .filter(entry -> entry.subjects().overlaps(wanted))
                     .map(StreamEntry::config)
                     .toList();
+        }
+    }
+
+    /**
+     * Dispatches acknowledgements of the second form ({@code $JS.ACK.<domain>.<account hash>.<stream>.<consumer>.…}) to their consumers. Consumers
+     * subscribe to the first form only, so that one subscription serves the second form of a whole account. Owned by the control lane.
+     */
+    private final class AckDispatch implements LaneReceiver {
+        private static final byte[] SID = {'0'};
+        private static final int STREAM_TOKEN = 4;
+        private static final int TOKENS_MIN = 11;
+
+        /** Subscribes; returns the action that unsubscribes. */
+        Runnable subscribe(LaneIntake intake) {
+            String subject = "$JS.ACK.*." + ShortHash.of(name()) + ".>";
+            Subscription subscription =
+                    new Subscription(intake.sinkOf(this), subject.getBytes(StandardCharsets.UTF_8), null, SID);
+            account.interest().add(subscription);
+            return () -> account.interest().remove(subscription);
+        }
+
+        @Override
+        public void receive(Message message) {
+            String subject = new String(
+                    message.buffer(), message.subjectOffset(), message.subjectLength(), StandardCharsets.UTF_8);
+            String[] tokens = subject.split("\\.");
+            StreamEntry stream = tokens.length < TOKENS_MIN ? null : find(tokens[STREAM_TOKEN]);
+            if (stream != null) {
+                Message kept = copyOf(message);
+                stream.ask(consumers -> {
+                    ConsumerEntry consumer = consumers.find(tokens[STREAM_TOKEN + 1]);
+                    if (consumer != null) {
+                        consumer.receiveAck(kept);
+                    }
+                    return true;
+                });
+            }
+        }
+
+        private static Message copyOf(Message message) {
+            byte[] bytes = message.buffer();
+            int body = message.bodyOffset();
+            int payload = body + message.headersLength();
+            return new OutboundMessage()
+                    .to(bytes, message.subjectOffset(), message.subjectLength())
+                    .reply(bytes, message.replyOffset(), message.replyLength())
+                    .body(
+                            Arrays.copyOfRange(bytes, body, payload),
+                            Arrays.copyOfRange(bytes, payload, body + message.bodyLength()))
+                    .view();
+        }
+    }
+
+    /** Changes of an account's streams that are decided but not durable yet. Owned by the control lane. */
+    static final class PendingChanges {
+        private final Set<CompletableFuture<?>> pending = new HashSet<>();
+        private final Map<String, CompletableFuture<Void>> deletions = new TreeMap<>();
+        private final Executor control;
+
+        /** @param control runs tasks on the control lane; inline if the caller is on it */
+        PendingChanges(Executor control) {
+            this.control = control;
+        }
+
+        /** Tracks a change until it is durable or has failed. */
+        <T> CompletableFuture<T> add(CompletableFuture<T> change) {
+            if (!change.isDone()) {
+                pending.add(change);
+                change.whenCompleteAsync((done, failure) -> pending.remove(change), control);
+            }
+            return change;
+        }
+
+        /** Completes on the control lane when the currently pending changes are durable or have failed; immediately if there are none. */
+        CompletableFuture<Boolean> settled() {
+            if (pending.isEmpty()) {
+                return CompletableFuture.completedFuture(true);
+            }
+            return CompletableFuture.allOf(pending.toArray(CompletableFuture[]::new))
+                    .handleAsync((done, failure) -> failure == null, control);
+        }
+
+        /** Tracks the deletion of a stream; the returned future completes after it, when the name is free. */
+        CompletableFuture<Void> addDeletion(String name, CompletableFuture<Void> deletion) {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            deletions.put(name, done);
+            deletion.whenCompleteAsync(
+                    (nothing, failure) -> {
+                        deletions.remove(name, done);
+                        if (failure == null) {
+                            done.complete(null);
+                        } else {
+                            done.completeExceptionally(failure);
+                        }
+                    },
+                    control);
+            return add(done);
+        }
+
+        /** Completes when no stream of this name is being deleted any more, successfully or not: a new stream waits for that. */
+        CompletableFuture<Void> deletionOf(String name) {
+            return deletions.getOrDefault(name, CompletableFuture.completedFuture(null));
         }
     }
 }

@@ -120,13 +120,13 @@ final class LaneStores implements StreamStores {
 
     @Override
     public CompletableFuture<Stream> open(JetStreamAccount account, StreamDefinition definition) {
-        return create(definition, made -> place(made, account, definition.unassigned(), NO_CLUSTER));
+        return create(definition, made -> place(made, account, definition.assignedAs(""), NO_CLUSTER));
     }
 
     @Override
     public void endRestore(Stream stream) {
         StreamStorage storage = storageOf(stream);
-        storage.save(storage.definition().unassigned());
+        storage.save(storage.definition().assignedAs(""));
         storage.requireSync(); // a store that keeps the mark is deleted as a whole
     }
 
@@ -209,13 +209,13 @@ final class LaneStores implements StreamStores {
     }
 
     @Override
-    public void saveConfig(JetStreamAccount account, Stream stream, StreamConfig config) {
+    public void saveConfig(Stream stream, StreamConfig config) {
         StreamStorage storage = storageOf(stream);
         storage.save(storage.definition().with(config));
     }
 
     @Override
-    public CompletableFuture<Void> delete(JetStreamAccount account, Stream stream) {
+    public CompletableFuture<Void> delete(Stream stream) {
         StreamStorage storage = placed.remove(stream);
         if (storage == null) {
             return CompletableFuture.completedFuture(null);

@@ -430,8 +430,7 @@ public final class StreamConsumers {
     /** Applies a validated stream configuration; completes when that is durable. */
     CompletableFuture<Boolean> updateStream(StreamConfig config) {
         requireFit(config);
-        StreamConfig inForce = config.inForce();
-        context().stores().saveConfig(entry.account(), stream, inForce); // if it fails, nothing has changed
+        context().stores().saveConfig(stream, config.inForce()); // if it fails, nothing has changed
         stream.operations().update(config);
         consumers.values().forEach(consumer -> consumer.followReplicasOf(config));
         advisories.publish(AssetAction.ofStream(entry.name(), AssetAction.Action.MODIFY));

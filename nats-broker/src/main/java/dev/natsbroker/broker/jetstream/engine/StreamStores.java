@@ -25,10 +25,10 @@ public interface StreamStores {
     void endRestore(Stream stream);
 
     /** Saves a stream's new configuration; durable when the store's position is. Called on the stream's lane. */
-    void saveConfig(JetStreamAccount account, Stream stream, StreamConfig config);
+    void saveConfig(Stream stream, StreamConfig config);
 
     /** Deletes a stopped stream with all its data; completes once a restart would no longer find it. */
-    CompletableFuture<Void> delete(JetStreamAccount account, Stream stream);
+    CompletableFuture<Void> delete(Stream stream);
 
     /** Creates the store of a new consumer; its creation counts as its first change ({@link ConsumerStore#position}). Called on the stream's lane. */
     ConsumerStore consumerStore(Stream stream, ConsumerDefinition meta, DurableState state);

@@ -1,7 +1,6 @@
 package dev.natsbroker.broker.jetstream.group;
 
 import dev.natsbroker.broker.disk.SideBySide;
-import dev.natsbroker.broker.jetstream.engine.AttachedLog;
 import dev.natsbroker.broker.jetstream.engine.StreamHosting;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
@@ -55,7 +54,7 @@ final class GroupStores implements BlockLog.Listener {
     private final Lane lane;
     private final Replica replica;
     private final BlockLog log;
-    private final AttachedLog attached;
+    private final StreamHosting.AttachedLog attached;
     private final StoreFolders folders;
     private final GroupHost host;
     private final Repairs repairs;

@@ -103,8 +103,7 @@ public final class StoreExports {
     }
 
     private static StoreImports.Entry capture(StoreExport export, StreamDefinition stream, Order order) {
-        byte[] meta =
-                new StreamDefinition(stream.account(), stream.created(), stream.config(), order.assignment).toBytes();
+        byte[] meta = stream.assignedAs(order.assignment).toBytes();
         try {
             return new StoreImports.Entry(
                     new String(meta, StandardCharsets.UTF_8), export.capture(order.target, meta), order.formerCopies);

@@ -2,12 +2,14 @@ package dev.natsbroker.broker.jetstream.meta;
 
 import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.StorageType;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.peer.LivePeers;
 import dev.natsbroker.broker.jetstream.peer.ServerRecord;
 import dev.natsbroker.broker.jetstream.peer.legacy.OlderServers;
 import dev.natsbroker.broker.subject.SubjectSet;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,7 +29,7 @@ public final class Catalog {
     private final Map<String, ServerRecord> servers = new ConcurrentSkipListMap<>();
     private final Map<Long, GroupRecord> groups = new ConcurrentSkipListMap<>();
     private final Map<String, Map<String, Entry>> accounts = new ConcurrentHashMap<>();
-    private final ServerLoads loads = new ServerLoads();
+    private final Loads loads = new Loads();
     private volatile List<Rescue> rescues = List.of();
     private volatile long revision;
 
@@ -180,7 +182,7 @@ public final class Catalog {
     }
 
     /** The server loads, excluding one stream. */
-    ServerLoads loadsWithout(StreamKey key) {
+    Loads loadsWithout(StreamKey key) {
         return loads.without(find(key));
     }
 
@@ -244,5 +246,63 @@ public final class Catalog {
                         .filter(key -> !staying.contains(key))
                         .toList(),
                 snapshot.rescues());
+    }
+
+    /** The load that the catalog's streams put on servers and groups. Owned by the control lane. */
+    static final class Loads {
+        private record Space(String server, StorageType storage) {}
+
+        private final Map<String, Integer> streams = new HashMap<>();
+        private final Map<Space, Long> reserved = new HashMap<>();
+        private final Map<Long, Integer> ofGroups = new HashMap<>();
+
+        /** Replaces the load of one stream by that of another; either may be null. */
+        void replace(@Nullable StreamRecord before, @Nullable StreamRecord after) {
+            if (before != null) {
+                count(before, -1);
+            }
+            if (after != null) {
+                count(after, 1);
+            }
+        }
+
+        private void count(StreamRecord stream, int change) {
+            StreamConfig config = stream.config();
+            for (Assignment assignment : stream.assignments()) {
+                ofGroups.merge(assignment.group(), change, Integer::sum);
+                boolean takesSpace = assignment.equals(stream.assignment()) || !stream.movesInPlace();
+                for (String server : takesSpace ? assignment.servers() : List.<String>of()) {
+                    streams.merge(server, change, Integer::sum);
+                    reserved.merge(
+                            new Space(server, config.storage()), change * Math.max(0, config.maxBytes()), Long::sum);
+                }
+            }
+        }
+
+        /** A copy that does not count a stream. */
+        Loads without(@Nullable StreamRecord stream) {
+            Loads copy = new Loads();
+            copy.streams.putAll(streams);
+            copy.reserved.putAll(reserved);
+            copy.ofGroups.putAll(ofGroups);
+            copy.replace(stream, null);
+            return copy;
+        }
+
+        int streamsOn(ServerRecord server) {
+            return streams.getOrDefault(server.name(), 0);
+        }
+
+        int streamsIn(GroupRecord group) {
+            return ofGroups.getOrDefault(group.id(), 0);
+        }
+
+        boolean hasSpace(ServerRecord server, StreamConfig config) {
+            long max = config.storage() == StorageType.MEMORY
+                    ? server.profile().memoryBytesMax()
+                    : server.profile().fileBytesMax();
+            return Math.max(1, config.maxBytes())
+                    <= max - reserved.getOrDefault(new Space(server.name(), config.storage()), 0L);
+        }
     }
 }

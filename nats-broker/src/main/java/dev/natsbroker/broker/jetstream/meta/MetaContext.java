@@ -65,8 +65,7 @@ public record MetaContext(
 
     /** The cluster that a stream is in, or is moving to. */
     String clusterOf(StreamRecord stream) {
-        Move move = stream.move();
-        return catalog.clusterOf(move == null ? stream.assignment() : move.target());
+        return catalog.clusterOf(stream.destination());
     }
 
     /** Keeps as many of the stream's servers as possible, its leader first. */

@@ -108,7 +108,7 @@ public final class MetaMaintenance {
     }
 
     private static boolean isMisplaced(StreamRecord stream, Set<String> removed) {
-        List<String> servers = plannedServers(stream);
+        List<String> servers = stream.destination().servers();
         return lacksReplicas(stream)
                 || !Collections.disjoint(servers, removed)
                 || !Collections.disjoint(servers, stream.evacuated());
@@ -116,12 +116,7 @@ public final class MetaMaintenance {
 
     /** A stream is adopted on one server, and rescued on those that are left, whatever its configuration says. */
     private static boolean lacksReplicas(StreamRecord stream) {
-        return plannedServers(stream).size() != stream.config().numReplicas();
-    }
-
-    private static List<String> plannedServers(StreamRecord stream) {
-        Move move = stream.move();
-        return (move == null ? stream.assignment() : move.target()).servers();
+        return stream.destination().servers().size() != stream.config().numReplicas();
     }
 
     private void unfreezeStuck(List<StreamRecord> streams) {

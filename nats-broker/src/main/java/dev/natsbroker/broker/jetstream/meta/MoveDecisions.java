@@ -67,7 +67,7 @@ public record MoveDecisions(MetaContext meta) {
             StreamRecord moving =
                     meta.moving(stream, meta.placerAnywhere(stream, stream.config(), cluster, Set.of()), change);
             boolean isThere =
-                    moveOf(moving).target().servers().equals(stream.assignment().servers());
+                    moving.destination().servers().equals(stream.assignment().servers());
             return isThere ? stream.moving(null) : moving;
         });
     }

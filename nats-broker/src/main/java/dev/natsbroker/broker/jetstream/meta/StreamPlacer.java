@@ -34,7 +34,7 @@ final class StreamPlacer {
     private final int lanes;
     private final StreamConfig config;
     private final Request request;
-    private final ServerLoads loads;
+    private final Catalog.Loads loads;
     private final Placement placement;
     private final @Nullable String uniqueTag;
     private final Set<String> reasons = new TreeSet<>();

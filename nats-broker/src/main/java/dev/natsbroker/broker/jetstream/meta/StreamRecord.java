@@ -24,7 +24,6 @@ public record StreamRecord(
         @JsonName("site") Assignment assignment,
         @Nullable Move move,
         List<String> evacuated) {
-
     /** A server is dropped from the evacuated list once the stream has left it. Older catalogs have no such list. */
     public StreamRecord {
         evacuated = Objects.requireNonNullElse(evacuated, List.<String>of()).stream()
@@ -70,6 +69,11 @@ public record StreamRecord(
     /** Its current assignment, and the target of its move. */
     public List<Assignment> assignments() {
         return move == null ? List.of(assignment) : List.of(assignment, move.target());
+    }
+
+    /** The target of its move, or else its current assignment. */
+    Assignment destination() {
+        return move == null ? assignment : move.target();
     }
 
     StreamRecord with(StreamConfig changed) {

@@ -81,12 +81,6 @@ public final class LivePeers {
         return heard == null ? ReplicaProgress.UNKNOWN : heard.heartbeat.progressOf(group);
     }
 
-    /** The profile that a server last reported; {@code otherwise} if it has not been heard since this one started. */
-    public ServerProfile profileOf(String server, ServerProfile otherwise) {
-        Heard heard = servers.get(server);
-        return heard == null ? otherwise : heard.heartbeat.profile();
-    }
-
     /** The last heartbeat of a server, however old; null if it has not been heard since this one started. */
     public @Nullable Heartbeat lastOf(String server) {
         Heard heard = servers.get(server);

@@ -115,8 +115,8 @@ final class LetterRemoval {
     }
 
     private Map<Long, Watched> read(RedriveNote.Range range) {
-        LetterPage page = LetterPage.NONE.next(
-                stream.store(), SubjectFilter.ALL, range.from(), range.to(), LetterPage.LETTERS_MAX, Set.of());
+        StoredLetter.Page page = StoredLetter.Page.NONE.next(
+                stream.store(), SubjectFilter.ALL, range.from(), range.to(), StoredLetter.Page.LETTERS_MAX, Set.of());
         unread = page.end() > range.to() ? null : new RedriveNote.Range(page.end(), range.to());
         page.letters().values().stream()
                 .filter(stored -> stored.defect() == null)

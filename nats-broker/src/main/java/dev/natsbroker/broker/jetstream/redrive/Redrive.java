@@ -77,7 +77,7 @@ final class Redrive extends Operation<Redrive.State> {
     private final Pacer pacer;
     private final NavigableSet<Long> ahead;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private LetterPage page = LetterPage.NONE;
+    private StoredLetter.Page page = StoredLetter.Page.NONE;
     private long next;
     private long redriven;
     private long skipped;
@@ -154,8 +154,8 @@ final class Redrive extends Operation<Redrive.State> {
 
     private void offerPage() {
         long most = selection.rate() == 0
-                ? LetterPage.LETTERS_MAX
-                : Math.min(LetterPage.LETTERS_MAX, 1 + selection.rate() / PAGES_PER_SECOND);
+                ? StoredLetter.Page.LETTERS_MAX
+                : Math.min(StoredLetter.Page.LETTERS_MAX, 1 + selection.rate() / PAGES_PER_SECOND);
         page = page.next(stream.store(), filter, next, selection.to(), most, ahead);
         long begun = stream.services().clock().nanoTime();
         moveTo(State.OFFERING);
@@ -241,7 +241,7 @@ final class Redrive extends Operation<Redrive.State> {
     @Override
     protected void cleanUp() {
         pacer.cancel();
-        page = LetterPage.NONE;
+        page = StoredLetter.Page.NONE;
         obstacle = "";
         save();
         log("is " + state().shown() + ": " + redriven + " redriven, " + skipped + " skipped, " + remaining

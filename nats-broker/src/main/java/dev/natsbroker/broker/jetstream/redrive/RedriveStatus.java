@@ -1,5 +1,7 @@
 package dev.natsbroker.broker.jetstream.redrive;
 
+import dev.natsbroker.broker.json.OmitEmpty;
+
 /**
  * The progress of a stream's latest redrive.
  *
@@ -11,4 +13,9 @@ package dev.natsbroker.broker.jetstream.redrive;
  * @param reason why it waits, or has last skipped one; empty if neither
  */
 public record RedriveStatus(
-        String state, long redriven, long skipped, long remaining, long unacknowledged, String reason) {}
+        String state,
+        long redriven,
+        long skipped,
+        long remaining,
+        long unacknowledged,
+        @OmitEmpty String reason) {}

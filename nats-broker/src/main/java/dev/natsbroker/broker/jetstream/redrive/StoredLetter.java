@@ -7,7 +7,12 @@ import dev.natsbroker.broker.jetstream.store.SubjectFilter;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -93,5 +98,45 @@ record StoredLetter(
 
     int size() {
         return letter.headers().length + letter.payload().length;
+    }
+
+    /**
+     * As many dead letters as are offered at once.
+     *
+     * @param letters the dead letters by their first sequences
+     * @param end the sequence at which the next page begins
+     */
+    record Page(NavigableMap<Long, StoredLetter> letters, long end) {
+        static final int LETTERS_MAX = 256;
+        static final Page NONE = new Page(Collections.emptyNavigableMap(), 0);
+
+        private static final int BYTES_MAX = 256 << 10;
+
+        /** Reads the matching messages among the first {@code most} from {@code from} to {@code to}, except those that are {@code done}. Those of this page are not read again. */
+        Page next(ReadableStore store, SubjectFilter filter, long from, long to, long most, Set<Long> done) {
+            NavigableMap<Long, StoredLetter> found = new TreeMap<>();
+            Set<Long> passed = new HashSet<>(done);
+            long next = from;
+            long bytes = 0;
+            for (int seen = 0; seen < most && bytes < BYTES_MAX; seen++) {
+                long sequence = store.nextMatching(filter, next);
+                if (sequence == 0 || sequence > to) {
+                    return new Page(found, to + 1);
+                }
+                next = sequence + 1;
+                StoredLetter letter = passed.contains(sequence) ? null : read(store, sequence);
+                if (letter != null) {
+                    found.put(sequence, letter);
+                    passed.addAll(letter.sequences());
+                    bytes += letter.size();
+                }
+            }
+            return new Page(found, next);
+        }
+
+        private @Nullable StoredLetter read(ReadableStore store, long sequence) {
+            StoredLetter known = letters.get(sequence);
+            return known != null ? known : StoredLetter.read(store, sequence);
+        }
     }
 }

@@ -87,7 +87,7 @@ public final class DryRun {
         // In operator mode, only the running server's resolver knows the accounts.
         if (!options.authorization().operator().isEnabled()
                 && options.jetStreamOf(stream.folder().account()) == null) {
-            leftOut(stream.folder().label(), TakeoverOutcome.WITHOUT_ACCOUNT);
+            leftOut(stream.folder().label(), Takeover.WITHOUT_ACCOUNT);
         }
     }
 

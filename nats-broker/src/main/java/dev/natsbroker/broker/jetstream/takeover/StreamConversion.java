@@ -4,6 +4,8 @@ import dev.natsbroker.broker.jetstream.engine.JetStreamSetup;
 import dev.natsbroker.broker.jetstream.engine.storage.ConsumerDefinition;
 import dev.natsbroker.broker.jetstream.engine.storage.StreamDefinition;
 import dev.natsbroker.broker.jetstream.journal.JournaledAsset;
+import dev.natsbroker.broker.jetstream.model.ConsumerConfig;
+import dev.natsbroker.broker.jetstream.model.RetentionPolicy;
 import dev.natsbroker.broker.jetstream.model.StoreCompression;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.store.NewMessage;
@@ -13,19 +15,25 @@ import dev.natsbroker.broker.jetstream.stream.core.StreamNote;
 import dev.natsbroker.broker.jetstream.stream.message.HeaderBlock;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeader;
 import dev.natsbroker.broker.jetstream.stream.message.PublishHeaders;
-import dev.natsbroker.broker.jetstream.takeover.format.AcknowledgedJobs;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignConsumer;
+import dev.natsbroker.broker.jetstream.takeover.format.ForeignConsumerState;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignFolder;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignMessages;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignStream;
+import dev.natsbroker.broker.subject.SubjectIndex;
 import dev.natsbroker.broker.subject.Subjects;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Copies one stream of nats-server into a staged store. Each checkpoint is written while the next messages are copied, and an interrupted conversion
@@ -235,6 +243,46 @@ final class StreamConversion {
                 throw cause;
             }
             throw e;
+        }
+    }
+
+    /**
+     * Recognizes the messages of a work queue that their consumer has acknowledged. nats-server may stop before it has recorded their removal, and
+     * repeats that at its next start. Not thread-safe.
+     */
+    private static final class AcknowledgedJobs {
+        private record Worker(long delivered, Set<Long> unsettled) {}
+
+        private final SubjectIndex<Worker> workers = new SubjectIndex<>();
+        private final List<Worker> matching = new ArrayList<>();
+
+        AcknowledgedJobs(StreamConfig stream, List<ForeignConsumer> consumers) {
+            if (stream.retention() == RetentionPolicy.WORK_QUEUE) {
+                consumers.forEach(this::add);
+            }
+        }
+
+        private void add(ForeignConsumer consumer) {
+            ConsumerConfig config = consumer.config();
+            ForeignConsumerState state = consumer.state();
+            // A message that has reached max_deliver stays in the queue, but may look acknowledged.
+            if (state == null || config.maxDeliver() > 0 || config.sourcing()) {
+                return;
+            }
+            Worker worker = new Worker(
+                    state.deliveredStream(), new HashSet<>(state.redelivered().keySet()));
+            state.pending().forEach(message -> worker.unsettled.add(message.sequence()));
+            (config.filters().isEmpty() ? Stream.of(">") : config.filters().stream())
+                    .filter(Subjects::isValid)
+                    .forEach(filter -> workers.insert(filter.getBytes(StandardCharsets.UTF_8), null, worker));
+        }
+
+        boolean contains(NewMessage message) {
+            matching.clear();
+            workers.collectPlain(message.subject, message.subjectOffset, message.subjectLength, matching);
+            return matching.size() == 1
+                    && message.sequence <= matching.get(0).delivered
+                    && !matching.get(0).unsettled.contains(message.sequence);
         }
     }
 }

@@ -15,13 +15,19 @@ import dev.natsbroker.broker.jetstream.takeover.format.ForeignFolder;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignMessages;
 import dev.natsbroker.broker.jetstream.takeover.format.ForeignStream;
 import dev.natsbroker.broker.jetstream.takeover.format.TakeoverException;
+import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * disk I/O, except where noted.
  */
 public final class Takeover {
+    static final String WITHOUT_ACCOUNT =
+            "is not served, because its account is unknown or has no JetStream: configure the account under the name that it had";
+
     final JetStream engine;
     final JetStreamSetup setup;
     final StoreInspection store;
@@ -39,7 +48,7 @@ public final class Takeover {
     private final boolean applies;
     private final Set<String> damaged = new HashSet<>();
     private @Nullable Survey surveyed;
-    private volatile @Nullable TakeoverOutcome outcome;
+    private volatile @Nullable Outcome outcome;
     private volatile boolean isVerified = true;
 
     /**
@@ -179,7 +188,7 @@ public final class Takeover {
 
     /** @param leftOut the reason for each stream that is not taken over, by label */
     void end(Map<String, String> leftOut) {
-        outcome = new TakeoverOutcome(store, engine, leftOut);
+        outcome = new Outcome(leftOut);
     }
 
     /** Keeps the log from naming directories for deletion, because it is not known which streams are served. */
@@ -189,15 +198,15 @@ public final class Takeover {
 
     /** Called when accounts have been enabled, which may complete the takeover. Thread-safe; does not block. */
     public void review() {
-        TakeoverOutcome ended = outcome;
+        Outcome ended = outcome;
         if (ended != null && applies && isVerified) {
-            ended.advise(inCluster);
+            ended.advise();
         }
     }
 
     /** The accounts that have streams of nats-server, but no JetStream here. Thread-safe; does not block. */
     public List<String> missingAccounts() {
-        TakeoverOutcome ended = outcome;
+        Outcome ended = outcome;
         return ended == null
                 ? List.of()
                 : ended.streamsWithoutAccount()
@@ -208,10 +217,87 @@ public final class Takeover {
 
     /** The progress of a standalone server, or a stream that is left out; null if there is neither. Thread-safe; does not block. */
     public @Nullable String problem() {
-        TakeoverOutcome ended = outcome;
+        Outcome ended = outcome;
         if (ended != null) {
             return ended.problem();
         }
         return applies && !inCluster ? progress.text() : null;
+    }
+
+    /**
+     * Which of nats-server's streams are served after a takeover. One that is not makes the server unhealthy, until the operator lists it in the
+     * {@link StoreInspection.SkipList} or removes its files. Only the directories of streams that are served completely are named for deletion. Thread-safe.
+     */
+    private final class Outcome {
+        private final ServerLog log = setup.log();
+        private final Map<String, String> leftOut;
+        /** Also those of earlier runs. */
+        private final Set<String> markedDamaged;
+
+        private final AtomicBoolean hasAdvised = new AtomicBoolean();
+
+        /**
+         * Logs what is left out. Blocks on disk I/O.
+         *
+         * @param leftOut the reason for each stream that is not taken over, by label
+         */
+        Outcome(Map<String, String> leftOut) {
+            this.leftOut = new TreeMap<>(leftOut);
+            this.markedDamaged = store.foreign.streams().stream()
+                    .filter(store.files::isDamaged)
+                    .map(ForeignFolder::label)
+                    .collect(Collectors.toSet());
+            undecided(this.leftOut).forEach(problem -> log.error("JetStream: " + problem));
+        }
+
+        /** The first stream that is left out without the operator's consent; null if there is none. */
+        @Nullable
+        String problem() {
+            Map<String, String> reasons = new TreeMap<>();
+            streamsWithoutAccount().forEach(stream -> reasons.put(stream.label(), WITHOUT_ACCOUNT));
+            reasons.putAll(leftOut);
+            List<String> problems = undecided(reasons);
+            return problems.isEmpty()
+                    ? null
+                    : "JetStream " + problems.get(0)
+                            + (problems.size() > 1 ? ". " + (problems.size() - 1) + " more streams are left out" : "");
+        }
+
+        private List<String> undecided(Map<String, String> reasons) {
+            return reasons.entrySet().stream()
+                    .filter(stream -> !store.skipped.hasStream(stream.getKey()))
+                    .map(stream -> store.skipped.leftOut(stream.getKey(), stream.getValue()))
+                    .toList();
+        }
+
+        /** An account may arrive later, by a reload or from a resolver. */
+        Stream<ForeignFolder> streamsWithoutAccount() {
+            return store.foreign.streams().stream().filter(stream -> engine.account(stream.account()) == null);
+        }
+
+        /** Logs once what the operator may delete, as soon as no stream awaits a decision. */
+        void advise() {
+            if (problem() != null || !engine.unreadable().isEmpty() || hasAdvised.getAndSet(true)) {
+                return;
+            }
+            Predicate<ForeignFolder> isServed = stream -> !leftOut.containsKey(stream.label())
+                    && !markedDamaged.contains(stream.label())
+                    && !store.skipped.hasStream(stream.label());
+            List<String> kept = store.foreign.streams().stream()
+                    .filter(isServed.negate())
+                    .map(stream -> "'" + stream.path() + "'")
+                    .toList();
+            String deletable = store.foreign.directoriesOf(isServed, inCluster && leftOut.isEmpty() && kept.isEmpty());
+            if (!deletable.isEmpty()) {
+                log.info("JetStream has taken over the store of nats-server. Delete " + deletable + " once "
+                        + (inCluster ? "'nats stream report' shows all replicas as current, and " : "")
+                        + "you no longer need to roll back, but nothing else: this server's own data is in '"
+                        + store.home
+                        + "'");
+            }
+            if (!kept.isEmpty()) {
+                log.warn("JetStream: " + String.join(", ", kept) + " of nats-server may hold data that is not served");
+            }
+        }
     }
 }

@@ -51,10 +51,10 @@ final class MemoryStores implements StreamStores {
     public void endRestore(Stream stream) {}
 
     @Override
-    public void saveConfig(JetStreamAccount account, Stream stream, StreamConfig config) {}
+    public void saveConfig(Stream stream, StreamConfig config) {}
 
     @Override
-    public CompletableFuture<Void> delete(JetStreamAccount account, Stream stream) {
+    public CompletableFuture<Void> delete(Stream stream) {
         return CompletableFuture.completedFuture(null);
     }
 

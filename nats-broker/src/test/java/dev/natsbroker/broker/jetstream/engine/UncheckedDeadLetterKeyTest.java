@@ -92,7 +92,6 @@ class UncheckedDeadLetterKeyTest {
                         .context()
                         .stores()
                         .saveConfig(
-                                server.account(),
                                 consumers.stream(),
                                 consumers.stream().config().toBuilder()
                                         .metadata(KEY)

@@ -17,20 +17,15 @@ import java.util.regex.Pattern;
 /**
  * Tells this server's data from whatever else is in a {@link StoreRoot}. nats-server keeps {@code ACCOUNT/streams} and {@code ACCOUNT/_js_}
  * there, and an account may be named like one of our directories. Blocks on disk I/O.
+ *
+ * @param disk the file layer
+ * @param root the directory
  */
-public final class OwnFiles {
+public record OwnFiles(Disk disk, Path root) {
     private static final Pattern JOURNAL = Pattern.compile("boot|lane-\\d+");
     private static final Pattern KEPT_JOURNAL = Pattern.compile("journal-kept-\\p{XDigit}+");
     private static final Pattern CLUSTER = Pattern.compile("identity.*|\\p{XDigit}+");
     private static final Pattern IMPORTS = Pattern.compile("\\.takeover|\\.restore");
-
-    private final Disk disk;
-    private final Path root;
-
-    OwnFiles(Disk disk, Path root) {
-        this.disk = disk;
-        this.root = root;
-    }
 
     /** All files with data: not the lock, the reserve, the keys or the {@link DowngradeGuard}. */
     public List<Path> files() throws IOException {

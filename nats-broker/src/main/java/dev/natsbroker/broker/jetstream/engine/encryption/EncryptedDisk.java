@@ -5,6 +5,9 @@ import static dev.natsbroker.broker.jetstream.engine.encryption.SectorCipher.SEC
 
 import dev.natsbroker.broker.disk.Disk;
 import dev.natsbroker.broker.disk.DiskFile;
+import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedFile.FileLocks;
+import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedFile.SectorReports;
+import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedFile.Workspaces;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,13 +20,13 @@ final class EncryptedDisk implements Disk {
 
     private final Disk disk;
     private final Workspaces workspaces;
-    private final EncryptedFile.FileLocks locks = new EncryptedFile.FileLocks();
-    private final EncryptedFile.SectorReports reports;
+    private final FileLocks locks = new FileLocks();
+    private final SectorReports reports;
 
     EncryptedDisk(Disk disk, DataKey key, ServerLog log) {
         this.disk = disk;
         this.workspaces = new Workspaces(key);
-        this.reports = new EncryptedFile.SectorReports(log);
+        this.reports = new SectorReports(log);
     }
 
     @Override

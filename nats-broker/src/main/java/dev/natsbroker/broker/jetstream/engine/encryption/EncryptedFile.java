@@ -5,14 +5,16 @@ import static dev.natsbroker.broker.jetstream.engine.encryption.SectorCipher.INV
 import static dev.natsbroker.broker.jetstream.engine.encryption.SectorCipher.SECTOR_BYTES;
 
 import dev.natsbroker.broker.disk.DiskFile;
-import dev.natsbroker.broker.jetstream.engine.encryption.Workspaces.Workspace;
+import dev.natsbroker.broker.jetstream.engine.encryption.EncryptedFile.Workspaces.Workspace;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Deque;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -265,6 +267,45 @@ final class EncryptedFile implements DiskFile {
 
         private static String place(Path path, long sector) {
             return "the sector at offset " + sector * SectorCipher.SECTOR_BYTES + " of " + path;
+        }
+    }
+
+    /** Lends a cipher and a buffer for one read or write, so that their number follows the concurrency and not the open files. Thread-safe. */
+    static final class Workspaces {
+        /** The alignment of the buffers, for direct I/O. */
+        static final int PAGE_BYTES = 4096;
+
+        private final DataKey key;
+        private final Deque<Workspace> idle = new ConcurrentLinkedDeque<>();
+
+        Workspaces(DataKey key) {
+            this.key = key;
+        }
+
+        Workspace take() {
+            Workspace workspace = idle.pollFirst();
+            return workspace == null ? new Workspace() : workspace;
+        }
+
+        /** Owned by the thread that took it, until it is closed. */
+        final class Workspace implements AutoCloseable {
+            final SectorCipher cipher = new SectorCipher(key);
+            private ByteBuffer buffer = ByteBuffer.allocate(0);
+
+            /** An empty buffer whose limit is this many sectors. */
+            ByteBuffer buffer(int sectors) {
+                int bytes = sectors * SectorCipher.SECTOR_BYTES;
+                if (bytes > buffer.capacity()) {
+                    buffer = ByteBuffer.allocateDirect(bytes + bytes / 2 + 2 * PAGE_BYTES)
+                            .alignedSlice(PAGE_BYTES);
+                }
+                return buffer.clear().limit(bytes);
+            }
+
+            @Override
+            public void close() {
+                idle.addFirst(this);
+            }
         }
     }
 }

@@ -36,9 +36,9 @@ public record StreamDefinition(
         return new StreamDefinition(account, created, changed, assignment);
     }
 
-    /** The same stream, unknown to any cluster. */
-    public StreamDefinition unassigned() {
-        return new StreamDefinition(account, created, config, "");
+    /** The same stream under another {@link #assignment}. */
+    public StreamDefinition assignedAs(String other) {
+        return new StreamDefinition(account, created, config, other);
     }
 
     /** The bytes to store. */

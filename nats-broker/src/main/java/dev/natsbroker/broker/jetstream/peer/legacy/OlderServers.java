@@ -36,7 +36,7 @@ public final class OlderServers {
      */
     public static boolean movesInPlace(LivePeers peers, ServerRecord server) {
         String name = server.name();
-        ServerProfile profile = peers.isOnline(name) ? peers.profileOf(name, server.profile()) : server.profile();
+        ServerProfile profile = peers.isOnline(name) ? profileOf(peers, server) : server.profile();
         return profile.importsStores() && !copiesFilesOnly(peers, name);
     }
 
@@ -44,8 +44,7 @@ public final class OlderServers {
     public static @Nullable String keepingNoMessages(LivePeers peers, Collection<ServerRecord> servers) {
         return servers.stream()
                 .filter(server -> !server.removed() || peers.isOnline(server.name()))
-                .filter(server ->
-                        !peers.profileOf(server.name(), server.profile()).keepsMessages())
+                .filter(server -> !profileOf(peers, server).keepsMessages())
                 .map(ServerRecord::name)
                 .findFirst()
                 .orElse(null);
@@ -85,5 +84,11 @@ public final class OlderServers {
 
     private static String upgradeOrStop(String server) {
         return "server '" + server + "' runs an older version: upgrade or stop it";
+    }
+
+    /** The profile that a server last reported; that of the catalog if it has not been heard since this one started. */
+    private static ServerProfile profileOf(LivePeers peers, ServerRecord server) {
+        Heartbeat last = peers.lastOf(server.name());
+        return last == null ? server.profile() : last.profile();
     }
 }

@@ -7,15 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /** Reads the little-endian numbers and varints of a file in bounded memory. Fails with {@link ForeignDamageException} at the end of the input. */
-final class FieldReader {
-    private final Path file;
-    private final InputStream in;
-
-    FieldReader(Path file, InputStream in) {
-        this.file = file;
-        this.in = in;
-    }
-
+record FieldReader(Path file, InputStream in) {
     FieldReader(Path file, byte[] bytes) {
         this(file, new ByteArrayInputStream(bytes));
     }

@@ -21,7 +21,7 @@ public final class ForeignMessages {
     private final Consumer<String> damage;
     private final Deque<ForeignBlock> blocks;
     private final ForeignIndex index;
-    private final SequenceBits tombstones = new SequenceBits();
+    private final ForeignIndex.SequenceBits tombstones = new ForeignIndex.SequenceBits();
     private ForeignIndex blockIndex = new ForeignIndex();
     private @Nullable ForeignRecords records;
     private long firstOfBlock;
