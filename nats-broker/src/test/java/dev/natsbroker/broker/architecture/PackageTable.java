@@ -143,7 +143,11 @@ final class PackageTable {
         streamRow("jetstream.stream.read", "jetstream.stream.core");
         streamRow("jetstream.stream", STREAM_PARTS);
         streamRow("jetstream.consumer", with(STREAM_PARTS, "jetstream.stream"));
-        jetStreamRow("jetstream.engine.encryption", "jetstream.engine.disk", "jetstream.journal", "jetstream.journal.legacy");
+        jetStreamRow(
+                "jetstream.engine.encryption",
+                "jetstream.engine.disk",
+                "jetstream.journal",
+                "jetstream.journal.legacy");
         streamRow(
                 "jetstream.redrive",
                 "operation",

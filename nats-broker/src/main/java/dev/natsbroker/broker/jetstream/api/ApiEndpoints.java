@@ -26,7 +26,6 @@ final class ApiEndpoints {
         return new ApiEndpoints(List.of(
                 new AccountApi(context, admin).endpoints(),
                 new StreamApi(context, guard, admin).endpoints(),
-                new StreamListApi(context, admin).endpoints(),
                 new MessageApi(context, admin).endpoints(),
                 new ConsumerApi(context).endpoints(),
                 new ConsumerCreateApi(context, guard).endpoints(),

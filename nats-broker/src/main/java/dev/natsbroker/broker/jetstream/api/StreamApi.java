@@ -3,18 +3,24 @@ package dev.natsbroker.broker.jetstream.api;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamEntry;
 import dev.natsbroker.broker.jetstream.engine.StreamInfos;
+import dev.natsbroker.broker.jetstream.engine.limits.AccountStreams;
 import dev.natsbroker.broker.jetstream.info.ClusterInfo;
 import dev.natsbroker.broker.jetstream.info.StreamAlternate;
 import dev.natsbroker.broker.jetstream.info.StreamInfo;
 import dev.natsbroker.broker.jetstream.model.JetStreamError;
+import dev.natsbroker.broker.jetstream.model.StreamConfig;
 import dev.natsbroker.broker.jetstream.model.StreamConfigRequest;
+import dev.natsbroker.broker.jetstream.model.Utf8Order;
 import dev.natsbroker.broker.jetstream.rules.StreamConfigRules;
 import dev.natsbroker.broker.jetstream.store.RangeVisitor;
 import dev.natsbroker.broker.jetstream.store.SubjectTotals;
 import dev.natsbroker.broker.jetstream.stream.StreamOperations;
+import dev.natsbroker.broker.json.RawJson;
 import dev.natsbroker.broker.json.Unsigned;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +29,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** Creates, updates, deletes and purges streams, and returns stream info. Called on the control lane. */
+/** Creates, updates, shows, lists, deletes and purges streams. Called on the control lane. */
 record StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
     private static final int STREAM = 2;
     private static final int SUBJECTS_MAX = 100_000;
+
+    /** Maximum number of subjects of all streams on a page. */
+    private static final int LISTED_SUBJECTS_MAX = 200_000;
 
     List<ApiEndpoint> endpoints() {
         return List.of(
@@ -39,7 +48,15 @@ record StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
                 ApiEndpoint.of("STREAM.DELETE.*", "stream_delete_response", this::delete)
                         .atMetaLeader(),
                 ApiEndpoint.of("STREAM.PURGE.*", "stream_purge_response", this::purge)
-                        .alwaysWith(Map.of("purged", 0)));
+                        .alwaysWith(Map.of("purged", 0)),
+                ApiEndpoint.of("STREAM.NAMES", "stream_names_response", this::names)
+                        .alwaysWith(ListPage.none("streams", null))
+                        .weighing(ApiEndpoint.MEDIUM)
+                        .atMetaLeader(),
+                ApiEndpoint.of("STREAM.LIST", "stream_list_response", this::list)
+                        .alwaysWith(ListPage.none("streams", null))
+                        .weighing(ApiEndpoint.HEAVY)
+                        .atMetaLeader());
     }
 
     private CompletionStage<ApiResponse> create(ApiRequest request) {
@@ -122,6 +139,49 @@ record StreamApi(ApiContext context, ExtensionGuard guard, StreamAdmin admin) {
                         .member("purged", purged.longValue())
                         .build());
     }
+
+    private CompletionStage<ApiResponse> names(ApiRequest request) {
+        ListRequest wanted = request.readIfJson(ListRequest.class);
+        return matching(request.account(), wanted.subject()).thenApply(listing -> {
+            ListPage<StreamConfig> page = ListPage.of(listing.streams(), wanted.offset(), ListPage.NAMES);
+            List<String> names = page.items().stream().map(StreamConfig::name).toList();
+            return ApiResponse.of("stream_names_response")
+                    .inline(page.paging())
+                    .member("streams", names.isEmpty() ? null : names)
+                    .build();
+        });
+    }
+
+    /** A page of streams with very many subjects is cut short, or it would exceed what may be pending for a client. */
+    private CompletionStage<ApiResponse> list(ApiRequest request) {
+        ListRequest wanted = request.readIfJson(ListRequest.class);
+        return matching(request.account(), wanted.subject()).thenCompose(listing -> {
+            ListPage<StreamConfig> page = ListPage.of(listing.streams(), wanted.offset(), ListPage.INFOS)
+                    .upTo(LISTED_SUBJECTS_MAX, stream -> stream.subjects().size());
+            return listing.infos().apply(page).thenApplyAsync(infos -> listResponse(page, infos), context.writer());
+        });
+    }
+
+    /** The streams that match a subject, or all for an empty subject, sorted by name. */
+    private CompletableFuture<StreamAdmin.Listing> matching(JetStreamAccount account, String subject) {
+        AccountStreams streams = admin.streams(account);
+        List<StreamConfig> found =
+                new ArrayList<>(subject.isEmpty() ? streams.all() : streams.overlapping(List.of(subject)));
+        found.sort(Comparator.comparing(StreamConfig::name, Utf8Order.INSTANCE));
+        return admin.list(account, found);
+    }
+
+    private static ApiResponse listResponse(ListPage<StreamConfig> page, StreamAdmin.Infos streams) {
+        return ApiResponse.of("stream_list_response")
+                .inline(page.paging())
+                .member("streams", streams.infos().stream().map(RawJson::new).toList())
+                .optional("missing", streams.missing())
+                .optional("offline", streams.offline())
+                .build();
+    }
+
+    /** @param subject a filter for streams by subject, or empty */
+    private record ListRequest(long offset, String subject) {}
 
     private record InfoRequest(long offset, boolean deletedDetails, String subjectsFilter) {}
 

@@ -3,9 +3,13 @@ package dev.natsbroker.broker.jetstream.group;
 import dev.natsbroker.broker.jetstream.engine.JetStreamAccount;
 import dev.natsbroker.broker.jetstream.engine.StreamReplica;
 import dev.natsbroker.broker.jetstream.model.StreamConfig;
+import dev.natsbroker.broker.jetstream.stream.ReplicaReader;
+import dev.natsbroker.broker.jetstream.stream.Stream;
 import dev.natsbroker.broker.jetstream.stream.read.HeldGet;
 import dev.natsbroker.broker.lane.Lane;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * subscribers} share. Owned by the group's lane; the public methods are thread-safe.
  */
 public final class FollowerReads {
-
     private static final long HELD_BYTES_MAX = 16 << 20;
 
     /** Which direct gets the replica answers. */
@@ -109,7 +112,7 @@ public final class FollowerReads {
         for (ReadIndex.Target target : offer.targets) {
             StreamReplica copy = members.containsKey(target) ? null : loaded.copy(target.copy());
             if (copy != null && copy.stream() == null && copy.store().isComplete()) {
-                DirectGetSubscriber member = new DirectGetSubscriber(this, target, loaded, copy, offer);
+                DirectGetSubscriber member = new DirectGetSubscriber(target, loaded, copy, offer);
                 members.put(target, member);
                 await(member, 0);
             }
@@ -117,7 +120,7 @@ public final class FollowerReads {
     }
 
     /** A mirror without a leader falls behind its origin, and so answers only in its own name. */
-    void await(DirectGetSubscriber member, long ticket) {
+    private void await(DirectGetSubscriber member, long ticket) {
         if (mode != Mode.ALONE) {
             barrier.await(member, ticket);
         } else if (member.isForOrigin()) {
@@ -127,31 +130,8 @@ public final class FollowerReads {
         }
     }
 
-    /** The current configuration of a stream while there is no leader, otherwise null. */
-    @Nullable
-    StreamConfig leaderlessConfigOf(ReadIndex.Target target) {
-        Offer offer = mode == Mode.ALONE ? offers.get(target.copy()) : null;
-        return offer == null ? null : offer.config();
-    }
-
-    /** A store that throws has already notified its replica, and must not abort the other requests. */
-    void answer(HeldGet request) {
-        lane.runSafely(request::answer);
-    }
-
-    /** Returns whether there is capacity to queue a request. */
-    boolean reserve(HeldGet request) {
-        boolean fits = heldBytes + request.memoryBytes() <= HELD_BYTES_MAX;
-        heldBytes += fits ? request.memoryBytes() : 0;
-        return fits;
-    }
-
-    void free(HeldGet request) {
-        heldBytes -= request.memoryBytes();
-    }
-
     /** One drain at a time, shared by all subscribers that withdrew before it: thousands may leave together. */
-    void closeWhenDrained(DirectGetSubscriber member) {
+    private void closeWhenDrained(DirectGetSubscriber member) {
         leaving.add(member);
         if (leaving.size() == 1) {
             drained = drained.thenComposeAsync(before -> drainLeaving(), lane);
@@ -162,5 +142,131 @@ public final class FollowerReads {
         List<DirectGetSubscriber> withdrawn = List.copyOf(leaving);
         leaving.clear();
         return drain.get().thenRunAsync(() -> withdrawn.forEach(member -> lane.runSafely(member::close)), lane);
+    }
+
+    /**
+     * A follower's membership in the queue group for one stream's direct gets, with its pending requests. It joins once, and leaves at the first
+     * request that it cannot answer. Owned by the group's lane.
+     */
+    private final class DirectGetSubscriber implements ReadBarrier.Waiting {
+        private enum Phase {
+            /** Waits at the read barrier like a request: a follower that cannot pass it must not attract requests. */
+            JOINING,
+            JOINED,
+            /** Other servers send no more requests, but some may be in flight. */
+            LEAVING,
+            GONE
+        }
+
+        private final ReadIndex.Target target;
+        private final GroupStores stores;
+        private final StreamReplica copy;
+        private final ReplicaReader reader;
+        private final Deque<HeldGet> held = new ArrayDeque<>(2);
+        private Phase phase = Phase.JOINING;
+
+        /** The number of requests that are no longer pending. A request's ticket is its number, from 1; joining has ticket 0. */
+        private long taken;
+
+        DirectGetSubscriber(ReadIndex.Target target, GroupStores stores, StreamReplica copy, Offer offer) {
+            this.target = target;
+            this.stores = stores;
+            this.copy = copy;
+            this.reader = copy.newReader(offer.account(), offer.config(), this::hold);
+        }
+
+        private void hold(HeldGet request) {
+            review();
+            if (phase == Phase.GONE) {
+                request.passOn();
+            } else if (heldBytes + request.memoryBytes() > HELD_BYTES_MAX) {
+                request.reject();
+            } else {
+                held.add(request);
+                heldBytes += request.memoryBytes();
+                if (phase == Phase.JOINED) {
+                    await(this, taken + held.size());
+                }
+            }
+        }
+
+        @Override
+        public ReadIndex.Target target() {
+            return target;
+        }
+
+        @Override
+        public boolean insists() {
+            return phase == Phase.JOINED;
+        }
+
+        @Override
+        public void passed(long ticket) {
+            review();
+            if (!stores.isReadable()) {
+                leave();
+            } else if (phase == Phase.JOINING) {
+                phase = Phase.JOINED;
+                reader.answerFor(target.name());
+            }
+            Offer leaderless = mode == Mode.ALONE ? offers.get(target.copy()) : null;
+            reader.withholdExpired(leaderless == null ? null : leaderless.config());
+            while (phase == Phase.JOINED && taken < ticket) {
+                // A store that throws has already notified its replica, and must not abort the other requests.
+                lane.runSafely(takeOldest()::answer);
+            }
+        }
+
+        @Override
+        public void failed(long ticket) {
+            if (phase == Phase.JOINING || taken < ticket) {
+                leave();
+            }
+        }
+
+        private HeldGet takeOldest() {
+            HeldGet oldest = held.remove();
+            taken++;
+            heldBytes -= oldest.memoryBytes();
+            return oldest;
+        }
+
+        /** Leaves if the store has gone, or the stream has begun to run here. */
+        void review() {
+            Stream running = copy.stream();
+            if (running != null && running.answersDirectGetsOf(target.name())) {
+                close(); // the stream receives the in-flight requests
+            } else if (running != null || !reader.isActive()) {
+                leave();
+            }
+        }
+
+        boolean isForOrigin() {
+            return !target.name().equals(copy.name());
+        }
+
+        boolean isGone() {
+            return phase == Phase.GONE;
+        }
+
+        /** Leaves the queue group without losing a request. */
+        void leave() {
+            if (phase == Phase.JOINING) {
+                phase = Phase.GONE;
+            } else if (phase == Phase.JOINED) {
+                phase = Phase.LEAVING;
+                reader.withdraw();
+                closeWhenDrained(this);
+            }
+        }
+
+        /** Requests are forwarded only now, when they cannot come back to this member. */
+        void close() {
+            phase = Phase.GONE;
+            reader.close();
+            while (!held.isEmpty()) {
+                takeOldest().passOn();
+            }
+        }
     }
 }
