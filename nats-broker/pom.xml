@@ -188,7 +188,6 @@
               <sourceFileInclude>dev/natsbroker/broker/transport/NamelessCertificates.java</sourceFileInclude>
               <!-- Internal and @hidden. Javadoc 17 crashes on a public type within a record that lies beside documented ones and is not listed. -->
               <sourceFileInclude>dev/natsbroker/broker/monitoring/jetstream/JetStreamStats.java</sourceFileInclude>
-              <sourceFileInclude>dev/natsbroker/broker/monitoring/pages/Accountz.java</sourceFileInclude>
             </sourceFileIncludes>
           </configuration>
         </plugin>

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An object that is put together member by member, where a record does not fit because the members vary. They are written in the order in which
+ * An object that is put together member by member: its members vary, or it is only written and a record would merely copy them. They are written in the order in which
  * they were added. Not thread-safe.
  */
 public final class JsonObject {

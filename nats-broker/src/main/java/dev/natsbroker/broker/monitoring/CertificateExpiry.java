@@ -9,25 +9,33 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The expiry of the server's certificate. Reads the file once for each new set of options. Thread-safe. */
+/** The expiries of the ports' certificates. Reads a file once for each new set of options. Thread-safe. */
 public final class CertificateExpiry {
     private record Known(TlsOptions tls, @Nullable Instant notAfter) {}
 
-    private volatile @Nullable Known known;
+    private final BrokerView view;
+    private final Map<TlsPort, Known> known = new ConcurrentHashMap<>();
 
-    /** The expiry of the certificate in {@code tls}; null without a certificate file, or while it cannot be read. */
-    public @Nullable Instant of(@Nullable TlsOptions tls) {
+    public CertificateExpiry(BrokerView view) {
+        this.view = view;
+    }
+
+    /** Null without a certificate file, or while it cannot be read. */
+    public @Nullable Instant of(TlsPort port) {
+        TlsOptions tls = port.tlsIn(view.options());
         if (tls == null) {
             return null;
         }
-        Known before = known;
+        Known before = known.get(port);
         if (before != null && before.tls == tls) {
             return before.notAfter;
         }
         Instant notAfter = read(tls.certFile());
-        known = new Known(tls, notAfter);
+        known.put(port, new Known(tls, notAfter));
         return notAfter;
     }
 

@@ -10,8 +10,8 @@ import dev.natsbroker.broker.monitoring.ProcessStats;
 import dev.natsbroker.broker.monitoring.jetstream.JetStreamProblems;
 import dev.natsbroker.broker.monitoring.jetstream.LaneInquiry;
 import dev.natsbroker.broker.monitoring.jetstream.StreamFigures;
-import dev.natsbroker.broker.monitoring.pages.AccstatzSource;
-import dev.natsbroker.broker.monitoring.pages.AccstatzSource.OfClients;
+import dev.natsbroker.broker.monitoring.pages.Accstatz;
+import dev.natsbroker.broker.monitoring.pages.Accstatz.OfClients;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -45,7 +45,7 @@ final class HistorySource {
     /** The server comes first, then its accounts, then the streams that it leads. */
     Map<Series, long[]> read() {
         Map<String, OfClients> accounts =
-                new AccstatzSource(view).ofClients(view.accounts().all());
+                new Accstatz(view).ofClients(view.accounts().all());
         Map<Series, long[]> values = new LinkedHashMap<>();
         values.put(Series.SERVER, ofServer(accounts.values()));
         accounts.forEach((name, traffic) -> values.put(

@@ -168,12 +168,13 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     }
 
     private byte[] disconnect(SenderInfo peer, String account, PeerTraffic traffic, Instant stop, String reason) {
-        Statsz.Count sent = new Statsz.Count(traffic.inMessages(), traffic.inBytes());
-        Statsz.Count received = new Statsz.Count(traffic.outMessages(), traffic.outBytes());
-        return events.write("client_disconnect", new Disconnect(describe(peer, account, stop), sent, received, reason));
+        JsonObject members = new JsonObject()
+                .with("client", describe(peer, account, stop))
+                .with("sent", ServerStats.Count.received(traffic)) // as the client sees it
+                .with("received", ServerStats.Count.sent(traffic))
+                .with("reason", reason);
+        return events.write("client_disconnect", members);
     }
-
-    private record Disconnect(JsonObject client, Statsz.Count sent, Statsz.Count received, String reason) {}
 
     private static JsonObject describe(SenderInfo client, String account, @Nullable Instant stop) {
         JsonObject json = client.toJson(account, null);

@@ -2,9 +2,12 @@ package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.auth.Permissions;
+import dev.natsbroker.broker.config.ResponseOptions;
+import dev.natsbroker.broker.config.SubjectRules;
 import dev.natsbroker.broker.connection.ClientConnection;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.GoJsonException;
+import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.json.RawJson;
 import dev.natsbroker.broker.message.MessageSender;
@@ -12,7 +15,7 @@ import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Page;
 import dev.natsbroker.broker.monitoring.Pages;
-import dev.natsbroker.broker.monitoring.jetstream.JszSource;
+import dev.natsbroker.broker.monitoring.jetstream.Jsz;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +99,28 @@ final class SystemResponder {
         long expires = connection == null ? 0 : connection.snapshot(false).expiresSeconds();
         long left =
                 expires == 0 ? 0 : TimeUnit.SECONDS.toNanos(expires - view.now().getEpochSecond());
-        return server.message("data", UserInfo.of(client, permissions, left));
+        JsonObject user = new JsonObject()
+                .with("user", Objects.requireNonNullElse(client.user(), ""))
+                .with("account", client.account())
+                .with("account_name", client.accountName())
+                .withNonEmpty("user_name", client.signed() == null ? null : client.signed().name())
+                .withNonEmpty("permissions", permissions == null ? null : describe(permissions))
+                .withNonEmpty("expires", left);
+        return server.message("data", user);
+    }
+
+    private static JsonObject describe(Permissions granted) {
+        ResponseOptions responses = granted.responses();
+        JsonObject json = new JsonObject()
+                .with("publish", describe(granted.options().publish()))
+                .with("subscribe", describe(granted.options().subscribe()));
+        return responses == null
+                ? json
+                : json.with("responses", Map.of("max", responses.maxMessages(), "ttl", responses.expires().toNanos()));
+    }
+
+    private static JsonObject describe(SubjectRules rules) {
+        return new JsonObject().withNonEmpty("allow", rules.allow()).withNonEmpty("deny", rules.deny());
     }
 
     private byte @Nullable [] ofServer(SystemRequest request) {
@@ -182,7 +206,7 @@ final class SystemResponder {
             return Profile.read(pages.get(), options.query());
         }
         Page page = pages.get().render(service.path(), options.query());
-        if (JszSource.NOT_LEADER.equals(page)) {
+        if (Jsz.NOT_LEADER.equals(page)) {
             return null;
         }
         if (page == null || !page.contentType().startsWith(Page.JSON)) {
@@ -195,6 +219,9 @@ final class SystemResponder {
         }
         return SystemResponse.of(RawJson.of(page.body()));
     }
+
+    /** What the pages {@code /accountz}, {@code /jsz} and {@code /accstatz} show of single accounts. */
+    private record AccountParts(RawJson accountDetail, List<RawJson> accountDetails, List<RawJson> accountStatz) {}
 
     /** The page {@code /healthz} with its code, which HTTP has in the response's first line. */
     private record Health(

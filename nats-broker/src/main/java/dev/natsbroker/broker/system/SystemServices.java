@@ -111,7 +111,7 @@ public final class SystemServices {
         this.traces = new TraceReporter(view, server, channels, log);
         EventWriter writer = new EventWriter(view, server, ids);
         this.servers = new KnownServers(view, channels.lane());
-        ServerStats figures = new ServerStats(view, writer, pages, servers, process);
+        ServerStats figures = new ServerStats(view, writer, servers, process);
         AccountRegistry accounts = administration.accounts();
         this.aboutClaims = accounts == null ? List.of() : accounts.requests();
         this.answers = new SystemResponder(

@@ -7,7 +7,6 @@ import dev.natsbroker.broker.config.MappingOptions;
 import dev.natsbroker.broker.config.UserOptions;
 import dev.natsbroker.broker.config.WeightedDestination;
 import dev.natsbroker.broker.monitoring.pages.Accountz;
-import dev.natsbroker.broker.monitoring.pages.AccountzSource;
 import java.net.http.HttpResponse;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
@@ -99,7 +98,7 @@ class AccountPagesTest {
                         new WeightedDestination("c.$1", 20, null),
                         new WeightedDestination("d.$1", 20, "east")));
 
-        assertThat(AccountzSource.destinations(mapping))
+        assertThat(Accountz.destinations(mapping))
                 .containsExactly(
                         new Accountz.Destination("c.$1", 20, null),
                         new Accountz.Destination("b.$1", 50, null),
@@ -113,7 +112,7 @@ class AccountPagesTest {
         MappingOptions mapping = new MappingOptions(
                 "a", List.of(new WeightedDestination("a", 50, null), new WeightedDestination("b", 10, null)));
 
-        assertThat(AccountzSource.destinations(mapping))
+        assertThat(Accountz.destinations(mapping))
                 .containsExactly(new Accountz.Destination("b", 10, null), new Accountz.Destination("a", 60, null));
     }
 

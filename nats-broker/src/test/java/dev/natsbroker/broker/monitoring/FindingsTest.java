@@ -430,7 +430,7 @@ class FindingsTest {
         String tls = "websocket { listen: '127.0.0.1:-1', tls { cert_file: '%s', key_file: '%s' } }";
         restart(tls.formatted(copy("server-cert.pem"), copy("server-key.pem")));
         Instant end =
-                new CertificateExpiry().of(TlsPort.WEBSOCKET.tlsIn(broker.view().options()));
+                new CertificateExpiry(broker.view()).of(TlsPort.WEBSOCKET);
         expect();
 
         broker.clock().setBy(Duration.between(MonitoredBroker.START, end).minusDays(20));

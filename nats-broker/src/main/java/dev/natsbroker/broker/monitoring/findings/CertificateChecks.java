@@ -1,28 +1,20 @@
 package dev.natsbroker.broker.monitoring.findings;
 
-import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.monitoring.CertificateExpiry;
 import dev.natsbroker.broker.monitoring.TlsPort;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Checks when the certificates of the ports expire. Thread-safe. */
-final class CertificateChecks {
+record CertificateChecks(CertificateExpiry expiries) {
     private static final Duration WARNING = Duration.ofDays(30);
     private static final Duration PROBLEM = Duration.ofDays(7);
 
-    private final Map<TlsPort, CertificateExpiry> expiries = new ConcurrentHashMap<>();
-
     void run(Inspection inspection) {
         for (TlsPort port : TlsPort.values()) {
-            TlsOptions tls = port.tlsIn(inspection.view().options());
-            if (tls != null) {
-                Instant end = expiries.computeIfAbsent(port, key -> new CertificateExpiry())
-                        .of(tls);
-                check(inspection, port, end);
+            if (port.tlsIn(inspection.view().options()) != null) {
+check(inspection, port, expiries.of(port));
             }
         }
     }

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.monitoring.findings;
 
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.CertificateExpiry;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.ServersView;
 import java.util.List;
@@ -8,10 +9,11 @@ import java.util.List;
 /** Judges the health of one server, and of the streams and consumers that it leads. Thread-safe; waits up to two seconds for the lanes. */
 public final class Findings {
     private final BrokerView view;
-    private final CertificateChecks certificates = new CertificateChecks();
+    private final CertificateChecks certificates;
 
     public Findings(BrokerView view) {
         this.view = view;
+this.certificates = new CertificateChecks(new CertificateExpiry(view));
     }
 
     /** The findings of the system and of all accounts, most urgent first. */

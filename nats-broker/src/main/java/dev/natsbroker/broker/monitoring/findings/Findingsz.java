@@ -1,44 +1,90 @@
 package dev.natsbroker.broker.monitoring.findings;
 
-import dev.natsbroker.broker.json.OmitEmpty;
-import java.time.Instant;
+import dev.natsbroker.broker.cluster.PeerFigures;
+import dev.natsbroker.broker.json.JsonObject;
+import dev.natsbroker.broker.monitoring.BadQueryException;
+import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.Page;
+import dev.natsbroker.broker.monitoring.Paging;
+import dev.natsbroker.broker.monitoring.Query;
+import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.subject.Subjects;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
 
-/**
- * The page {@code /findingsz}.
- *
- * @param status {@code ok}, or the severity of the first finding
- * @param peers the names of the connected servers, whose findings a complete list needs too
- * @param total the number of findings before the limit
- */
-public record Findingsz(
-        String serverId,
-        String serverName,
-        Instant now,
-        String status,
-        List<String> peers,
-        int total,
-        List<Row> findings) {
+/** The page {@code /findingsz}. Thread-safe. */
+public final class Findingsz {
+    private static final long DEFAULT_LIMIT = 1024;
 
-    /**
-     * A {@link Finding}.
-     *
-     * @param id the same on all servers that report it
-     */
-    public record Row(
-            String id,
-            String kind,
-            String severity,
-            String topic,
-            @OmitEmpty String account,
-            @OmitEmpty String accountName,
-            @OmitEmpty String server,
-            @OmitEmpty String stream,
-            @OmitEmpty String consumer,
-            @OmitEmpty long cid,
-            String title,
-            String cause,
-            String remedy,
-            @Nullable Instant since) {}
+    private final BrokerView view;
+    private final Findings findings;
+    private final UnaryOperator<String> accountNames;
+
+    /** @param accountNames maps an account id to its human-readable name */
+    public Findingsz(BrokerView view, UnaryOperator<String> accountNames) {
+        this.view = view;
+        this.findings = new Findings(view);
+        this.accountNames = accountNames;
+    }
+
+    public Page read(Query query) {
+        String account = query.text("acc");
+        String stream = query.text("stream");
+        long limit = query.integer("limit");
+        if (!account.isEmpty() && view.accounts().find(account) == null) {
+            throw new BadQueryException("account " + Subjects.quote(account) + " not found");
+        }
+        List<Finding> all = findings.of(account).stream()
+                .filter(finding -> stream.isEmpty()
+                        || stream.equals(finding.about().stream())
+                        || finding.severity() == FindingSeverity.UNCHECKED)
+                .toList();
+        List<Finding> shown = Paging.page(all, 0, limit > 0 ? limit : DEFAULT_LIMIT);
+        return Page.json(new JsonObject()
+                .with("server_id", view.serverId())
+                .with("server_name", view.serverName())
+                .with("now", view.now())
+                .with("status", all.isEmpty() ? "ok" : all.get(0).severity().label())
+                .with("peers", peers(account.isEmpty()))
+                .with("total", all.size())
+                .with("findings", shown.stream().map(this::row).toList()));
+    }
+
+    /** The connected servers, whose findings a complete list needs too. Beyond its cluster, an account need not exist. */
+    private List<String> peers(boolean ofSystem) {
+        ServersView servers = view.servers();
+        if (servers == null) {
+            return List.of();
+        }
+        return (ofSystem ? ConnectedServers.of(servers) : ConnectedServers.ofCluster(servers))
+                .stream().map(PeerFigures::serverName).distinct().sorted().toList();
+    }
+
+    /** Its id is the same on all servers that report it. */
+    private JsonObject row(Finding finding) {
+        Affected about = finding.about();
+        return new JsonObject()
+                .with("id", finding.key() + (about.server().isEmpty() ? '@' + place() : ""))
+                .with("kind", finding.kind().label())
+                .with("severity", finding.severity().label())
+                .with("topic", finding.kind().topic())
+                .withNonEmpty("account", about.account())
+                .withNonEmpty("account_name", about.account().isEmpty() ? "" : accountNames.apply(about.account()))
+                .withNonEmpty("server", about.server())
+                .withNonEmpty("stream", about.stream())
+                .withNonEmpty("consumer", about.consumer())
+                .withNonEmpty("cid", about.client())
+                .with("title", finding.title())
+                .with("cause", finding.cause())
+                .with("remedy", finding.remedy())
+                .with("since", finding.since());
+    }
+
+    /** Where names of streams are unique. */
+    private String place() {
+        return view.options().hasJetStreamCluster()
+                ? Objects.requireNonNullElse(view.options().jetStream().domain(), "")
+                : view.serverName();
+    }
 }

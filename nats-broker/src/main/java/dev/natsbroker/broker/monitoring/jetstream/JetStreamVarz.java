@@ -5,76 +5,147 @@ import dev.natsbroker.broker.config.JetStreamBatchOptions;
 import dev.natsbroker.broker.config.JetStreamLimitOptions;
 import dev.natsbroker.broker.config.JetStreamOptions;
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
-import dev.natsbroker.broker.jetstream.engine.JetStream;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountResources;
 import dev.natsbroker.broker.jetstream.engine.limits.AccountTotals;
 import dev.natsbroker.broker.jetstream.engine.limits.StorageUsage;
+import dev.natsbroker.broker.jetstream.info.ApiBacklog;
 import dev.natsbroker.broker.jetstream.info.ApiStats;
+import dev.natsbroker.broker.jetstream.info.PeerInfo;
+import dev.natsbroker.broker.jetstream.engine.JetStream;
+import dev.natsbroker.broker.jetstream.model.ShortHash;
+import dev.natsbroker.broker.jetstream.replica.CheckpointStatus;
+import dev.natsbroker.broker.jetstream.replica.ReplicaStatus;
+import dev.natsbroker.broker.json.GoTime;
+import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import java.math.BigInteger;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** JetStream as {@code /varz} shows it, and the first part of {@code /jsz}. */
-public record JetStreamVarz(
-        Config config, Stats stats, @OmitEmpty @Nullable MetaCluster meta, Limits limits) {
+/**
+ * JetStream as {@code /varz} shows it, and the first part of {@code /jsz}. Durations are in nanoseconds.
+ *
+ * @param cluster null on a standalone server
+ */
+public record JetStreamVarz(JetStreamView view, @Nullable ClusterFigures cluster) {
+
     public static JetStreamVarz of(JetStreamView view) {
-        ClusterFigures cluster = new LaneInquiry().cluster(view);
-        return new JetStreamVarz(
-                Config.of(view.engine()),
-                Stats.ofServer(view, cluster == null ? 0 : cluster.groups().size() + 1),
-                cluster == null ? null : MetaCluster.of(cluster, view.backlog()),
-                Limits.of(view.engine().options().limits()));
+        return new JetStreamVarz(view, new LaneInquiry().cluster(view));
     }
 
-    /** A copy for the server's statistics, without the store directory, which is of no concern outside the server. */
-    public JetStreamVarz withoutStoreDirectory() {
-        return new JetStreamVarz(
-                new Config(
-                        config.maxMemory(),
-                        config.maxStorage(),
-                        "",
-                        config.syncInterval(),
-                        config.syncAlways(),
-                        config.domain(),
-                        config.compressOk(),
-                        config.uniqueTag(),
-                        config.strict()),
-                stats,
-                meta == null ? null : meta.forStatistics(),
-                limits);
+    public JsonObject forVarz() {
+        return of(config(true), meta(true));
     }
 
     /**
-     * The configuration.
-     *
-     * @param syncInterval in nanoseconds; without effect with {@code syncAlways}
-     * @param compressOk as nats-server shows it: whether both sizes were configured
+     * For the server's statistics. The store directory is of no concern outside the server, and only the leader lists the other servers: tools flag
+     * any replica that is not marked current.
      */
-    record Config(
-            long maxMemory,
-            long maxStorage,
-            @OmitEmpty String storeDir,
-            @OmitEmpty long syncInterval,
-            @OmitEmpty boolean syncAlways,
-            @OmitEmpty @Nullable String domain,
-            @OmitEmpty boolean compressOk,
-            @OmitEmpty @Nullable String uniqueTag,
-            @OmitEmpty boolean strict) {
-        static final Config NONE = new Config(0, 0, "", 0, false, null, false, null, false);
+    public JsonObject forStatistics() {
+        boolean isOfLeader = !leader().isEmpty() && replicas().stream().noneMatch(other -> other.name().equals(leader()));
+        return of(config(false), meta(isOfLeader));
+    }
 
-        public static Config of(JetStream engine) {
-            JetStreamOptions options = engine.options();
-            return new Config(
-                    engine.sizes().memoryBytes(),
-                    engine.sizes().fileBytes(),
-                    options.dataDirectory().toString(),
-                    options.syncInterval().toNanos(),
-                    options.syncAlways(),
-                    options.domain(),
-                    options.maxMemoryBytes() > 0 && options.maxFileBytes() > 0,
-                    options.uniqueTag(),
-                    options.strict());
+    private JsonObject of(JsonObject config, @Nullable JsonObject meta) {
+        return new JsonObject().with("config", config).with("stats", stats()).withNonEmpty("meta", meta).with("limits", limits());
+    }
+
+    JsonObject config(boolean withDirectory) {
+        JetStream engine = view.engine();
+        JetStreamOptions options = engine.options();
+        boolean areSizesConfigured = options.maxMemoryBytes() > 0 && options.maxFileBytes() > 0;
+        return new JsonObject()
+                .with("max_memory", engine.sizes().memoryBytes())
+                .with("max_storage", engine.sizes().fileBytes())
+                .withNonEmpty("store_dir", withDirectory ? options.dataDirectory().toString() : null)
+                .withNonEmpty("sync_interval", options.syncInterval().toNanos())
+                .withNonEmpty("sync_always", options.syncAlways())
+                .withNonEmpty("domain", options.domain())
+                .withNonEmpty("compress_ok", areSizesConfigured) // as nats-server shows it
+                .withNonEmpty("unique_tag", options.uniqueTag())
+                .withNonEmpty("strict", options.strict());
+    }
+
+    Stats stats() {
+        StorageUsage usage = view.engine().usage();
+        return new Stats(
+                usage.used(true),
+                usage.used(false),
+                BigInteger.valueOf(usage.reserved(true)),
+                BigInteger.valueOf(usage.reserved(false)),
+                view.engine().accounts().size(),
+                cluster == null ? 0 : cluster.groups().size() + 1,
+                view.api());
+    }
+
+    /** The limits for streams and consumers that are configured. */
+    JsonObject limits() {
+        JetStreamLimitOptions limits = view.engine().options().limits();
+        JetStreamBatchOptions batch = limits.batch();
+        return new JsonObject()
+                .withNonEmpty("max_request_batch", limits.maxRequestBatch())
+                .withNonEmpty("max_ack_pending", limits.maxAckPending())
+                .withNonEmpty("max_ha_assets", limits.maxHaAssets())
+                .withNonEmpty("max_duplicate_window", limits.duplicateWindow().toNanos())
+                .withNonEmpty("max_batch_inflight_per_stream", unlessUsual(batch, JetStreamBatchOptions::maxInflightPerStream))
+                .withNonEmpty("max_batch_inflight_total", unlessUsual(batch, JetStreamBatchOptions::maxInflightTotal))
+                .withNonEmpty("max_batch_size", unlessUsual(batch, JetStreamBatchOptions::maxMessages))
+                .withNonEmpty("max_batch_timeout", unlessUsual(batch, each -> each.timeout().toNanos()))
+                .withNonEmpty("default_max_consumers", limits.defaultMaxConsumers());
+    }
+
+    private static long unlessUsual(JetStreamBatchOptions batch, ToLongFunction<JetStreamBatchOptions> limit) {
+        long value = limit.applyAsLong(batch);
+        return value == limit.applyAsLong(JetStreamBatchOptions.defaults()) ? 0 : value;
+    }
+
+    /** The meta group; null on a standalone server. During a rescue its quorum is lowered, until the group has continued. */
+    @Nullable
+    JsonObject meta(boolean withReplicas) {
+        if (cluster == null) {
+            return null;
+        }
+        ClusterFigures.Group meta = cluster.meta();
+        int voters = meta == null ? 0 : meta.status().log().voters().size();
+        int majority = meta == null ? 0 : voters / 2 + 1;
+        boolean isLowered = cluster.loweredQuorum() > 0;
+        ApiBacklog backlog = view.backlog();
+        return new JsonObject()
+                .withNonEmpty("name", cluster.cluster())
+                .withNonEmpty("leader", leader())
+                .withNonEmpty("peer", leader().isEmpty() ? "" : ShortHash.of(leader()))
+                .withNonEmpty("replicas", withReplicas ? replicas() : null)
+                .with("cluster_size", voters)
+                .with("quorum_needed", isLowered ? cluster.loweredQuorum() : majority)
+                .withNonEmpty("rescue", isLowered)
+                .with("pending", backlog.waiting())
+                .with("pending_requests", backlog.waitingRequests())
+                .with("pending_infos", backlog.waitingInfos())
+                .with("snapshot", meta == null ? new Snapshot(0, 0, GoTime.ZERO, 0) : Snapshot.of(meta.status()));
+    }
+
+    /** The meta leader; empty if there is none. */
+    String leader() {
+        ClusterFigures.Group meta = cluster == null ? null : cluster.meta();
+        return meta == null ? "" : meta.leader();
+    }
+
+    private List<PeerInfo> replicas() {
+        ClusterFigures.Group meta = cluster == null ? null : cluster.meta();
+        return meta == null ? List.of() : meta.replicas();
+    }
+
+    /** This server's last checkpoint of the meta group, and the entries after it. Its time is Go's zero if there was none since the start. */
+    private record Snapshot(long pendingEntries, long pendingSize, Instant lastTime, @OmitEmpty long lastDuration) {
+
+        static Snapshot of(ReplicaStatus replica) {
+            CheckpointStatus last = replica.checkpoint();
+            Instant time = Objects.requireNonNullElse(last.time(), GoTime.ZERO);
+            return new Snapshot(Math.max(0, replica.applied() - last.index()), last.bytesSince(), time, last.nanos());
         }
     }
 
@@ -88,18 +159,6 @@ public record JetStreamVarz(
             int haAssets,
             ApiStats api) {
         static final Stats NONE = new Stats(0, 0, BigInteger.ZERO, BigInteger.ZERO, 0, 0, new ApiStats(0, 0, 0, 0));
-
-        static Stats ofServer(JetStreamView view, int groups) {
-            StorageUsage usage = view.engine().usage();
-            return new Stats(
-                    usage.used(true),
-                    usage.used(false),
-                    BigInteger.valueOf(usage.reserved(true)),
-                    BigInteger.valueOf(usage.reserved(false)),
-                    view.engine().accounts().size(),
-                    groups,
-                    view.api());
-        }
 
         static Stats ofAccount(AccountResources resources) {
             AccountTotals totals = resources.totals();
@@ -118,39 +177,6 @@ public record JetStreamVarz(
         /** Unlimited is -1, which nats-server shows as an unsigned number. */
         private static BigInteger unsigned(long value) {
             return new BigInteger(Long.toUnsignedString(value));
-        }
-    }
-
-    /** The limits for streams and consumers; durations in nanoseconds. Unconfigured limits are omitted. */
-    record Limits(
-            @OmitEmpty int maxRequestBatch,
-            @OmitEmpty int maxAckPending,
-            @OmitEmpty int maxHaAssets,
-            @OmitEmpty long maxDuplicateWindow,
-            @OmitEmpty int maxBatchInflightPerStream,
-            @OmitEmpty int maxBatchInflightTotal,
-            @OmitEmpty int maxBatchSize,
-            @OmitEmpty long maxBatchTimeout,
-            @OmitEmpty int defaultMaxConsumers) {
-        public static Limits of(JetStreamLimitOptions limits) {
-            JetStreamBatchOptions batch = limits.batch();
-            JetStreamBatchOptions usual = JetStreamBatchOptions.defaults();
-            return new Limits(
-                    limits.maxRequestBatch(),
-                    limits.maxAckPending(),
-                    limits.maxHaAssets(),
-                    limits.duplicateWindow().toNanos(),
-                    unlessUsual(batch.maxInflightPerStream(), usual.maxInflightPerStream()),
-                    unlessUsual(batch.maxInflightTotal(), usual.maxInflightTotal()),
-                    unlessUsual(batch.maxMessages(), usual.maxMessages()),
-                    batch.timeout().equals(usual.timeout())
-                            ? 0
-                            : batch.timeout().toNanos(),
-                    limits.defaultMaxConsumers());
-        }
-
-        private static int unlessUsual(int value, int usual) {
-            return value == usual ? 0 : value;
         }
     }
 }

@@ -16,7 +16,7 @@ import dev.natsbroker.broker.monitoring.Query;
  * @param streamLeaderOnly whether only streams are shown that this server leads
  * @param disk whether the free space of the disk is shown
  */
-public record JszOptions(
+record JszOptions(
         String account,
         boolean accounts,
         boolean streams,
@@ -32,7 +32,7 @@ public record JszOptions(
         StreamSelection selection) {
     private static final long DEFAULT_LIMIT = 1024;
 
-    public static JszOptions of(Query query) {
+    static JszOptions of(Query query) {
         boolean accounts = query.flag("accounts");
         boolean streams = query.flag("streams");
         boolean consumers = query.flag("consumers");

@@ -17,11 +17,11 @@ record CertificateMeters(BrokerView view, MeterRegistry registry) {
     }
 
     private void bind(TlsPort port) {
-        CertificateExpiry expiry = new CertificateExpiry();
+        CertificateExpiry expiry = new CertificateExpiry(view);
         Gauge.builder(
                         "nats.broker.certificate.expiry.seconds",
                         view,
-                        broker -> secondsUntil(expiry.of(port.tlsIn(broker.options()))))
+                        broker -> secondsUntil(expiry.of(port)))
                 .description("Time until the certificate of a port expires")
                 .tag("port", port.label())
                 .register(registry);

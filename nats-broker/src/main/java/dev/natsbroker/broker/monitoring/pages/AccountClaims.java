@@ -48,7 +48,7 @@ record AccountClaims(JsonNode claims) {
     }
 
     @Nullable
-    JsonNode decoded() {
+    Object decoded() {
         return claims.isMissingNode() ? null : claims;
     }
 

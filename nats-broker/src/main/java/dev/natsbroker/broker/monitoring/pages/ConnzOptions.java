@@ -17,7 +17,7 @@ import java.util.Locale;
  * @param mqttClient only connections with this MQTT client identifier; empty for all
  * @param search only connections whose description contains this text, which is in lower case; empty for all
  */
-public record ConnzOptions(
+record ConnzOptions(
         ConnzSort sort,
         boolean auth,
         Query.Subscriptions subscriptions,
@@ -62,7 +62,7 @@ public record ConnzOptions(
      *
      * @param decoded called once all parameters are decoded, before contradictory ones are rejected
      */
-    public static ConnzOptions of(Query query, Runnable decoded) {
+    static ConnzOptions of(Query query, Runnable decoded) {
         boolean auth = query.flag("auth");
         Query.Subscriptions subscriptions = query.subscriptions();
         long offset = query.integer("offset");

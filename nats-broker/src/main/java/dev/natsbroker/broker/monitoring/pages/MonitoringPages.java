@@ -4,15 +4,14 @@ import dev.natsbroker.broker.monitoring.BadQueryException;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Page;
 import dev.natsbroker.broker.monitoring.Pages;
-import dev.natsbroker.broker.monitoring.ProcessStats;
 import dev.natsbroker.broker.monitoring.Query;
-import dev.natsbroker.broker.monitoring.findings.FindingszSource;
-import dev.natsbroker.broker.monitoring.jetstream.JszOptions;
-import dev.natsbroker.broker.monitoring.jetstream.JszSource;
-import dev.natsbroker.broker.monitoring.jetstream.RaftzSource;
+import dev.natsbroker.broker.monitoring.findings.Findingsz;
+import dev.natsbroker.broker.monitoring.jetstream.Jsz;
+import dev.natsbroker.broker.monitoring.jetstream.Raftz;
 import dev.natsbroker.broker.runtime.ServerLog;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
@@ -34,7 +33,7 @@ public final class MonitoringPages implements Pages {
         Page render(Query query, Runnable counted);
     }
 
-    private final RequestCounts requests = new RequestCounts();
+    private final Map<String, Long> requests = new ConcurrentHashMap<>();
     private final Map<String, Renderer> byPath = new LinkedHashMap<>();
 
     /**
@@ -45,17 +44,25 @@ public final class MonitoringPages implements Pages {
      * @param basePath the path of the index page, {@code /} or without a slash at its end
      */
     public MonitoringPages(BrokerView view, ServerLog log, String basePath) {
-        addGeneral(view, basePath);
-        addClients(view);
-        addOthers(view);
-        HealthCheck health = new HealthCheck(view, log);
-        addCounted("/healthz", health::check);
-        FindingszSource findings = new FindingszSource(view, accountNames(view));
-        byPath.put("/findingsz", (query, counted) -> Page.json(findings.read(query)));
+        UnaryOperator<String> accountNames = id -> AccountClaims.nameOf(id, view);
+        Findingsz findings = new Findingsz(view, accountNames);
+        addIndex(view, basePath);
+        addCounted("/varz", new Varz(view, requests)::read);
+        byPath.put("/connz", new Connz(view)::read);
+        addCounted(SUBSZ, new Subsz(view)::read);
+        addCounted("/accountz", new Accountz(view)::read);
+        addCounted("/accstatz", new Accstatz(view)::read);
+        byPath.put("/routez", new Routez(view)::read);
+        addCounted("/gatewayz", new Gatewayz(view)::read);
+        addCounted("/leafz", new Leafz(view)::read);
+        addCounted("/jsz", new Jsz(view, accountNames)::read);
+        byPath.put("/raftz", (query, counted) -> new Raftz(view).read(query));
+        addCounted("/healthz", new HealthCheck(view, log)::check);
+        byPath.put("/findingsz", (query, counted) -> findings.read(query));
         addInternals(view);
     }
 
-    private void addGeneral(BrokerView view, String basePath) {
+    private void addIndex(BrokerView view, String basePath) {
         IndexPage index = new IndexPage(view, basePath);
         addCounted("/", query -> index.draw());
         byPath.put(IndexPage.STYLE, (query, counted) -> Page.resource("status.css", "text/css; charset=utf-8"));
@@ -63,33 +70,7 @@ public final class MonitoringPages implements Pages {
             byPath.put(
                     IndexPage.SCRIPT, (query, counted) -> Page.resource("status.js", "text/javascript; charset=utf-8"));
         }
-        VarzSource varz = new VarzSource(view, requests, ProcessStats.ofThisProcess());
-        addCounted("/varz", query -> Page.json(varz.read()));
-    }
-
-    private void addClients(BrokerView view) {
-        ConnzSource connz = new ConnzSource(view);
-        byPath.put("/connz", (query, counted) -> Page.json(connz.read(ConnzOptions.of(query, counted))));
-        SubszSource subsz = new SubszSource(view);
-        addCounted(SUBSZ, query -> Page.json(subsz.read(SubszSource.Options.of(query))));
-        AccountzSource accountz = new AccountzSource(view);
-        addCounted("/accountz", query -> Page.json(accountz.read(query.text("acc"))));
-        AccstatzSource accstatz = new AccstatzSource(view);
-        addCounted("/accstatz", query -> Page.json(accstatz.read(query.flag("unused"), query.text("acc"))));
-    }
-
-    private void addOthers(BrokerView view) {
-        byPath.put("/routez", new RoutezSource(view)::read);
-        addCounted("/gatewayz", new GatewayzSource(view)::read);
-        addCounted("/leafz", new LeafzSource(view)::read);
-        JszSource jsz = new JszSource(view, accountNames(view));
-        addCounted("/jsz", query -> jsz.read(JszOptions.of(query)));
-        byPath.put("/raftz", (query, counted) -> new RaftzSource(view).read(query));
-    }
-
-    private static UnaryOperator<String> accountNames(BrokerView view) {
-        return id -> AccountClaims.of(view.accountToken(id)).nameOr(id);
-    }
+        }
 
     private void addInternals(BrokerView view) {
         InternalPages internals = new InternalPages(view);
@@ -117,7 +98,7 @@ public final class MonitoringPages implements Pages {
 
     @Override
     public @Nullable Page render(String path, String query) {
-        return render(named(path), Query.parse(query), () -> requests.count(named(path)));
+        return render(named(path), Query.parse(query), () -> requests.merge(named(path), 1L, Long::sum));
     }
 
     /**

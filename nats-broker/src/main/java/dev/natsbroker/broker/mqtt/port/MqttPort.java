@@ -1,8 +1,12 @@
 package dev.natsbroker.broker.mqtt.port;
 
+import dev.natsbroker.broker.config.AuthorizationOptions;
 import dev.natsbroker.broker.config.MqttOptions;
+import dev.natsbroker.broker.config.TlsOptions;
+import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.CertificateExpiry;
+import dev.natsbroker.broker.monitoring.TlsPort;
 import dev.natsbroker.broker.mqtt.MqttServer;
 import dev.natsbroker.broker.mqtt.store.MqttCounters;
 import dev.natsbroker.broker.server.service.ClientAddresses;
@@ -13,8 +17,10 @@ import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.ClientListener;
 import dev.natsbroker.broker.transport.TlsSetup;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The port for MQTT clients, and the server of their sessions. */
@@ -23,11 +29,12 @@ final class MqttPort implements Part.Running {
     private final MqttServer mqtt;
     private final ClientListener listener;
     private final List<Figure> figures = new ArrayList<>();
-    private final CertificateExpiry certificate = new CertificateExpiry();
+    private final CertificateExpiry certificates;
 
     MqttPort(Part.Setup setup) {
         MqttCounters counters = new MqttCounters();
         view = setup.server().view();
+certificates = new CertificateExpiry(view);
         mqtt = new MqttServer(view.clients(), view.loops(), view::options, view.serverId(), counters);
         listener = bind(setup.server(), mqtt, setup.tls());
         if (setup.webSocket() != null) {
@@ -69,7 +76,26 @@ final class MqttPort implements Part.Running {
 
     @Override
     public Object varz() {
-        return MqttVarz.of(view.options().mqtt(), address().getPort(), certificate);
+        MqttOptions options = view.options().mqtt();
+        AuthorizationOptions authorization = options.authorization();
+        TlsOptions tls = Objects.requireNonNullElse(options.tls(), TlsOptions.defaults());
+        return new JsonObject()
+                .with("host", options.host())
+                .with("port", address().getPort())
+                .withNonEmpty("no_auth_user", authorization.noAuthUser())
+                .withNonEmpty("auth_timeout", seconds(authorization.timeout()))
+                .withNonEmpty("tls_map", tls.verifyAndMap())
+                .with("tls_timeout", seconds(tls.timeout()))
+                .withNonEmpty("tls_pinned_certs", tls.pinnedCerts())
+                .withNonEmpty("js_domain", options.jsDomain())
+                .with("ack_wait", options.ackWait().toNanos())
+                .with("max_ack_pending", options.maxAckPending())
+                .withNonEmpty("tls_ocsp_peer_verify", tls.ocspPeer() != null)
+                .withNonEmpty("tls_cert_not_after", certificates.of(TlsPort.MQTT));
+    }
+
+    private static double seconds(@Nullable Duration duration) {
+        return duration == null ? 0 : duration.toNanos() / 1e9;
     }
 
     @Override
