@@ -24,7 +24,7 @@ public interface PartView {
         return Map.of();
     }
 
-    /** The same objects at each call, since meters hold them only weakly. */
+    /** Its meters. */
     default List<Figure> figures() {
         return List.of();
     }

@@ -1,19 +1,21 @@
 package dev.natsbroker.broker.monitoring.meters;
 
+import dev.natsbroker.broker.connection.Clients;
 import dev.natsbroker.broker.link.LoopContext;
 import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.CertificateExpiry;
 import dev.natsbroker.broker.monitoring.JetStreamView;
 import dev.natsbroker.broker.monitoring.LoopQueues;
 import dev.natsbroker.broker.monitoring.PartView;
 import dev.natsbroker.broker.monitoring.ServersView;
+import dev.natsbroker.broker.monitoring.TlsPort;
 import dev.natsbroker.broker.monitoring.Traffic;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.ToDoubleFunction;
 
 /**
  * The metrics of a broker as Micrometer meters named {@code nats.broker.…}. They are read when they are scraped; the message path knows
@@ -23,9 +25,7 @@ import java.util.function.ToDoubleFunction;
  */
 public final class BrokerMeters implements MeterBinder, AutoCloseable {
     private final BrokerView view;
-    private final Queue<JetStreamMeters> ofJetStream = new ConcurrentLinkedQueue<>();
-    private final Queue<FindingMeters> ofFindings = new ConcurrentLinkedQueue<>();
-    private final Queue<ExporterMeters> ofExporter = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> removals = new ConcurrentLinkedQueue<>();
 
     /** Meters of {@code view}. */
     public BrokerMeters(BrokerView view) {
@@ -34,157 +34,76 @@ public final class BrokerMeters implements MeterBinder, AutoCloseable {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        bindConnections(registry);
-        bindTraffic(registry);
-        new CertificateMeters(view, registry).bind();
+        MeterGroup meters = new MeterGroup(registry);
+        bindClients(meters, view.clients());
+        bindCertificates(meters);
         new ThrottleMeters(registry).bind(view);
         FindingMeters findings = new FindingMeters(view, registry);
-        ofFindings.add(findings);
+        removals.add(findings::close);
         findings.bind();
-        view.parts().forEach((name, part) -> part.figures().forEach(figure -> bindFigure(registry, name, figure)));
-        view.loops().forEach(loop -> bindLoop(registry, loop));
+        view.parts().forEach((name, part) -> part.figures().forEach(figure -> bindFigure(meters.below(name), figure)));
+        view.loops().forEach(loop -> bindLoop(meters.below("loop").tagged("loop", Integer.toString(loop.index())), loop));
         ServersView servers = view.servers();
         if (servers != null) {
-            new ServerMeters(servers, registry).bind();
+            new ServerMeters(servers, meters.below("servers")).bind();
         }
         JetStreamView jetStream = view.jetStream();
         if (jetStream != null && view.options().monitor().jetStreamMeters().enabled()) {
-            JetStreamMeters meters = new JetStreamMeters(view, jetStream, registry);
-            ofJetStream.add(meters);
-            meters.bind();
+            JetStreamMeters ofJetStream = new JetStreamMeters(view, jetStream, registry);
+            removals.add(ofJetStream::close);
+            ofJetStream.bind();
         }
         if (view.options().monitor().exporterMeters().enabled()) {
-            ExporterMeters meters = new ExporterMeters(view, registry);
-            ofExporter.add(meters);
-            meters.refresh();
+            ExporterMeters ofExporter = new ExporterMeters(view, registry);
+            removals.add(ofExporter::close);
+            ofExporter.bind();
         }
     }
 
     /** Removes the meters of JetStream and of findings, and those with the names of prometheus-nats-exporter, from the registries. */
     @Override
     public void close() {
-        ofJetStream.forEach(JetStreamMeters::close);
-        ofJetStream.clear();
-        ofFindings.forEach(FindingMeters::close);
-        ofFindings.clear();
-        ofExporter.forEach(ExporterMeters::close);
-        ofExporter.clear();
+        removals.forEach(Runnable::run);
+        removals.clear();
     }
 
-    private void bindConnections(MeterRegistry registry) {
-        gauge(
-                registry,
-                "connections",
-                "Open client connections",
-                broker -> broker.clients().openCount());
-        gauge(registry, "subscriptions", "Subscriptions of all accounts", Traffic::subscriptions);
-        counter(
-                registry,
-                "connections.accepted",
-                "Client connections since the start",
-                broker -> broker.clients().accepted());
-        counter(
-                registry,
-                "slow.consumers",
-                "Clients disconnected as slow consumers",
-                broker -> broker.clients().slowConsumers());
-        counter(
-                registry,
-                "stale.connections",
-                "Clients closed for not answering PINGs",
-                broker -> broker.clients().staleConnections());
-        counter(
-                registry,
-                "stalled.clients",
-                "Times that a publisher was stalled",
-                broker -> broker.clients().stalledClients());
+    private void bindClients(MeterGroup meters, Clients clients) {
+        meters.gauge("connections", "Open client connections", clients::openCount);
+        meters.gauge("subscriptions", "Subscriptions of all accounts", () -> Traffic.subscriptions(view));
+        meters.counter("connections.accepted", "Client connections since the start", clients::accepted);
+        meters.counter("slow.consumers", "Clients disconnected as slow consumers", clients::slowConsumers);
+        meters.counter("stale.connections", "Clients closed for not answering PINGs", clients::staleConnections);
+        meters.counter("stalled.clients", "Times that a publisher was stalled", clients::stalledClients);
+        meters.inAndOut("messages", "Messages received from clients (in) and delivered to them (out)",
+                () -> Traffic.of(view).inMessages(), () -> Traffic.of(view).outMessages());
+        meters.inAndOut("message.bytes", "Headers and payload received from clients (in) and delivered to them (out)",
+                () -> Traffic.of(view).inBytes(), () -> Traffic.of(view).outBytes());
     }
 
-    private void bindTraffic(MeterRegistry registry) {
-        String messages = "Messages received from clients (in) and delivered to them (out)";
-        directed(
-                registry,
-                "messages",
-                messages,
-                "in",
-                broker -> Traffic.of(broker).inMessages());
-        directed(
-                registry,
-                "messages",
-                messages,
-                "out",
-                broker -> Traffic.of(broker).outMessages());
-        String bytes = "Headers and payload received from clients (in) and delivered to them (out)";
-        directed(
-                registry,
-                "message.bytes",
-                bytes,
-                "in",
-                broker -> Traffic.of(broker).inBytes());
-        directed(
-                registry,
-                "message.bytes",
-                bytes,
-                "out",
-                broker -> Traffic.of(broker).outBytes());
-    }
-
-    private void gauge(MeterRegistry registry, String name, String description, ToDoubleFunction<BrokerView> value) {
-        Gauge.builder("nats.broker." + name, view, value)
-                .description(description)
-                .register(registry);
-    }
-
-    private void counter(MeterRegistry registry, String name, String description, ToDoubleFunction<BrokerView> value) {
-        FunctionCounter.builder("nats.broker." + name, view, value)
-                .description(description)
-                .register(registry);
-    }
-
-    private void directed(
-            MeterRegistry registry,
-            String name,
-            String description,
-            String direction,
-            ToDoubleFunction<BrokerView> value) {
-        FunctionCounter.builder("nats.broker." + name, view, value)
-                .description(description)
-                .tag("direction", direction)
-                .register(registry);
-    }
-
-    private static void bindFigure(MeterRegistry registry, String part, PartView.Figure figure) {
-        String name = "nats.broker." + part + '.' + figure.name();
-        String[] tags = figure.tags().toArray(String[]::new);
-        ToDoubleFunction<PartView.Figure> value = each -> each.value().getAsDouble();
-        if (figure.isCounter()) {
-            FunctionCounter.builder(name, figure, value)
-                    .description(figure.description())
-                    .tags(tags)
-                    .register(registry);
-        } else {
-            Gauge.builder(name, figure, value)
-                    .description(figure.description())
-                    .tags(tags)
-                    .register(registry);
+    /** A port without a certificate file has the value NaN, since a reload may add one. */
+    private void bindCertificates(MeterGroup meters) {
+        CertificateExpiry expiries = new CertificateExpiry(view);
+        for (TlsPort port : TlsPort.values()) {
+            MeterGroup ofPort = meters.tagged("port", port.label());
+            ofPort.gauge("certificate.expiry.seconds", "Time until the certificate of a port expires", () -> {
+                Instant end = expiries.of(port);
+                return end == null ? Double.NaN : Duration.between(view.now(), end).toSeconds();
+            });
         }
     }
 
-    private static void bindLoop(MeterRegistry registry, LoopContext loop) {
-        String number = Integer.toString(loop.index());
-        Gauge.builder("nats.broker.loop.pending.tasks", loop, LoopQueues::pendingTasks)
-                .description("Pending tasks of an event loop")
-                .tag("loop", number)
-                .register(registry);
-        loopMessages(registry, loop, "in", each -> each.counters().inMessages());
-        loopMessages(registry, loop, "out", each -> each.counters().outMessages());
+    private static void bindFigure(MeterGroup part, PartView.Figure figure) {
+        MeterGroup meters = part.tagged(figure.tags().toArray(String[]::new));
+        if (figure.isCounter()) {
+            meters.counter(figure.name(), figure.description(), figure.value()::getAsDouble);
+        } else {
+            meters.gauge(figure.name(), figure.description(), figure.value()::getAsDouble);
+        }
     }
 
-    private static void loopMessages(
-            MeterRegistry registry, LoopContext loop, String direction, ToDoubleFunction<LoopContext> value) {
-        FunctionCounter.builder("nats.broker.loop.messages", loop, value)
-                .description("Messages received (in) and delivered (out) by an event loop")
-                .tags("loop", Integer.toString(loop.index()), "direction", direction)
-                .register(registry);
+    private static void bindLoop(MeterGroup meters, LoopContext loop) {
+        meters.gauge("pending.tasks", "Pending tasks of an event loop", () -> LoopQueues.pendingTasks(loop));
+        String description = "Messages received (in) and delivered (out) by an event loop";
+        meters.inAndOut("messages", description, loop.counters()::inMessages, loop.counters()::outMessages);
     }
 }

@@ -8,32 +8,23 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Meters with the names and labels of prometheus-nats-exporter. Like the exporter, it reads the monitoring pages: when a meter is read, but at
- * most once a second. New and removed series show in this scrape or the next. Thread-safe.
+ * Meters with the names and labels of prometheus-nats-exporter. Like the exporter, it reads the monitoring pages: when a meter is read.
+ * New and removed series show in this scrape or the next. Thread-safe.
  */
-final class ExporterMeters implements AutoCloseable {
-    private static final Duration FRESH = Duration.ofSeconds(1);
+final class ExporterMeters  {
     private static final String TOTAL = "_total";
     private static final String INFO = "_info";
 
-    private final BrokerView view;
     private final MeterRegistry registry;
-    private final Pages pages;
-    private final ReentrantLock looking = new ReentrantLock();
+    private final Refresher refresher;
 
-    /** Guarded by {@link #looking}. */
+    /** Guarded by the {@link #refresher}. */
     private final Map<Series, Shown> shown = new HashMap<>();
-
-    private volatile Instant lookedAt = Instant.MIN;
-    private volatile boolean closed;
 
     /** A meter and its latest value. */
     private final class Shown {
@@ -59,37 +50,22 @@ final class ExporterMeters implements AutoCloseable {
         }
 
         private double read() {
-            refresh();
-            return value;
+            refresher.refresh();
+return value;
         }
     }
 
     ExporterMeters(BrokerView view, MeterRegistry registry) {
-        this.view = view;
+        
         this.registry = registry;
-        this.pages = new MonitoringPages(view, new NoLog(), "/");
+        Pages pages = new MonitoringPages(view, new NoLog(), "/");
+this.refresher = new Refresher(view, () -> show(new ExporterSamples(pages, view.options().monitor().exporterMeters()).read()));
     }
 
-    /** Registers or updates the meters; a concurrent caller gets the previous values. */
-    void refresh() {
-        if (isStale() && looking.tryLock()) {
-            try {
-                if (!closed && isStale()) {
-                    lookedAt = view.now(); // first: the meters registered below may be read immediately
-                    show(new ExporterSamples(pages, view.options().monitor().exporterMeters()).read());
-                    lookedAt = view.now(); // a slow refresh must not be repeated for the next meter
-                }
-            } finally {
-                looking.unlock();
-            }
-        }
-    }
-
-    private boolean isStale() {
-        Instant last = lookedAt;
-        return last.equals(Instant.MIN)
-                || Duration.between(last, view.now()).abs().compareTo(FRESH) >= 0;
-    }
+    
+    void bind() {
+refresher.refresh();
+}
 
     private void show(Map<Series, Double> samples) {
         for (Iterator<Map.Entry<Series, Shown>> all = shown.entrySet().iterator(); all.hasNext(); ) {
@@ -104,16 +80,9 @@ final class ExporterMeters implements AutoCloseable {
     }
 
     /** Removes the meters. */
-    @Override
-    public void close() {
-        closed = true;
-        looking.lock();
-        try {
-            show(Map.of());
-        } finally {
-            looking.unlock();
-        }
-    }
+    void close() {
+refresher.close(() -> show(Map.of()));
+}
 
     /** A scrape is not a health check, so its failures are not logged. */
     private static final class NoLog implements ServerLog {

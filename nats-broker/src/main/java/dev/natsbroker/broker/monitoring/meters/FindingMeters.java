@@ -6,23 +6,19 @@ import dev.natsbroker.broker.monitoring.findings.FindingKind;
 import dev.natsbroker.broker.monitoring.findings.FindingSeverity;
 import dev.natsbroker.broker.monitoring.findings.Findings;
 import dev.natsbroker.broker.runtime.Moment;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** The number of findings by kind and severity, as {@code nats.broker.findings}. One check serves all meters of a scrape. Thread-safe. */
-final class FindingMeters implements AutoCloseable {
+final class FindingMeters  {
     private static final Duration FRESH = Duration.ofSeconds(1);
 
     private final BrokerView view;
     private final Findings findings;
-    private final MeterRegistry registry;
-    private final List<Meter> meters = new ArrayList<>();
+    private final MeterGroup meters;
     private final ReentrantLock checking = new ReentrantLock();
     private List<Finding> found = List.of();
     private @Nullable Moment checkedAt;
@@ -30,7 +26,7 @@ final class FindingMeters implements AutoCloseable {
     FindingMeters(BrokerView view, MeterRegistry registry) {
         this.view = view;
         this.findings = new Findings(view);
-        this.registry = registry;
+        this.meters = new MeterGroup(registry);
     }
 
     void bind() {
@@ -45,15 +41,11 @@ final class FindingMeters implements AutoCloseable {
     }
 
     private void bind(FindingKind kind, FindingSeverity severity) {
-        meters.add(Gauge.builder("nats.broker.findings", this, each -> each.count(kind, severity))
-                .description("Findings that /findingsz reports")
-                .tags("kind", kind.label(), "severity", severity.label())
-                .strongReference(true)
-                .register(registry));
+        meters.tagged("kind", kind.label(), "severity", severity.label()).gauge("findings", "Findings that /findingsz reports", () -> count(kind, severity));
     }
 
-    private double count(FindingKind kind, FindingSeverity severity) {
-        return (double) current().stream()
+    private long count(FindingKind kind, FindingSeverity severity) {
+        return current().stream()
                 .filter(finding -> finding.kind() == kind && finding.severity() == severity)
                 .count();
     }
@@ -76,8 +68,7 @@ final class FindingMeters implements AutoCloseable {
     }
 
     /** Removes the meters. */
-    @Override
-    public void close() {
-        meters.forEach(registry::remove);
+    void close() {
+meters.remove();
     }
 }

@@ -2,16 +2,7 @@ package dev.natsbroker.broker.monitoring.meters;
 
 import dev.natsbroker.broker.jetstream.cluster.ClusterFigures;
 import dev.natsbroker.broker.jetstream.info.PeerInfo;
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.FunctionTimer;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
-import io.micrometer.core.instrument.MeterRegistry;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
@@ -19,82 +10,43 @@ import java.util.stream.Stream;
  *
  * @param figures the latest statistics
  */
-record ReplicationMeters(Supplier<ClusterFigures> figures) {
+record ReplicationMeters(MeterGroup meters, Supplier<ClusterFigures> figures) {
 
-    private static final String PREFIX = "nats.broker.jetstream.cluster.";
-
-    List<Meter> bind(MeterRegistry registry) {
-        return List.of(
-                gauge(
-                        registry,
-                        "groups",
-                        "Groups of streams that this server belongs to",
-                        now -> now.groups().size()),
-                gauge(
-                        registry,
-                        "groups.led",
-                        "Groups that this server leads",
-                        now -> count(now, ClusterFigures.Group::isLeader)),
-                gauge(
-                        registry,
-                        "groups.leaderless",
-                        "Groups of this server that have no leader",
-                        now -> count(now, group -> group.leader().isEmpty())),
-                gauge(
-                        registry,
-                        "meta.leader",
-                        "1 on the meta leader",
-                        now -> now.meta() != null && now.meta().isLeader() ? 1 : 0),
-                gauge(
-                        registry,
-                        "meta.leaderless",
-                        "1 while this server knows no meta leader",
-                        now -> now.meta() == null || now.meta().leader().isEmpty() ? 1 : 0),
-                gauge(
-                        registry,
-                        "peers.offline",
-                        "Offline servers that share a group with this one",
-                        ReplicationMeters::offlinePeers),
-                gauge(
-                        registry,
-                        "catching.up",
-                        "Replicas of this server in catch-up or repair",
-                        now -> now.catchingUp().size()),
-                gauge(
-                        registry,
-                        "lag",
-                        "Largest lag, in committed entries, of this server or one of its followers",
-                        ReplicationMeters::lag),
-                FunctionCounter.builder(
-                                PREFIX + "elections",
-                                this,
-                                each -> each.figures.get().elections())
-                        .description("How often this server has become the leader of a group of streams")
-                        .register(registry),
-                FunctionTimer.builder(
-                                PREFIX + "commit",
-                                this,
-                                each -> each.figures.get().commits(),
-                                each -> each.figures.get().commitNanos(),
-                                TimeUnit.NANOSECONDS)
-                        .description("Time from proposing a block until a majority has it on disk")
-                        .register(registry));
+    void bind() {
+        meters.gauge("groups", "Groups of streams that this server belongs to", () -> groups().count());
+        meters.gauge("groups.led", "Groups that this server leads", () -> led(groups()));
+        meters.gauge("groups.leaderless", "Groups of this server that have no leader", () -> leaderless(groups()));
+        meters.gauge("meta.leader", "1 on the meta leader", () -> led(meta()));
+        meters.gauge("meta.leaderless", "1 while this server knows no meta leader", () -> knowsMetaLeader() ? 0 : 1);
+        meters.gauge("peers.offline", "Offline servers that share a group with this one", this::offlinePeers);
+        meters.gauge("catching.up", "Replicas of this server in catch-up or repair", () -> figures.get().catchingUp().size());
+        meters.gauge("lag", "Largest lag, in committed entries, of this server or one of its followers", this::lag);
+        meters.counter("elections", "How often this server has become the leader of a group of streams", () -> figures.get().elections());
+        meters.timer("commit", "Time from proposing a block until a majority has it on disk", () -> figures.get().commits(), () -> figures.get().commitNanos());
     }
 
-    private Meter gauge(
-            MeterRegistry registry, String name, String description, ToDoubleFunction<ClusterFigures> value) {
-        return Gauge.builder(PREFIX + name, this, each -> value.applyAsDouble(each.figures.get()))
-                .description(description)
-                .strongReference(true)
-                .register(registry);
+    private Stream<ClusterFigures.Group> groups() {
+        return figures.get().groups().stream();
     }
 
-    private static double count(ClusterFigures now, Predicate<ClusterFigures.Group> counted) {
-        return (double) now.groups().stream().filter(counted).count();
+    private Stream<ClusterFigures.Group> meta() {
+        return Stream.ofNullable(figures.get().meta());
     }
 
-    private static double offlinePeers(ClusterFigures now) {
-        return (double) Stream.concat(Stream.ofNullable(now.meta()), now.groups().stream())
+    private boolean knowsMetaLeader() {
+        return meta().anyMatch(meta -> !meta.leader().isEmpty());
+    }
+
+    private static long led(Stream<ClusterFigures.Group> groups) {
+        return groups.filter(ClusterFigures.Group::isLeader).count();
+    }
+
+    private static long leaderless(Stream<ClusterFigures.Group> groups) {
+        return groups.filter(group -> group.leader().isEmpty()).count();
+    }
+
+    private long offlinePeers() {
+        return Stream.concat(meta(), groups())
                 .flatMap(group -> group.replicas().stream())
                 .filter(PeerInfo::offline)
                 .map(PeerInfo::name)
@@ -102,11 +54,8 @@ record ReplicationMeters(Supplier<ClusterFigures> figures) {
                 .count();
     }
 
-    private static double lag(ClusterFigures now) {
-        return (double) now.groups().stream()
-                .mapToLong(group -> group.replicas().stream()
-                        .mapToLong(PeerInfo::lag)
-                        .reduce(group.status().lag(), Math::max))
+    private long lag() {
+        return groups().mapToLong(group -> group.replicas().stream().mapToLong(PeerInfo::lag).reduce(group.status().lag(), Math::max))
                 .max()
                 .orElse(0);
     }

@@ -3,24 +3,29 @@ package dev.natsbroker.broker.monitoring.meters;
 import dev.natsbroker.broker.cluster.PeerFigures;
 import dev.natsbroker.broker.cluster.PeerTraffic;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The traffic of all connections of a kind, including closed ones, so that it never decreases. A closed connection contributes its last
  * observed values. Thread-safe: several registries may read concurrently.
  */
 final class TrafficTotal {
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Supplier<Stream<PeerFigures>> connections;
+private final ReentrantLock lock = new ReentrantLock();
     /** By the number of the connection. */
     private Map<Long, PeerTraffic> open = Map.of();
 
     private PeerTraffic closed = PeerTraffic.NONE;
 
+TrafficTotal(Supplier<Stream<PeerFigures>> connections) {
+this.connections = connections;
+}
+
     /** The total, including the current counts of the open connections; one thread reads them at a time, so that none counts twice. */
-    PeerTraffic with(Supplier<List<PeerFigures>> connections) {
+    PeerTraffic read() {
         lock.lock();
         try {
             Map<Long, PeerTraffic> now = new HashMap<>();
