@@ -98,18 +98,21 @@ public final class Clients {
 
     ClientSettings consoleSettings() {
         return consoleSettings;
-    }
+}
+
+/** Replaces the settings for clients of the console; open connections apply them with the next {@link #reconfigure}. */
+public void configureConsole(ClientSettings newSettings) {
+consoleSettings = newSettings;
+}
 
     /**
      * Replaces the settings; open connections apply them on their own loops.
      *
      * @param forWebSocket the settings for WebSocket clients
-     * @param forConsole the settings for clients of the console
      */
-    public void reconfigure(ClientSettings newSettings, ClientSettings forWebSocket, ClientSettings forConsole) {
+    public void reconfigure(ClientSettings newSettings, ClientSettings forWebSocket) {
         this.settings = newSettings;
         this.webSocketSettings = forWebSocket;
-        this.consoleSettings = forConsole;
         refresh();
         ExcessClients.turnAway(this);
     }

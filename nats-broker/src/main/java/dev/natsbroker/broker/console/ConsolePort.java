@@ -1,20 +1,28 @@
 package dev.natsbroker.broker.console;
 
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.auth.ConnectionAdmission;
+import dev.natsbroker.broker.auth.LoginRequirements;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.ConsoleOptions;
 import dev.natsbroker.broker.config.WebSocketOptions;
+import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.protocol.ServerInfo;
 import dev.natsbroker.broker.runtime.ServerLog;
+import dev.natsbroker.broker.server.clients.Settings;
 import dev.natsbroker.broker.server.service.ClientAddresses;
 import dev.natsbroker.broker.server.service.Part;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
+import dev.natsbroker.broker.system.SystemServices;
 import dev.natsbroker.broker.transport.BindFailedException;
 import dev.natsbroker.broker.transport.TlsSetup;
 import dev.natsbroker.broker.websocket.WebSocketListener;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
+import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The port of the web console: its page, and a WebSocket for NATS clients only. */
@@ -26,7 +34,8 @@ final class ConsolePort implements Part.Running {
 
     private final ConsoleFiles files;
     private final WebSocketListener listener;
-    private final BooleanSupplier requiresSecret;
+    private final BrokerView view;
+private final Supplier<ConnectionAdmission> admission;
     private final ServerLog log;
 
     ConsolePort(Part.Setup setup) {
@@ -34,9 +43,11 @@ final class ConsolePort implements Part.Running {
         boolean isPlain = setup.tls() == null;
         files = readFiles();
         listener = bind(setup.server(), setup.tls());
-        requiresSecret = () -> setup.admission().get().consoleRequiresSecret();
+        view = setup.server().view();
+admission = setup.admission();
         log = setup.server().log();
         listener.serveConsole(siteOf(options));
+serveRequests(setup.system());
         log.info("Serving the console on " + (isPlain ? "http" : "https") + "://"
                 + ClientAddresses.withPort(options.consoleHost(), address().getPort()));
         if (isPlain && !options.console().noTls() && !address().getAddress().isLoopbackAddress()) {
@@ -73,8 +84,28 @@ final class ConsolePort implements Part.Running {
         }
     }
 
+    private void serveRequests(SystemServices services) {
+        Account system = view.accounts().systemAccount();
+        if (system != null) {
+            History history = new History(services.context());
+            services.add(history);
+            history.start();
+            new ConsoleRelay(services, system).start();
+        }
+    }
+
+    /** INFO lists no other servers, because the page may only connect to its own origin. */
+    @Override
+    public void configureClients() {
+        BrokerOptions options = view.options();
+        BrokerOptions applied = options.toBuilder().tls(options.consoleTls()).allowNonTls(false).build();
+        LoginRequirements login = admission.get().requirementsOfConsole();
+        ServerInfo info = Settings.info(view, applied, options.consoleHost(), address(), login, List.of());
+        view.clients().configureConsole(Settings.of(applied, info));
+    }
+
     private ConsoleSite siteOf(BrokerOptions options) {
-        return new ConsoleSite(files, options, requiresSecret, log);
+        return new ConsoleSite(files, options, () -> admission.get().consoleRequiresSecret(), log);
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** The HTTP side of the web console: its files, their security headers, and which pages may open its WebSocket. */
+/** The server's side of the web console: its files, which pages may open its WebSocket, the history of its charts, and the relay of its requests. */
 @API(status = API.Status.INTERNAL)
 @NullMarked
 package dev.natsbroker.broker.console;

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.message;
 
 import dev.natsbroker.broker.subject.Subjects;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -197,5 +198,15 @@ public final class Message {
     /** The length of the tail in bytes. */
     public int tailLength() {
         return tailLength;
+    }
+
+    /** The routing subject as a string. It allocates, as {@link #copyPayload} does. */
+    public String subjectText() {
+        return new String(subjectBuffer, subjectOffset, subjectLength, StandardCharsets.UTF_8);
+    }
+
+    /** The body without its headers. */
+    public byte[] copyPayload() {
+        return Arrays.copyOfRange(buffer, bodyOffset + headersLength, bodyOffset + bodyLength);
     }
 }

@@ -8,7 +8,6 @@ import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.runtime.BrokerClock;
 import dev.natsbroker.broker.trace.Trace;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -81,10 +80,7 @@ public final class SharedLatency implements AccountBridge {
     /** Handles a report. */
     @Override
     public int cross(Message report, MessageSource source, Router router, @Nullable Trace trace) {
-        int payload = report.bodyOffset() + report.headersLength();
-        ResponderLatency.Reported json = GoJson.pick(
-                Arrays.copyOfRange(report.buffer(), payload, report.bodyOffset() + report.bodyLength()),
-                ResponderLatency.Reported.class);
+        ResponderLatency.Reported json = GoJson.pick(report.copyPayload(), ResponderLatency.Reported.class);
         String reply = json.reply();
         // Across a gateway, the subject may be prefixed with the cluster and server names.
         ServiceLatency.Measurement measurement =

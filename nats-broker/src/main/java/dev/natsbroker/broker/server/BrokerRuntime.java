@@ -152,7 +152,9 @@ public final class BrokerRuntime {
         for (Part part : Services.PARTS) {
             if (part.isEnabled(options)) {
                 TlsSetup tls = initial.partsTls().get(part.name());
-                state.show(part, services.add(part.open(new Part.Setup(server, tls, auth::admission, shared))));
+                Part.Running running = part.open(new Part.Setup(server, tls, auth::admission, shared, system.services()));
+state.show(part, services.add(running));
+clients.include(running);
             }
         }
         state.show(services.add(ClientPort.open(server, initial.tls())));
@@ -168,7 +170,7 @@ public final class BrokerRuntime {
     private ClusterService openCluster(
             SystemService system, ClientService clients, @Nullable WebSocketListener webSocket) {
         ClusterService others = services.add(new ClusterService(server, auth::admission, logins.worker(), clients));
-        others.watchLeafNodes(system.leafWatcher());
+        others.watchLeafNodes(system.services().leafWatcher());
         if (webSocket != null) {
             others.acceptLeafNodesAt(webSocket);
         }

@@ -1,10 +1,10 @@
 package dev.natsbroker.broker.system;
 
-import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.json.OmitEmpty;
 import dev.natsbroker.broker.jwt.AccountRegistry;
 import dev.natsbroker.broker.jwt.ClaimsCheck;
 import dev.natsbroker.broker.jwt.InvalidClaimsException;
+import dev.natsbroker.broker.monitoring.BrokerView;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,31 +12,17 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Stores and returns account JWTs for {@code nsc push} and {@code nsc pull}. Used by one thread. */
-final class ClaimsServices {
+/**
+ * Stores and returns account JWTs for {@code nsc push} and {@code nsc pull}. Used by one thread.
+ *
+ * @param operators the keys of trusted operators
+ */
+record ClaimsServices(BrokerView view, ServerIdentity server, AccountRegistry accounts, Supplier<List<String>> operators) {
     private static final int OK = 200;
     private static final int FAILED = 500;
     private static final String NO_ACCOUNT = "n/a";
 
-    private final AccountRegistry accounts;
-    private final ServerIdentity server;
-    private final Supplier<List<String>> operators;
-    private final Supplier<BrokerOptions> options;
-
-    /**
-     * @param operators the keys of trusted operators
-     * @param options the current options
-     */
-    ClaimsServices(
-            AccountRegistry accounts,
-            ServerIdentity server,
-            Supplier<List<String>> operators,
-            Supplier<BrokerOptions> options) {
-        this.options = options;
-        this.accounts = accounts;
-        this.server = server;
-        this.operators = operators;
-    }
+    
 
     /**
      * Answers a request.
@@ -88,7 +74,7 @@ final class ClaimsServices {
     }
 
     private ClaimsCheck check() {
-        return new ClaimsCheck(operators.get(), options.get());
+        return new ClaimsCheck(operators.get(), view.options());
     }
 
     /** All JWTs, each prefixed with its account, followed by an empty message. */

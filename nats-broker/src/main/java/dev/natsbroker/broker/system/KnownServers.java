@@ -1,16 +1,12 @@
 package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.account.Account;
-import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
-import dev.natsbroker.broker.message.Subscription;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ServersView;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,8 +21,7 @@ final class KnownServers implements LaneReceiver {
     /** Where servers publish their statistics. */
     static final String FIGURES = "$SYS.SERVER.*.STATSZ";
 
-    private static final String SHUTDOWN = "$SYS.SERVER.*.SHUTDOWN";
-    private static final byte[] SID = {'k'};
+    static final String SHUTDOWN = "$SYS.SERVER.*.SHUTDOWN";
 
     /** Statistics come every ten seconds. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(45);
@@ -34,15 +29,15 @@ final class KnownServers implements LaneReceiver {
     private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final BrokerView view;
-    private final Lane lane;
+    private final SystemContext context;
     private final Map<String, Long> heardNanos = new ConcurrentHashMap<>();
     private Runnable onNew = () -> {};
     private Consumer<String> onLost = server -> {};
     private boolean isSweeping;
 
-    KnownServers(BrokerView view, Lane lane) {
-        this.view = view;
-        this.lane = lane;
+    KnownServers(SystemContext context) {
+this.view = context.view();
+this.context = context;
     }
 
     /**
@@ -54,18 +49,13 @@ final class KnownServers implements LaneReceiver {
     void follow(Account system, MessageSink sink, Runnable newServer, Consumer<String> lostServer) {
         onNew = newServer;
         onLost = lostServer;
-        for (String subject : List.of(FIGURES, SHUTDOWN)) {
-            system.interest().add(new Subscription(sink, subject.getBytes(StandardCharsets.UTF_8), null, SID));
-        }
+        context.subscribe(system, FIGURES, 'k', sink);
+context.subscribe(system, SHUTDOWN, 'k', sink);
     }
 
     @Override
     public void receive(Message message) {
-        String[] tokens = new String(
-                        message.subjectBuffer(),
-                        message.subjectOffset(),
-                        message.subjectLength(),
-                        StandardCharsets.UTF_8)
+        String[] tokens = message.subjectText()
                 .split("\\.", -1);
         String server = tokens[2];
         if (server.equals(view.serverId())) {
@@ -82,7 +72,7 @@ final class KnownServers implements LaneReceiver {
     private void sweepLater() {
         if (!isSweeping && !heardNanos.isEmpty()) {
             isSweeping = true;
-            lane.timers().after(SWEEP_NANOS, this::sweep);
+            context.lane().timers().after(SWEEP_NANOS, this::sweep);
         }
     }
 

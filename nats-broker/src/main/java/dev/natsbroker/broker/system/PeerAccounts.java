@@ -1,63 +1,41 @@
 package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.account.Account;
-import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
-import dev.natsbroker.broker.message.Subscription;
-import dev.natsbroker.broker.runtime.BrokerClock;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Learns from the events of other servers how many clients each account has there, so that account limits apply across all servers. Owned by
  * the lane.
  */
-final class PeerAccounts implements LaneReceiver {
+record PeerAccounts(SystemContext context) implements LaneReceiver {
     private static final String CONNECTIONS = "$SYS.SERVER.ACCOUNT.*.CONNS";
-    private static final String SHUTDOWN = "$SYS.SERVER.*.SHUTDOWN";
-    private static final byte[] SID = {'p'};
     /** @param acc null for a shutdown */
     private record Event(Server server, @Nullable String acc, int conns, int leafnodes) {}
 
     private record Server(String id) {}
 
-    private final Accounts accounts;
-    private final String ownId;
-    private final BrokerClock clock;
-
-    /** @param ownId the id of this server, whose events are ignored */
-    PeerAccounts(Accounts accounts, String ownId, BrokerClock clock) {
-        this.clock = clock;
-        this.accounts = accounts;
-        this.ownId = ownId;
-    }
-
-    /** Subscribes to the events in {@code system}; {@code sink} delivers them here. */
-    void follow(Account system, MessageSink sink) {
-        for (String subject : new String[] {CONNECTIONS, SHUTDOWN}) {
-            system.interest().add(new Subscription(sink, subject.getBytes(StandardCharsets.UTF_8), null, SID));
-        }
+    /** Subscribes to the events in {@code system}. */
+    void follow(Account system) {
+        MessageSink sink = context.intake().sinkOf(this);
+        context.subscribe(system, CONNECTIONS, 'p', sink);
+        context.subscribe(system, KnownServers.SHUTDOWN, 'p', sink);
     }
 
     @Override
     public void receive(Message message) {
-        int payload = message.bodyOffset() + message.headersLength();
-        Event event = GoJson.pick(
-                Arrays.copyOfRange(message.buffer(), payload, message.bodyOffset() + message.bodyLength()),
-                Event.class);
+        Event event = GoJson.pick(message.copyPayload(), Event.class);
         String server = event.server.id;
-        if (server.isEmpty() || server.equals(ownId)) {
+        if (server.isEmpty() || server.equals(context.view().serverId())) {
             return;
         }
         if (event.acc != null) {
-            Account account = accounts.find(event.acc);
+            Account account = context.view().accounts().find(event.acc);
             if (account != null) {
-                account.elsewhere().set(server, event.conns);
-                account.leafNodes().reported(server, event.leafnodes, clock.nanoTime());
+                note(account, server, event.conns, event.leafnodes);
             }
         } else {
             forget(server);
@@ -66,7 +44,11 @@ final class PeerAccounts implements LaneReceiver {
 
     /** Discards the connection counts of a server that is gone. */
     void forget(String server) {
-        accounts.all().forEach(account -> account.elsewhere().set(server, 0));
-        accounts.all().forEach(account -> account.leafNodes().reported(server, 0, clock.nanoTime()));
+        context.view().accounts().all().forEach(account -> note(account, server, 0, 0));
+    }
+
+    private void note(Account account, String server, int clients, int leafNodes) {
+        account.elsewhere().set(server, clients);
+        account.leafNodes().reported(server, leafNodes, context.view().clients().clock().nanoTime());
     }
 }

@@ -4,11 +4,11 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
+import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.Subscription;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 /**
  * An account whose system requests are served. Owned by the lane, except for its subscriptions, which the thread that serves the accounts adds
@@ -22,15 +22,15 @@ final class ServedAccount implements LaneReceiver {
 
     private final SystemServices services;
     private final Account account;
-    private final Function<Account, Publisher> publishers;
+    private final String prefix;
     private final List<Subscription> subscriptions = new ArrayList<>();
     private int waiting;
 
-    /** @param publishers called only when there is a response: most accounts never send a request */
-    ServedAccount(SystemServices services, Account account, Function<Account, Publisher> publishers) {
+    /** @param prefix how the subjects of its requests begin */
+ServedAccount(SystemServices services, Account account, String prefix) {
         this.services = services;
         this.account = account;
-        this.publishers = publishers;
+        this.prefix = prefix;
     }
 
     void subscribe(MessageSink sink, List<byte[]> subjects) {
@@ -49,7 +49,7 @@ final class ServedAccount implements LaneReceiver {
     public void receive(Message message) {
         if (waiting < WAITING_MAX) {
             waiting++;
-            services.begin(this, new SystemRequest(account, message));
+            services.begin(this, new SystemRequest(account, message, prefix));
         }
     }
 
@@ -57,8 +57,9 @@ final class ServedAccount implements LaneReceiver {
     void finish(SystemRequest request, byte[] headers, List<byte[]> answers) {
         waiting--;
         if (request.reply().length > 0) {
-            SystemPublisher publisher = new SystemPublisher(publishers.apply(account));
-            answers.forEach(answer -> publisher.publish(request.reply(), headers, answer));
+            Publisher publisher = services.context().publishers().apply(account);
+OutboundMessage outbound = new OutboundMessage();
+answers.forEach(answer -> publisher.publish(outbound.to(request.reply()).body(headers, answer)));
         }
     }
 }

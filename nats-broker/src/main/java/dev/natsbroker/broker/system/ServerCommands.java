@@ -9,25 +9,22 @@ import dev.natsbroker.broker.monitoring.ServersView;
 import dev.natsbroker.broker.protocol.CloseReason;
 import org.jspecify.annotations.Nullable;
 
-/** The commands that operators can send as requests: reloading, and closing a connection. Thread-safe. */
-final class ServerCommands {
+/**
+ * The commands that operators can send as requests: reloading, and closing a connection. Thread-safe.
+ *
+ * @param reload as in {@link Administration}
+ */
+record ServerCommands(BrokerView view, @Nullable Runnable reload) {
     /** The connection that a command targets. */
     private record Target(@Unsigned long cid) {}
 
-    private final BrokerView view;
-    private final @Nullable Runnable reload;
-
-    /** @param reload reads the configuration again, and fails with the reason if that cannot be used; null if there is none to read */
-    ServerCommands(BrokerView view, @Nullable Runnable reload) {
-        this.view = view;
-        this.reload = reload;
-    }
+    
 
     /** Executes the command with this name, or returns null if there is none. */
     @Nullable
     SystemResponse follow(String name, byte[] body) {
         return switch (name) {
-            case "RELOAD" -> reload();
+            case "RELOAD" -> tryReload();
             case "KICK" -> kick(target(body));
             case "LDM" -> {
                 ClientConnection client = view.clients().find(target(body));
@@ -61,7 +58,7 @@ final class ServerCommands {
         return SystemResponse.DONE;
     }
 
-    private SystemResponse reload() {
+    private SystemResponse tryReload() {
         if (reload == null) {
             return SystemResponse.refused(
                     "this server was not started with a configuration file that it could read again");

@@ -7,17 +7,23 @@ import dev.natsbroker.broker.json.JsonWritable;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.ReportedCluster;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
-/** The {@code server} object that identifies the sender of every response and event. Thread-safe. */
+/** The {@code server} object that identifies the sender of every response and event, and the messages around it. Thread-safe. */
 final class ServerIdentity implements JsonWritable {
     /** The capability flags that nats-server of the compatible version reports with JetStream enabled. */
     private static final int JETSTREAM_FLAGS = 7;
 
-    private final BrokerView view;
+    private static final String EVENT_TYPE = "io.nats.server.advisory.v1.";
+
+private final BrokerView view;
+private final Supplier<String> ids;
     private final AtomicLong sequence = new AtomicLong();
 
-    ServerIdentity(BrokerView view) {
-        this.view = view;
+    /** @param ids generates unique ids for events; must be thread-safe */
+ServerIdentity(BrokerView view, Supplier<String> ids) {
+this.view = view;
+this.ids = ids;
     }
 
     @Override
@@ -49,5 +55,10 @@ final class ServerIdentity implements JsonWritable {
     /** A message of this server with one further member. */
     byte[] message(String name, Object value) {
         return GoJson.compact(new JsonObject().with("server", this).with(name, value));
+    }
+
+    /** An event that continues with the members of an object. */
+    byte[] event(String type, Object members) {
+        return GoJson.compact(new JsonObject().with("type", EVENT_TYPE + type).with("id", ids.get()).with("timestamp", view.now()).with("server", this).inline(members));
     }
 }

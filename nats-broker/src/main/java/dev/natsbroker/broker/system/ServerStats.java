@@ -20,7 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Statistics of the server and its accounts, for both responses and events. Thread-safe; not to be called on a lane. */
-record ServerStats(BrokerView view, EventWriter events, KnownServers known, ProcessStats process) {
+record ServerStats(BrokerView view, ServerIdentity server, KnownServers known, ProcessStats process) {
 
     /** The statistics that a server publishes as its heartbeat. */
     byte[] statsz() {
@@ -50,7 +50,7 @@ record ServerStats(BrokerView view, EventWriter events, KnownServers known, Proc
                 .with("active_servers", known.count()) // tools wait for this many responses
                 .withNonEmpty("jetstream", jetStream == null ? null : JetStreamVarz.of(jetStream).forStatistics())
                 .with("gomaxprocs", processors);
-        return events.server().message("statsz", statsz);
+        return server.message("statsz", statsz);
     }
 
     private boolean isActive(Account account) {
@@ -104,7 +104,7 @@ Traffic all = Traffic.of(view);
     /** The connections and the traffic of an account; null if there is no such account. */
     byte @Nullable [] connections(String account) {
         List<JsonObject> found = new Accstatz(view).entries(true, account);
-        return found.isEmpty() ? null : events.write("account_connections", found.get(0));
+        return found.isEmpty() ? null : server.event("account_connections", found.get(0));
     }
 
     /** Messages and their bytes. */

@@ -4,9 +4,6 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSender;
-import dev.natsbroker.broker.message.OutboundMessage;
-import dev.natsbroker.broker.message.Subscription;
-import dev.natsbroker.broker.monitoring.BrokerView;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -33,9 +30,8 @@ final class SubscriberQueries implements LaneReceiver {
      */
     private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final BrokerView view;
     private final Account system;
-    private final SystemServices.Channels channels;
+    private final SystemContext context;
     private final String inboxPrefix;
 
     /** The running sums, by the reply subject of their query. */
@@ -43,11 +39,10 @@ final class SubscriberQueries implements LaneReceiver {
 
     private long surveys;
 
-    SubscriberQueries(BrokerView view, Account system, SystemServices.Channels channels) {
-        this.view = view;
-        this.system = system;
-        this.channels = channels;
-        this.inboxPrefix = "$SYS._INBOX." + view.serverId() + ".subscribers.";
+    SubscriberQueries(SystemContext context, Account system) {
+this.system = system;
+this.context = context;
+        this.inboxPrefix = "$SYS._INBOX." + context.view().serverId() + ".subscribers.";
     }
 
     static boolean isFor(SystemRequest request) {
@@ -56,8 +51,7 @@ final class SubscriberQueries implements LaneReceiver {
 
     /** Callable from any thread. */
     void listenToOthers() {
-        system.interest()
-                .add(new Subscription(channels.intake().sinkOf(this), bytes(inboxPrefix + '*'), null, bytes("n")));
+        context.subscribe(system, inboxPrefix + '*', 'n', context.intake().sinkOf(this));
     }
 
     /** Calls {@code finish} once, on the lane, with the response or with none. */
@@ -92,48 +86,36 @@ final class SubscriberQueries implements LaneReceiver {
     }
 
     private void countHere(SubscriberCount question, Consumer<OptionalInt> onLane) {
-        channels.worker().execute(() -> {
-            OptionalInt count = question.in(view.accounts());
-            channels.lane().execute(() -> onLane.accept(count));
+        context.worker().execute(() -> {
+            OptionalInt count = question.in(context.view().accounts());
+            context.lane().execute(() -> onLane.accept(count));
         });
     }
 
     private void askOthers(SubscriberCount question, long here, Consumer<List<byte[]>> finish) {
         String inbox = inboxPrefix + surveys++;
-        if (!view.options().hasOtherServers() || !reachesOthers(question, bytes(inbox))) {
+        // This server is one of the receivers.
+if (!context.view().options().hasOtherServers() || context.publish(system, OF_SERVERS, inbox, question.json()) <= 1) {
             finish.accept(answerOf(here));
             return;
         }
         sums.put(inbox, here);
-        channels.lane()
+        context.lane()
                 .timers()
                 .after(TIMEOUT_NANOS, () -> finish.accept(answerOf(Objects.requireNonNull(sums.remove(inbox)))));
-    }
-
-    /** Sends the request; this server is one of its receivers. */
-    private boolean reachesOthers(SubscriberCount question, byte[] inbox) {
-        OutboundMessage request = new OutboundMessage()
-                .to(bytes(OF_SERVERS))
-                .reply(inbox, 0, inbox.length)
-                .body(new byte[0], question.json());
-        return channels.publishers().apply(system).publish(request) > 1;
     }
 
     /** Receives the count of another server. */
     @Override
     public void receive(Message message) {
-        SystemRequest answer = new SystemRequest(system, message);
-        String number = new String(answer.body(), StandardCharsets.UTF_8).strip();
+        String number = new String(message.copyPayload(), StandardCharsets.UTF_8).strip();
         if (number.matches("\\d{1,10}")) {
-            sums.computeIfPresent(answer.subject(), (inbox, sum) -> sum + Long.parseLong(number));
+            sums.computeIfPresent(message.subjectText(), (inbox, sum) -> sum + Long.parseLong(number));
         }
     }
 
     private static List<byte[]> answerOf(long count) {
-        return List.of(bytes(Long.toString(count)));
+        return List.of(Long.toString(count).getBytes(StandardCharsets.UTF_8));
     }
 
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
 }

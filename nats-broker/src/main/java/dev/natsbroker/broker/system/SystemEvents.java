@@ -6,11 +6,11 @@ import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
 import dev.natsbroker.broker.connection.ClientSnapshot;
 import dev.natsbroker.broker.connection.ClientWatcher;
 import dev.natsbroker.broker.connection.ClosedClient;
+import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.json.JsonObject;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.message.MessageSender;
 import dev.natsbroker.broker.message.MessageSink;
-import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.message.SenderInfo;
 import dev.natsbroker.broker.message.SignedUser;
 import dev.natsbroker.broker.message.Subscription;
@@ -22,9 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,13 +38,11 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
 
     private static final long GATHERING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final Account system;
-    private final Lane lane;
-    private final Function<Account, Publisher> publishers;
-    private final SystemPublisher publisher;
-    private final EventWriter events;
-    private final ServerStats figures;
-    private final Executor worker;
+    private final SystemContext context;
+private final Account system;
+private final Lane lane;
+private final ServerIdentity server;
+private final ServerStats figures;
     private final EventInterest interest = new EventInterest(this::begin, this::publishStatsSoon);
     /** Accounts whose connections have changed since they were last reported. Owned by the lane, as are the following fields. */
     private final Set<String> changed = new LinkedHashSet<>();
@@ -58,31 +54,18 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     /** Statistics sent after the shutdown event would make other servers count this one again. */
     private boolean hasLeft;
 
-    /**
-     * Events for {@code system}; {@link #follow} starts them.
-     *
-     * @param publishers publish from {@code lane} to each account
-     * @param worker collects statistics that are slow to read
-     */
-    SystemEvents(
-            Account system,
-            Lane lane,
-            Function<Account, Publisher> publishers,
-            EventWriter events,
-            ServerStats figures,
-            Executor worker) {
+    /** Events for {@code system}; {@link #follow} starts them. */
+    SystemEvents(SystemContext context, Account system, ServerIdentity server, ServerStats figures) {
+        this.context = context;
         this.system = system;
-        this.lane = lane;
-        this.publishers = publishers;
-        this.publisher = new SystemPublisher(publishers.apply(system));
-        this.events = events;
+        this.lane = context.lane();
+        this.server = server;
         this.figures = figures;
-        this.worker = worker;
     }
 
     void follow() {
         system.interest().follow(interest::isForEvents, interest);
-        events.view().accounts().watchLeafNodes(this::leafNodesChanged);
+        context.view().accounts().watchLeafNodes(this::leafNodesChanged);
     }
 
     /** Subscriptions that {@code sink} makes from now on do not count as interest in events. */
@@ -106,7 +89,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
                 changed(peer.account());
                 publishIfHeard(
                         "$SYS.ACCOUNT." + peer.account() + ".CONNECT",
-                        () -> events.write("client_connect", Map.of("client", describe(peer, peer.account(), null))));
+                        () -> server.event("client_connect", Map.of("client", describe(peer, peer.account(), null))));
             });
         }
     }
@@ -125,10 +108,10 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         if (!interest.isPresent()) {
             return;
         }
-        Instant stop = events.view().now();
+        Instant stop = context.view().now();
         lane.execute(() -> {
             if (isRejected) {
-                publisher.publish(ofServer("CLIENT.AUTH.ERR"), disconnect(peer, account, traffic, stop, reason.text()));
+                send(ofServer("CLIENT.AUTH.ERR"), disconnect(peer, account, traffic, stop, reason.text()));
             } else {
                 changed(account);
             }
@@ -146,11 +129,8 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     /** The operator of the auth callout may have no access to the server's log, which is the only other place that has the reason. */
     @Override
     public void rejectedByService(SenderInfo peer, Account account, String reason) {
-        Instant stop = events.view().now();
-        lane.execute(() -> new SystemPublisher(publishers.apply(account))
-                .publish(
-                        "$SYS.ACCOUNT.CLIENT.AUTH.ERR",
-                        disconnect(peer, account.name(), PeerTraffic.NONE, stop, reason)));
+        Instant stop = context.view().now();
+        lane.execute(() -> context.publish(account, "$SYS.ACCOUNT.CLIENT.AUTH.ERR", "", disconnect(peer, account.name(), PeerTraffic.NONE, stop, reason)));
     }
 
     /** Servers always subscribe to some of each other's events, but not to these, of which there may be thousands per second. */
@@ -158,7 +138,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         byte[] bytes = subject.getBytes(StandardCharsets.UTF_8);
         Matches<Subscription> listeners = system.interest().match(bytes, 0, bytes.length);
         if (listeners.plainCount() + listeners.groupCount() > 0) {
-            publisher.publish(subject, event.get());
+            send(subject, event.get());
         }
     }
 
@@ -173,7 +153,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
                 .with("sent", ServerStats.Count.received(traffic)) // as the client sees it
                 .with("received", ServerStats.Count.sent(traffic))
                 .with("reason", reason);
-        return events.write("client_disconnect", members);
+        return server.event("client_disconnect", members);
     }
 
     private static JsonObject describe(SenderInfo client, String account, @Nullable Instant stop) {
@@ -214,12 +194,12 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     private void tellOfAccounts() {
         List<String> accounts = List.copyOf(changed);
         changed.clear();
-        worker.execute(() -> accounts.forEach(account -> {
+        context.worker().execute(() -> accounts.forEach(account -> {
             byte[] event = figures.connections(account);
             if (event != null) {
                 lane.execute(() -> {
-                    publisher.publish("$SYS.ACCOUNT." + account + ".SERVER.CONNS", event);
-                    publisher.publish("$SYS.SERVER.ACCOUNT." + account + ".CONNS", event); // the legacy subject
+                    send("$SYS.ACCOUNT." + account + ".SERVER.CONNS", event);
+                    send("$SYS.SERVER.ACCOUNT." + account + ".CONNS", event); // the legacy subject
                 });
             }
         }));
@@ -228,10 +208,10 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     /** {@inheritDoc} As in nats-server, that is an event in a super-cluster only. */
     @Override
     public void extended(Account account) {
-        if (interest.isPresent() && events.view().options().gateway().enabled()) {
+        if (interest.isPresent() && context.view().options().gateway().enabled()) {
             String name = account.name();
             lane.execute(
-                    () -> publisher.publish("$SYS.ACCOUNT." + name + ".LEAFNODE.CONNECT", events.writeAccount(name)));
+                    () -> send("$SYS.ACCOUNT." + name + ".LEAFNODE.CONNECT", server.message("acc", name)));
         }
     }
 
@@ -255,7 +235,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         publishStats();
         beats++;
         if (beats % BEATS_PER_ROUND == 0) {
-            events.view().accounts().all().stream()
+            context.view().accounts().all().stream()
                     .filter(account ->
                             account.connections() + account.leafNodes().here() > 0)
                     .forEach(account -> changed(account.name()));
@@ -281,11 +261,11 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
 
     /** Runs on the worker, like the account events: nats-server complains about a server whose events are out of sequence. */
     private void publishStats() {
-        worker.execute(() -> {
+        context.worker().execute(() -> {
             byte[] event = figures.statsz();
             lane.execute(() -> {
                 if (!hasLeft) {
-                    publisher.publish(ofServer("STATSZ"), event);
+                    send(ofServer("STATSZ"), event);
                 }
             });
         });
@@ -296,7 +276,7 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
         if (interest.isPresent()) {
             lane.ask(() -> {
                         hasLeft |= how.equals("SHUTDOWN");
-                        publisher.publish(ofServer(how), events.writeServer());
+                        send(ofServer(how), GoJson.compact(server));
                         lane.endBatch(); // its connections may be closed right after
                         return true;
                     })
@@ -307,11 +287,15 @@ final class SystemEvents implements ClientWatcher, LeafWatcher {
     /** Publishes an event of this server, if it has a subscriber; {@code event} is the end of its subject. */
     void publish(String event, String type, Object members) {
         if (interest.isPresent()) {
-            lane.execute(() -> publisher.publish(ofServer(event), events.write(type, members)));
+            lane.execute(() -> send(ofServer(event), server.event(type, members)));
         }
     }
 
-    private String ofServer(String event) {
-        return "$SYS.SERVER." + events.view().serverId() + '.' + event;
+    private void send(String subject, byte[] event) {
+context.publish(system, subject, "", event);
+}
+
+private String ofServer(String event) {
+        return "$SYS.SERVER." + context.view().serverId() + '.' + event;
     }
 }

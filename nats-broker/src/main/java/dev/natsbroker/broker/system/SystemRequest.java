@@ -1,15 +1,18 @@
 package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.message.HeaderLines;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSender;
+import dev.natsbroker.broker.monitoring.Query;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A request for the server, copied out of its message. Immutable. */
-final class SystemRequest {
+public final class SystemRequest {
     /** The prefix of request subjects, except for {@link SubscriberQueries#OF_CLIENTS} and {@link #OLD_CLAIMS_UPDATE}. */
     static final String PREFIX = "$SYS.REQ.";
 
@@ -27,29 +30,24 @@ final class SystemRequest {
     private final @Nullable String acceptedEncoding;
     private final @Nullable MessageSender origin;
 
-    SystemRequest(Account account, Message message) {
-        byte[] bytes = message.buffer();
-        int payload = message.bodyOffset() + message.headersLength();
-        this.subject = new String(
-                message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), StandardCharsets.UTF_8);
+    /** @param prefix {@link #PREFIX}, or what takes its place */
+SystemRequest(Account account, Message message, String prefix) {
+byte[] bytes = message.buffer();
+        this.subject = message.subjectText();
         this.account = account;
-        this.tokens = tokensOf(subject);
+        this.tokens = tokensOf(subject, subject.startsWith(prefix) ? prefix : OLD_PREFIX);
         this.reply = Arrays.copyOfRange(bytes, message.replyOffset(), message.replyOffset() + message.replyLength());
-        this.body = Arrays.copyOfRange(bytes, payload, message.bodyOffset() + message.bodyLength());
+        this.body = message.copyPayload();
         this.acceptedEncoding = message.headersLength() == 0 ? null : HeaderLines.value(message, ACCEPT_ENCODING);
         this.origin = message.origin();
     }
 
-    private static String[] tokensOf(String subject) {
-        if (subject.startsWith(ConsoleRelay.PREFIX)) {
-            return tokensOf(PREFIX + subject.substring(ConsoleRelay.PREFIX.length()));
-        }
-        String prefix = subject.startsWith(PREFIX) ? PREFIX : OLD_PREFIX;
+    private static String[] tokensOf(String subject, String prefix) {
         return subject.startsWith(prefix) ? subject.substring(prefix.length()).split("\\.", -1) : new String[0];
     }
 
     /** The account of the sender. */
-    Account account() {
+    public Account account() {
         return account;
     }
 
@@ -58,7 +56,7 @@ final class SystemRequest {
     }
 
     /** A token after {@code $SYS.REQ.}, or else after {@code $SYS.}, from 0; empty if there are fewer. */
-    String token(int index) {
+    public String token(int index) {
         return index < tokens.length ? tokens[index] : "";
     }
 
@@ -69,6 +67,17 @@ final class SystemRequest {
 
     byte[] body() {
         return body;
+    }
+
+    /**
+     * The options with these names in its body, which are strings.
+     *
+     * @throws GoJsonException if the body is invalid
+     */
+    public Query options(String... names) {
+        RequestOptions.Table table = new RequestOptions.Table();
+        List.of(names).forEach(name -> table.text(name, name));
+        return table.read(body).query();
     }
 
     /** Whether a monitoring page is requested, so that the response may be large. */

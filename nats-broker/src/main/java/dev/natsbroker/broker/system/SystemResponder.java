@@ -28,39 +28,19 @@ import org.jspecify.annotations.Nullable;
  * Builds the response to each system request. That may be slow and query lanes and event loops, so it must not be called on one of those. Used
  * by one thread at a time.
  */
-final class SystemResponder {
+record SystemResponder(BrokerView view, ServerIdentity server, ServerStats figures, ServerCommands commands, Supplier<Pages> pages, @Nullable ClaimsServices claims) {
     /** The token that addresses all servers or accounts in place of a name. */
     private static final String ALL = "PING";
 
     private static final RequestOptions.Table SERVERS = new RequestOptions.Table();
 
-    private final BrokerView view;
-    private final ServerIdentity server;
-    private final ServerStats figures;
-    private final ServerCommands commands;
-    private final Supplier<Pages> pages;
-    private final @Nullable ClaimsServices claims;
+    
 
-    SystemResponder(
-            BrokerView view,
-            ServerIdentity server,
-            ServerStats figures,
-            ServerCommands commands,
-            Supplier<Pages> pages,
-            @Nullable ClaimsServices claims) {
-        this.claims = claims;
-        this.view = view;
-        this.server = server;
-        this.figures = figures;
-        this.commands = commands;
-        this.pages = pages;
-    }
-
-    ServerIdentity server() {
-        return server;
-    }
-
-    /** The response messages; none if this server does not respond. */
+    /**
+     * The response messages; none if this server does not respond.
+     *
+     * @throws GoJsonException if the body of the request is invalid
+     */
     List<byte[]> answers(SystemRequest request) {
         if (claims != null && request.token(0).equals("CLAIMS")) {
             return claims.answer(request.token(1), null, request.body());
@@ -68,20 +48,12 @@ final class SystemResponder {
         if (claims != null && request.token(2).equals("CLAIMS")) {
             return claims.answer(request.token(3), request.token(1), request.body());
         }
-        byte[] answer = answer(request);
+        byte[] answer = switch (request.token(0)) {
+            case "USER" -> userInfo(request);
+            case "ACCOUNT" -> ofAccount(request);
+            default -> ofServer(request);
+        };
         return answer == null ? List.of() : List.of(answer);
-    }
-
-    private byte @Nullable [] answer(SystemRequest request) {
-        try {
-            return switch (request.token(0)) {
-                case "USER" -> userInfo(request);
-                case "ACCOUNT" -> ofAccount(request);
-                default -> ofServer(request);
-            };
-        } catch (GoJsonException e) {
-            return SystemResponse.badRequest(String.valueOf(e.getMessage())).encode(server);
-        }
     }
 
     private byte @Nullable [] encoded(@Nullable SystemResponse answer) {

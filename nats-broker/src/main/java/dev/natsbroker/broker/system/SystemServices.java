@@ -4,23 +4,19 @@ import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.account.Accounts;
 import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
 import dev.natsbroker.broker.config.ResolverOptions;
+import dev.natsbroker.broker.json.GoJsonException;
 import dev.natsbroker.broker.jwt.AccountRegistry;
 import dev.natsbroker.broker.jwt.StoredAccounts;
-import dev.natsbroker.broker.lane.Lane;
-import dev.natsbroker.broker.lane.LaneIntake;
+import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.MessageSink;
-import dev.natsbroker.broker.message.Publisher;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Pages;
-import dev.natsbroker.broker.monitoring.ProcessStats;
-import dev.natsbroker.broker.runtime.ServerLog;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,27 +60,17 @@ public final class SystemServices {
     private static final List<String> ABOUT_ACCOUNTS =
             List.of("CONNZ", "SUBSZ", "LEAFZ", "JSZ", "INFO", "STATZ", "CONNS", "FINDINGSZ");
 
-    /**
-     * The threads and channels for requests and responses.
-     *
-     * @param lane receives the requests and sends the responses
-     * @param intake delivers requests to the lane
-     * @param publishers publish from the lane to each account
-     * @param worker processes requests and collects statistics, one at a time
-     */
-    public record Channels(Lane lane, LaneIntake intake, Function<Account, Publisher> publishers, Executor worker) {}
-
     private final BrokerView view;
-    private final Channels channels;
-    private final ServerLog log;
+    private final SystemContext context;
+private final ServerIdentity server;
     private final SystemResponder answers;
-    private final TraceReporter traces;
+    
     private final KnownServers servers;
     private final Administration administration;
     private final List<String> aboutClaims;
     private final @Nullable SystemEvents events;
     private final @Nullable SubscriberQueries subscribers;
-    private final @Nullable History history;
+    private final Map<String, PartRequest> ofParts = new ConcurrentHashMap<>();
     private final Map<Account, ServedAccount> served = new IdentityHashMap<>();
     private boolean servesOthers;
 
@@ -95,47 +81,31 @@ public final class SystemServices {
      * @param ids generates unique ids for events; must be thread-safe
      * @param administration what requests can change
      */
-    public SystemServices(
-            BrokerView view,
-            Channels channels,
-            ServerLog log,
-            Supplier<Pages> pages,
-            Supplier<String> ids,
-            ProcessStats process,
-            Administration administration) {
-        this.view = view;
-        this.channels = channels;
-        this.log = log;
+    public SystemServices(SystemContext context, Supplier<Pages> pages, Supplier<String> ids, Administration administration) {
+        this.view = context.view();
+        this.context = context;
         this.administration = administration;
-        ServerIdentity server = new ServerIdentity(view);
-        this.traces = new TraceReporter(view, server, channels, log);
-        EventWriter writer = new EventWriter(view, server, ids);
-        this.servers = new KnownServers(view, channels.lane());
-        ServerStats figures = new ServerStats(view, writer, servers, process);
+        this.server = new ServerIdentity(view, ids);
+        this.servers = new KnownServers(context);
+        ServerStats figures = new ServerStats(view, server, servers, context.process());
         AccountRegistry accounts = administration.accounts();
         this.aboutClaims = accounts == null ? List.of() : accounts.requests();
-        this.answers = new SystemResponder(
-                view,
-                server,
-                figures,
-                new ServerCommands(view, administration.reload()),
-                pages,
-                accounts == null
-                        ? null
-                        : new ClaimsServices(accounts, server, administration.operators(), view::options));
+        ClaimsServices claims = accounts == null ? null : new ClaimsServices(view, server, accounts, administration.operators());
+        ServerCommands commands = new ServerCommands(view, administration.reload());
+        this.answers = new SystemResponder(view, server, figures, commands, pages, claims);
         Account system = view.accounts().systemAccount();
-        this.events = system == null
-                ? null
-                : new SystemEvents(system, channels.lane(), channels.publishers(), writer, figures, channels.worker());
-        this.subscribers = system == null ? null : new SubscriberQueries(view, system, channels);
-        this.history = system == null || !view.options().console().enabled()
-                ? null
-                : new History(view, new HistorySource(view, process), channels);
+        this.events = system == null ? null : new SystemEvents(context, system, server, figures);
+        this.subscribers = system == null ? null : new SubscriberQueries(context, system);
+    }
+
+    public SystemContext context() {
+        return context;
     }
 
     /** Starts serving requests and publishing events. */
     public void start() {
-        view.loops().forEach(loop -> loop.router().tracing().reportTo(traces));
+        TraceReporter traces = new TraceReporter(context, server);
+view.loops().forEach(loop -> loop.router().tracing().reportTo(traces));
         serveAccounts();
         if (events != null) {
             view.clients().watch(events);
@@ -144,16 +114,22 @@ public final class SystemServices {
             events.follow();
         }
         serveOthers();
-        serveConsole();
+        }
+
+    /** Serves the request of a part in all present and future accounts. Called while the services open. */
+    public void add(PartRequest request) {
+        ofParts.put(request.name(), request);
+        served.forEach((account, receiver) -> subscribe(receiver, request.subjectsOf(account)));
     }
 
-    private void serveConsole() {
-        Account system = view.accounts().systemAccount();
-        if (system != null && history != null) {
-            history.start();
-            new ConsoleRelay(view, system, channels, answers.server())
-                    .start(new ServedAccount(this, system, channels.publishers()));
-        }
+    /** Answers what it receives like the requests of {@code account}, with {@code prefix} in the place of {@code $SYS.REQ.}. */
+    public LaneReceiver responder(Account account, String prefix) {
+        return new ServedAccount(this, account, prefix);
+    }
+
+    /** The response to a request that this server does not execute. */
+    public byte[] refusal(String why) {
+        return SystemResponse.refused(why).encode(server);
     }
 
     /** Applies a reload, which may have added accounts or the first leaf node remote. */
@@ -176,17 +152,16 @@ public final class SystemServices {
         }
         ResolverOptions resolver = view.options().authorization().operator().resolver();
         if (resolver != null && administration.accounts() instanceof StoredAccounts kept) {
-            new ClaimsSync(view, system, kept, administration.operators(), channels, log).start(resolver.interval());
+            new ClaimsSync(context, system, kept, administration.operators()).start(resolver.interval());
         }
     }
 
     private void followOthers(Account system, SystemEvents own) {
-        PeerAccounts peers = new PeerAccounts(
-                view.accounts(), view.serverId(), view.clients().clock());
+        PeerAccounts peers = new PeerAccounts(context);
         if (view.options().cluster().enabled()) {
-            peers.follow(system, channels.intake().sinkOf(peers));
+            peers.follow(system);
         }
-        MessageSink sink = channels.intake().sinkOf(servers);
+        MessageSink sink = context.intake().sinkOf(servers);
         own.ignore(sink);
         servers.follow(system, sink, own::publishStatsSoon, peers::forget);
     }
@@ -210,13 +185,15 @@ public final class SystemServices {
     }
 
     private ServedAccount serve(Account account) {
-        ServedAccount made = new ServedAccount(this, account, channels.publishers());
-        made.subscribe(channels.intake().localSinkOf(made), account.isSystem() ? LOCAL_OF_SYSTEM : USER_INFO);
-        made.subscribe(channels.intake().sinkOf(made), account.isSystem() ? subjectsOfSystem() : OF_ACCOUNTS);
-        if (history != null) {
-            made.subscribe(channels.intake().sinkOf(made), subjectsOf(History.requestsOf(account.isSystem())));
-        }
+        ServedAccount made = new ServedAccount(this, account, SystemRequest.PREFIX);
+        made.subscribe(context.intake().localSinkOf(made), account.isSystem() ? LOCAL_OF_SYSTEM : USER_INFO);
+        made.subscribe(context.intake().sinkOf(made), account.isSystem() ? subjectsOfSystem() : OF_ACCOUNTS);
+        ofParts.values().forEach(request -> subscribe(made, request.subjectsOf(account)));
         return made;
+    }
+
+    private void subscribe(ServedAccount receiver, List<String> requests) {
+        receiver.subscribe(context.intake().sinkOf(receiver), subjectsOf(requests));
     }
 
     private static List<byte[]> subjectsOf(List<String> requests) {
@@ -267,12 +244,12 @@ public final class SystemServices {
                 && request.subject().equals(SystemRequest.PREFIX + "SERVER.PING")) {
             events.publishStatsSoon(); // this is how nats-server's meta leader discovers the servers
         }
-        channels.worker().execute(() -> {
+        context.worker().execute(() -> {
             Encoding encoding = request.isForPage() ? request.encoding() : Encoding.NONE;
             List<byte[]> payloads =
                     answers(request).stream().map(encoding::encode).toList();
             // One at a time: responses are large, and a client that requests many must read them.
-            channels.lane()
+            context.lane()
                     .ask(() -> {
                         sender.finish(request, encoding.headers(), payloads);
                         return true;
@@ -283,13 +260,13 @@ public final class SystemServices {
 
     private List<byte[]> answers(SystemRequest request) {
         try {
-            return history != null && request.token(2).equals(History.REQUEST)
-                    ? List.of(history.answer(request).encode(answers.server()))
-                    : answers.answers(request);
+            PartRequest ofPart = ofParts.get(request.token(2));
+            return ofPart == null ? answers.answers(request) : List.of(SystemResponse.of(ofPart.answer(request)).encode(server));
+        } catch (GoJsonException e) {
+            return List.of(SystemResponse.badRequest(String.valueOf(e.getMessage())).encode(server));
         } catch (RuntimeException | Error e) {
-            log.error("Request " + request + " failed: " + e);
-            return List.of(SystemResponse.refused("internal error, see the log of the server")
-                    .encode(answers.server()));
+            context.log().error("Request " + request + " failed: " + e);
+            return List.of(refusal("internal error, see the log of the server"));
         }
     }
 }

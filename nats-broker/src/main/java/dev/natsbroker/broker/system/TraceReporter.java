@@ -2,8 +2,6 @@ package dev.natsbroker.broker.system;
 
 import dev.natsbroker.broker.message.OutboundMessage;
 import dev.natsbroker.broker.message.Publisher;
-import dev.natsbroker.broker.monitoring.BrokerView;
-import dev.natsbroker.broker.runtime.ServerLog;
 import dev.natsbroker.broker.subject.Subjects;
 import dev.natsbroker.broker.trace.Trace;
 import dev.natsbroker.broker.trace.TraceHeaders;
@@ -21,23 +19,19 @@ final class TraceReporter implements TraceReports {
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int LOGGED_LENGTH = 256;
 
-    private final BrokerView view;
     private final ServerIdentity server;
-    private final SystemServices.Channels channels;
-    private final ServerLog log;
+    private final SystemContext context;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    TraceReporter(BrokerView view, ServerIdentity server, SystemServices.Channels channels, ServerLog log) {
-        this.view = view;
-        this.server = server;
-        this.channels = channels;
-        this.log = log;
+    TraceReporter(SystemContext context, ServerIdentity server) {
+this.context = context;
+this.server = server;
     }
 
     @Override
     public Instant now() {
-        return view.now();
+        return context.view().now();
     }
 
     @Override
@@ -51,7 +45,7 @@ final class TraceReporter implements TraceReports {
         }
         long weight = trace.weight();
         waitingBytes.addAndGet(weight);
-        channels.lane().execute(() -> {
+        context.lane().execute(() -> {
             waitingBytes.addAndGet(-weight);
             send(trace);
         });
@@ -59,12 +53,12 @@ final class TraceReporter implements TraceReports {
 
     @Override
     public void rejectOrigin(String account) {
-        log.error("Message tracing disabled because of header " + Subjects.quote(TraceHeaders.ORIGIN_ACCOUNT)
+        context.log().error("Message tracing disabled because of header " + Subjects.quote(TraceHeaders.ORIGIN_ACCOUNT)
                 + " with value=" + Subjects.quote(account.substring(0, Math.min(account.length(), LOGGED_LENGTH))));
     }
 
     private void send(Trace trace) {
-        Publisher publisher = channels.publishers().apply(trace.account());
+        Publisher publisher = context.publishers().apply(trace.account());
         if (!publisher.hasInterest(trace.destination(), 0, trace.destination().length)) {
             return;
         }
@@ -73,7 +67,7 @@ final class TraceReporter implements TraceReports {
                 .to(trace.destination())
                 .body(encoding.headers(), encoding.encode(trace.report(server)));
         int size = report.view().bodyLength();
-        int max = view.options().limits().maxPayloadBytes();
+        int max = context.view().options().limits().maxPayloadBytes();
         if (size > max) { // an oversized report would close a leaf node connection
             dropped(trace, "it has " + size + " bytes and max_payload is " + max + "; send Accept-Encoding: gzip");
         } else {
@@ -83,9 +77,9 @@ final class TraceReporter implements TraceReports {
 
     private void dropped(Trace trace, String why) {
         if (!hasWarned.getAndSet(true)) {
-            log.warn("Dropped the report on a traced message of account "
+            context.log().warn("Dropped the report on a traced message of account "
                     + Subjects.quote(trace.account().name()) + ": " + why);
-            channels.lane().execute(() -> channels.lane().timers().after(QUIET_NANOS, () -> hasWarned.set(false)));
+            context.lane().execute(() -> context.lane().timers().after(QUIET_NANOS, () -> hasWarned.set(false)));
         }
     }
 }

@@ -63,7 +63,7 @@ public final class Trace {
         this.size = message.bodyLength();
         this.isOnly = !isOfAccount && YES.contains(header(TraceHeaders.ONLY).toLowerCase(Locale.ROOT));
         this.hop = from.kind() == ConnectionKind.CLIENT ? "" : header(TraceHeaders.HOP);
-        this.ingress = add("in", from).with("acc", account.name()).with("subj", subjectOf(message));
+        this.ingress = add("in", from).with("acc", account.name()).with("subj", message.subjectText());
     }
 
     /** The account that the message was published in, and that gets the report. */
@@ -102,7 +102,7 @@ public final class Trace {
 
     /** Records a subject mapping to the current subject of {@code message}. */
     public void mapped(Message message) {
-        add("sm").with("to", subjectOf(message));
+        add("sm").with("to", message.subjectText());
     }
 
     /** Records that the message is exported to an account that imports it as a stream. */
@@ -112,7 +112,7 @@ public final class Trace {
 
     /** Records that a request crosses to the service's account, or a response to the requester's account. */
     public void imported(String other, Message message, byte[] subject) {
-        add("si").with("acc", other).with("from", subjectOf(message)).with("to", text(subject));
+        add("si").with("acc", other).with("from", message.subjectText()).with("to", text(subject));
     }
 
     /** Records the delivery to a client of the account {@code owner}, or the reason why it was denied. */
@@ -194,11 +194,6 @@ public final class Trace {
                 .with("request", Map.of("header", headers, "msgsize", size))
                 .withNonEmpty("hops", hops)
                 .with("events", events));
-    }
-
-    private static String subjectOf(Message message) {
-        return new String(
-                message.subjectBuffer(), message.subjectOffset(), message.subjectLength(), StandardCharsets.UTF_8);
     }
 
     private static String text(byte[] bytes) {

@@ -259,12 +259,12 @@ final class PackageTable {
                 "monitoring.meters", "monitoring.findings", "monitoring.pages", "monitoring.jetstream", "monitoring");
         monitoringRow("monitoring.pages", "monitoring.findings", "monitoring.jetstream", "monitoring");
         monitoringRow("system", "jwt", "trace", "monitoring.pages", "monitoring.jetstream", "monitoring");
-        serviceRow("server.service", "jetstream.engine", "websocket");
+        serviceRow("server.service", "jetstream.engine", "websocket", "system");
         serviceRow("server.accounts", "cluster", "routing", "jetstream.model");
         serviceRow("server.auth", "system");
         serviceRow("server.clients", "connection", "protocol", "websocket");
         serviceRow("mqtt.port", "mqtt", "mqtt.store", "connection", "websocket", "json");
-        serviceRow("console", "connection", "websocket", "config.conf", "json");
+        monitoringRow("console", "server.service", "server.clients", "system", "monitoring.pages", "monitoring.jetstream", "monitoring", "websocket", "config.conf");
         serviceRow(
                 "server.cluster",
                 "server.clients",

@@ -1,6 +1,5 @@
 package dev.natsbroker.broker.server.admin;
 
-import dev.natsbroker.broker.cluster.leaf.LeafWatcher;
 import dev.natsbroker.broker.jetstream.model.Nuid;
 import dev.natsbroker.broker.monitoring.SharedPages;
 import dev.natsbroker.broker.server.service.ControlLane;
@@ -9,6 +8,7 @@ import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.ServerContext;
 import dev.natsbroker.broker.server.service.Service;
 import dev.natsbroker.broker.system.Administration;
+import dev.natsbroker.broker.system.SystemContext;
 import dev.natsbroker.broker.system.SystemServices;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -23,22 +23,14 @@ public final class SystemService implements Service {
         Environment environment = server.environment();
         ControlLane control = server.control();
         this.worker = environment.machine().occasionalThread("nats-system");
-        this.services = new SystemServices(
-                server.view(),
-                new SystemServices.Channels(
-                        control.lane(), control.intake("A request to the server"), control.publishers()::of, worker),
-                server.log(),
-                () -> pages.pagesOf(server.view(), server.log()),
-                new Nuid(environment.random())::next,
-                environment.machine().process(),
-                administration);
+        SystemContext context = new SystemContext(server.view(), server.log(), environment.machine().process(), control.lane(), control.intake("A request to the server"), control.publishers()::of, worker);
+        this.services = new SystemServices(context, () -> pages.pagesOf(server.view(), server.log()), new Nuid(environment.random())::next, administration);
         services.start();
     }
 
-    /** Publishes the events of leaf nodes that connect and disconnect. */
-    public LeafWatcher leafWatcher() {
-        return services.leafWatcher();
-    }
+    public SystemServices services() {
+return services;
+}
 
     @Override
     public Runnable prepareReload(ServerConfiguration next) {

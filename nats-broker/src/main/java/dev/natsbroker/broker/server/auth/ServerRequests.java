@@ -15,7 +15,6 @@ import dev.natsbroker.broker.server.service.ControlLane;
 import dev.natsbroker.broker.subject.Matches;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -154,13 +153,8 @@ final class ServerRequests implements ServiceRequests, ScatterGather {
 
         @Override
         public void receive(Message message) {
-            String inbox = new String(
-                    message.subjectBuffer(),
-                    message.subjectOffset(),
-                    message.subjectLength(),
-                    StandardCharsets.US_ASCII);
-            int payload = message.bodyOffset() + message.headersLength();
-            byte[] body = Arrays.copyOfRange(message.buffer(), payload, message.bodyOffset() + message.bodyLength());
+            String inbox = message.subjectText();
+byte[] body = message.copyPayload();
             Question question = open.get(inbox);
             if (question == null) {
                 return; // a late or duplicate response

@@ -7,12 +7,13 @@ import dev.natsbroker.broker.config.ConnectionType;
 import dev.natsbroker.broker.config.WebSocketOptions;
 import dev.natsbroker.broker.connection.ClientSettings;
 import dev.natsbroker.broker.monitoring.BrokerView;
-import dev.natsbroker.broker.monitoring.ReportedCluster;
 import dev.natsbroker.broker.protocol.ServerInfo;
+import dev.natsbroker.broker.server.service.Part;
 import dev.natsbroker.broker.server.service.ServerConfiguration;
 import dev.natsbroker.broker.server.service.Service;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
@@ -21,6 +22,7 @@ public final class ClientService implements Service {
     private final BrokerView view;
     private final Supplier<ConnectionAdmission> admission;
     private final ConnectUrls urls = new ConnectUrls();
+private final List<Part.Running> parts = new CopyOnWriteArrayList<>();
 
     /** Held only briefly for a computation, so that event loops may take it. */
     private final ReentrantLock publishing = new ReentrantLock();
@@ -46,7 +48,12 @@ public final class ClientService implements Service {
                         false));
     }
 
-    /** The addresses that INFO lists. Call {@link #announce} after a change. */
+    /** Keeps the settings of the clients of a part current, too. */
+public void include(Part.Running part) {
+parts.add(part);
+}
+
+/** The addresses that INFO lists. Call {@link #announce} after a change. */
     public ConnectUrls urls() {
         return urls;
     }
@@ -84,12 +91,8 @@ public final class ClientService implements Service {
             ClientSettings standard = Settings.of(
                     options, info(options, options.listen().host(), view.clientAddress(), ConnectionType.STANDARD));
             InetSocketAddress webSocket = view.webSocketAddress();
-            InetSocketAddress console = view.consoleAddress();
-            view.clients()
-                    .reconfigure(
-                            standard,
-                            webSocket == null ? standard : webSocketSettings(options, webSocket),
-                            console == null ? standard : consoleSettings(options, console));
+            parts.forEach(Part.Running::configureClients);
+view.clients().reconfigure(standard, webSocket == null ? standard : webSocketSettings(options, webSocket));
         } finally {
             publishing.unlock();
         }
@@ -106,33 +109,8 @@ public final class ClientService implements Service {
                         .overWebSocket());
     }
 
-    /** INFO lists no other servers, because the page may only connect to its own origin. */
-    private ClientSettings consoleSettings(BrokerOptions options, InetSocketAddress address) {
-        BrokerOptions applied =
-                options.toBuilder().tls(options.consoleTls()).allowNonTls(false).build();
-        ServerInfo info = Settings.info(
-                applied,
-                view.serverId(),
-                options.consoleHost(),
-                address.getPort(),
-                admission.get().requirementsOfConsole(),
-                view.isLameDuck());
-        return Settings.of(applied, inCluster(info, List.of()));
-    }
-
     private ServerInfo info(BrokerOptions options, String host, InetSocketAddress address, ConnectionType type) {
-        ServerInfo info = Settings.info(
-                options,
-                view.serverId(),
-                host,
-                address.getPort(),
-                admission.get().requirementsOf(type),
-                view.isLameDuck());
-        return inCluster(info, urls.of(type));
+        return Settings.info(view, options, host, address, admission.get().requirementsOf(type), urls.of(type));
     }
 
-    private ServerInfo inCluster(ServerInfo info, List<String> connectUrls) {
-        String cluster = ReportedCluster.of(view);
-        return cluster == null ? info : info.inCluster(cluster, connectUrls);
-    }
 }

@@ -8,15 +8,18 @@ import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.config.WriteTimeoutPolicy;
 import dev.natsbroker.broker.connection.ClientSettings;
 import dev.natsbroker.broker.link.LinkLimits;
+import dev.natsbroker.broker.monitoring.BrokerView;
+import dev.natsbroker.broker.monitoring.ReportedCluster;
 import dev.natsbroker.broker.protocol.ServerInfo;
 import dev.natsbroker.broker.runtime.CompatibleVersion;
+import java.net.InetSocketAddress;
 import java.util.List;
 
 /** Converts options to the settings of client connections. */
-final class Settings {
+public final class Settings {
     private Settings() {}
 
-    static ClientSettings of(BrokerOptions options, ServerInfo info) {
+    public static ClientSettings of(BrokerOptions options, ServerInfo info) {
         LimitOptions limits = options.limits();
         TimingOptions timing = options.timing();
         return new ClientSettings(
@@ -39,6 +42,13 @@ final class Settings {
                 options.log().traceHeaders(),
                 options.log().maxTracedMessageBytes(),
                 info);
+    }
+
+    /** The INFO of an open port, whose TLS and limits are those of {@code options}. */
+    public static ServerInfo info(BrokerView view, BrokerOptions options, String host, InetSocketAddress address, LoginRequirements login, List<String> connectUrls) {
+        ServerInfo info = info(options, view.serverId(), host, address.getPort(), login, view.isLameDuck());
+        String cluster = ReportedCluster.of(view);
+        return cluster == null ? info : info.inCluster(cluster, connectUrls);
     }
 
     static ServerInfo info(

@@ -4,6 +4,7 @@ import dev.natsbroker.broker.auth.ConnectionAdmission;
 import dev.natsbroker.broker.config.BrokerOptions;
 import dev.natsbroker.broker.config.TlsOptions;
 import dev.natsbroker.broker.monitoring.PartView;
+import dev.natsbroker.broker.system.SystemServices;
 import dev.natsbroker.broker.transport.TlsSetup;
 import dev.natsbroker.broker.websocket.WebSocketListener;
 import java.util.function.Supplier;
@@ -15,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Part {
     /** An open part. */
-    interface Running extends Service, PartView {}
+    interface Running extends Service, PartView {
+        /** Derives the settings of its clients, if they have their own: whenever those of all clients change. Any thread, one at a time. */
+        default void configureClients() {}
+    }
 
     /**
      * What a part is opened with.
@@ -23,12 +27,13 @@ public interface Part {
      * @param tls for its port; null for plaintext
      * @param admission the current rules for logins
      * @param webSocket the WebSocket port, which it may share; null without one
+     * @param system the services of the system account, to which it may add its own
      */
     record Setup(
             ServerContext server,
             @Nullable TlsSetup tls,
             Supplier<ConnectionAdmission> admission,
-            @Nullable WebSocketListener webSocket) {}
+            @Nullable WebSocketListener webSocket, SystemServices system) {}
 
     /** The name of its block in the configuration, and of its meters. */
     String name();

@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.system;
+package dev.natsbroker.broker.console;
 
 import dev.natsbroker.broker.account.AccountTraffic.Count;
 import dev.natsbroker.broker.jetstream.engine.ConsumerEntry;
@@ -27,20 +27,14 @@ import java.util.stream.LongStream;
  * consumer   messages to deliver, pending acks, deliveries
  * </pre>
  */
-final class HistorySource {
+record HistorySource(BrokerView view, ProcessStats process) {
 
     /** What a sample is of. The names that do not apply are empty. */
     record Series(String account, String stream, String consumer) {
         static final Series SERVER = new Series("", "", "");
     }
 
-    private final BrokerView view;
-    private final ProcessStats process;
-
-    HistorySource(BrokerView view, ProcessStats process) {
-        this.view = view;
-        this.process = process;
-    }
+    
 
     /** The server comes first, then its accounts, then the streams that it leads. */
     Map<Series, long[]> read() {

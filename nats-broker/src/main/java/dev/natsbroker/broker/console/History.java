@@ -1,10 +1,13 @@
-package dev.natsbroker.broker.system;
+package dev.natsbroker.broker.console;
 
-import dev.natsbroker.broker.json.GoJsonException;
+import dev.natsbroker.broker.account.Account;
+import dev.natsbroker.broker.console.HistorySource.Series;
 import dev.natsbroker.broker.lane.Lane;
 import dev.natsbroker.broker.monitoring.BrokerView;
 import dev.natsbroker.broker.monitoring.Query;
-import dev.natsbroker.broker.system.HistorySource.Series;
+import dev.natsbroker.broker.system.PartRequest;
+import dev.natsbroker.broker.system.SystemContext;
+import dev.natsbroker.broker.system.SystemRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,7 +23,7 @@ import java.util.stream.LongStream;
  *
  * <p>A sample is its time in milliseconds since 1970, followed by the values that {@link HistorySource} names.
  */
-final class History {
+final class History implements PartRequest {
 
     /** The last token of its requests. */
     static final String REQUEST = "HISTORY";
@@ -30,25 +33,27 @@ final class History {
     /** About 7 KiB each. */
     private static final int SERIES_MAX = 2_000;
 
-    private static final RequestOptions.Table OPTIONS =
-            new RequestOptions.Table().text("stream", "stream").text("consumer", "consumer");
-
     private final BrokerView view;
     private final HistorySource source;
     private final Lane lane;
     private final Executor worker;
     private final Map<Series, Deque<long[]>> samples = new HashMap<>();
 
-    History(BrokerView view, HistorySource source, SystemServices.Channels channels) {
-        this.view = view;
-        this.source = source;
-        this.lane = channels.lane();
-        this.worker = channels.worker();
+    History(SystemContext context) {
+this.view = context.view();
+this.source = new HistorySource(view, context.process());
+this.lane = context.lane();
+this.worker = context.worker();
     }
 
-    /** The requests that an account may send, after {@link SystemRequest#PREFIX}. */
-    static List<String> requestsOf(boolean isSystem) {
-        return isSystem
+    @Override
+public String name() {
+return REQUEST;
+}
+
+@Override
+public List<String> subjectsOf(Account account) {
+return account.isSystem()
                 ? List.of("SERVER.PING." + REQUEST, "ACCOUNT.*." + REQUEST)
                 : List.of("ACCOUNT.PING." + REQUEST);
     }
@@ -83,13 +88,9 @@ final class History {
     }
 
     /** Only the system account can name an account; any other gets its own. */
-    SystemResponse answer(SystemRequest request) {
-        Query query;
-        try {
-            query = OPTIONS.read(request.body()).query();
-        } catch (GoJsonException e) {
-            return SystemResponse.badRequest(String.valueOf(e.getMessage()));
-        }
+    @Override
+public Object answer(SystemRequest request) {
+Query query = request.options("stream", "consumer");
         String account = request.account().isSystem()
                 ? request.token(1)
                 : request.account().name();
@@ -97,6 +98,6 @@ final class History {
                 ? Series.SERVER
                 : new Series(account, query.text("stream"), query.text("consumer"));
         Deque<long[]> kept = samples.getOrDefault(series, new ArrayDeque<>());
-        return SystemResponse.of(Map.of("samples", List.copyOf(kept)));
+        return Map.of("samples", List.copyOf(kept));
     }
 }
