@@ -79,7 +79,8 @@ final class PackageTable {
         row("mqtt.packet");
         row("mqtt.message", "mqtt.packet", "message", "subject", "jetstream.model");
         mqttRow("mqtt.store");
-        mqttRow("mqtt.session", "mqtt.store", "operation");
+        mqttRow("mqtt.legacy", "mqtt.store");
+        mqttRow("mqtt.session", "mqtt.legacy", "mqtt.store", "operation");
         mqttRow("mqtt", "mqtt.session", "mqtt.store", "auth", "protocol");
         clusterRow("cluster", "s2");
         clusterRow("cluster.route", "cluster");

@@ -2,6 +2,7 @@ package dev.natsbroker.broker.mqtt.session;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.config.BrokerOptions;
+import dev.natsbroker.broker.mqtt.legacy.LegacyRetained;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.InternalClient;
 import dev.natsbroker.broker.mqtt.store.MqttCounters;
@@ -58,7 +59,7 @@ public final class AccountSessions {
 
     /** The account's streams. Called on {@code loop}. */
     public AccountStores storesOn(MqttLoop loop) {
-        return stores.computeIfAbsent(loop, each -> new AccountStores(each, account, domain));
+        return stores.computeIfAbsent(loop, each -> new AccountStores(each, account, domain, LegacyRetained::separate));
     }
 
     /** Checks the records; to be called every {@link #SWEEP_INTERVAL}. */

@@ -1,6 +1,7 @@
 package dev.natsbroker.broker.mqtt.session;
 
 import dev.natsbroker.broker.message.Subscription;
+import dev.natsbroker.broker.mqtt.legacy.LegacyPushes;
 import dev.natsbroker.broker.mqtt.message.MqttHeaders;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
 import dev.natsbroker.broker.mqtt.store.ConsumedMessage;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the consumer of a shared subscription for messages, with one pull request at a time.
  *
- * <p>That consumer is a push consumer, so that servers of release 0.3.0 can have members too. If one of those leads the stream, or a nats-server, it
- * rejects pull requests. The reader then joins the consumer's queue group until a request is accepted.
+ * <p>That consumer is a push consumer, so that servers of release 0.3.0 can have members too. Where it rejects pull requests, the reader
+ * takes {@link LegacyPushes} until one is accepted.
  */
 final class GroupReader {
 
@@ -49,7 +50,7 @@ final class GroupReader {
     private final Runnable onIdle;
     private final String inbox;
     private final Subscription responses;
-    private @Nullable Subscription pushes;
+    private final LegacyPushes pushes;
     private Timers.@Nullable Timer timer;
     private State state = State.IDLE;
     private long requests;
@@ -61,6 +62,7 @@ final class GroupReader {
         this.consumer = consumer;
         this.receiver = receiver;
         this.onIdle = onIdle;
+this.pushes = new LegacyPushes(stores.client, consumer, receiver);
         this.inbox = MessageStore.deliverSubject(stores.loop.uniqueId()) + '.';
         this.responses = stores.client.subscribe(inbox + '*', null, this::receiveResponse);
     }
@@ -71,7 +73,7 @@ final class GroupReader {
 
     /** Whether messages come without being asked for. */
     boolean isPushed() {
-        return pushes != null;
+        return pushes.isJoined();
     }
 
     /** Asks for up to so many messages. A member of the queue group asks even without room, or it would never learn that it can leave. */
@@ -86,7 +88,7 @@ final class GroupReader {
     private void receiveResponse(MessageSnapshot response) {
         ConsumedMessage consumed = ConsumedMessage.of(response);
         if (consumed != null) {
-            leaveQueueGroup();
+            pushes.leave();
             receiver.accept(consumed);
             if (state == State.REQUESTING && --messagesLeft == 0) {
                 becomeIdle();
@@ -99,32 +101,14 @@ final class GroupReader {
     private void requestEnded(MessageSnapshot response) {
         boolean wasAccepted = MqttHeaders.value(response.headers(), "Nats-Pending-Messages") != null;
         if (response.status() == EXPIRED) {
-            leaveQueueGroup();
+            pushes.leave();
             becomeIdle();
         } else if (response.status() == CONFLICT && !wasAccepted) {
-            joinQueueGroup();
+            pushes.join();
             await(State.BACKING_OFF, EXPIRY);
         } else {
             await(State.BACKING_OFF, RETRY_DELAY);
         }
-    }
-
-    private void joinQueueGroup() {
-        if (pushes == null) {
-            pushes = stores.client.subscribe(MessageStore.deliverSubject(consumer), consumer, this::receivePush);
-        }
-    }
-
-    private void receivePush(MessageSnapshot delivery) {
-        ConsumedMessage consumed = ConsumedMessage.of(delivery);
-        if (consumed != null) {
-            receiver.accept(consumed);
-        }
-    }
-
-    private void leaveQueueGroup() {
-        stores.client.unsubscribe(pushes);
-        pushes = null;
     }
 
     private void await(State next, Duration limit) {
@@ -147,6 +131,6 @@ final class GroupReader {
         }
         state = State.STOPPED;
         stores.loop.cancel(timer);
-        leaveQueueGroup();
+        pushes.leave();
     }
 }

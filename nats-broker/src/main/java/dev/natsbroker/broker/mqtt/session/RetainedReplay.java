@@ -1,9 +1,9 @@
 package dev.natsbroker.broker.mqtt.session;
 
+import dev.natsbroker.broker.mqtt.legacy.LegacyRetained;
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.message.TopicFilter;
 import dev.natsbroker.broker.mqtt.store.MessageSnapshot;
-import dev.natsbroker.broker.mqtt.store.RetainedStore;
 import dev.natsbroker.broker.mqtt.store.Stages;
 import dev.natsbroker.broker.mqtt.store.StoreClient;
 import dev.natsbroker.broker.subject.Subjects;
@@ -158,7 +158,7 @@ final class RetainedReplay {
             TopicFilter filter = remaining.subscription.topics();
             for (MessageSnapshot entry : page.messages()) {
                 position = entry.storedSequence();
-                Publication message = RetainedStore.read(entry);
+                Publication message = LegacyRetained.read(entry);
                 if (message != null && filter.matches(message.subject()) && isWanted(message)) {
                     outbox.addRetained(source.add(position, "", packetOf(message)));
                 }

@@ -105,7 +105,7 @@ public final class SessionLifecycle {
             case QUEUED -> then(lease.sessions.acquire(lease), SessionStep.LOADING);
             case LOADING -> lease.load().thenApply(exists -> request == null ? claimIfDue() : claim(request, exists));
             case REQUESTING -> then(lease.sessions.peers().requestRelease(lease), SessionStep.LOADING);
-            case CONVERTING -> then(LegacySessions.convert(lease), SessionStep.SETTLING);
+            case CONVERTING -> then(SessionConversion.convert(lease), SessionStep.SETTLING);
             case SETTLING -> then(storeWhatIsDue(), SessionStep.PUBLISHING_WILL);
             case PUBLISHING_WILL ->
                 then(

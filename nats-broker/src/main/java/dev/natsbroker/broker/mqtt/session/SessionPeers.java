@@ -4,17 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.natsbroker.broker.account.Account;
 import dev.natsbroker.broker.jetstream.model.ShortHash;
+import dev.natsbroker.broker.mqtt.legacy.LegacyPeers;
 import dev.natsbroker.broker.mqtt.message.MqttHeaders;
 import dev.natsbroker.broker.mqtt.store.AccountStores;
-import dev.natsbroker.broker.mqtt.store.InternalClient;
 import dev.natsbroker.broker.mqtt.store.StoreDomain;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The messages about sessions between the servers that share an account's streams. Thread-safe. */
@@ -31,17 +29,16 @@ final class SessionPeers {
     /** The user who takes a session over; release 0.3.0 names none. */
     private static final String USER = "Nmqtt-User";
 
-    private final Account account;
     private final SessionOwner self;
     private final boolean hasOthers;
     private final String prefix;
-    private final Set<SessionOwner> seenNatsServers = ConcurrentHashMap.newKeySet();
+    private final LegacyPeers legacy;
 
     SessionPeers(Account account, SessionOwner self, StoreDomain domain, boolean hasOthers) {
-        this.account = account;
         this.self = self;
         this.hasOthers = hasOthers;
         this.prefix = "$MQTT.server." + ShortHash.of(domain.sessionPrefix()) + '.';
+this.legacy = new LegacyPeers(account, prefix);
     }
 
     SessionOwner self() {
@@ -75,9 +72,9 @@ final class SessionPeers {
         return hasOthers && !other.name().equals(self.name());
     }
 
-    /** Whether a server of release 0.3.0 has these sessions too. It is told by the wildcard with which it subscribes to takeovers. */
+    /** Whether a server of release 0.3.0 has these sessions too.  */
     boolean includeOlderRelease() {
-        return hasOthers && InternalClient.hasSubscriber(account, prefix + "takeover.*");
+        return hasOthers && legacy.includeOlderRelease();
     }
 
     /** Closes a connection that has no record, wherever it is, unless it is another user's. */
@@ -95,7 +92,7 @@ final class SessionPeers {
 
     CompletableFuture<Boolean> ping(AccountStores stores, SessionOwner owner) {
         return owner.name().equals(NATS_SERVER)
-                ? CompletableFuture.completedFuture(wasSeen(owner))
+                ? CompletableFuture.completedFuture(legacy.haveIncludedNatsServer(owner.id()))
                 : stores.jetStream.ask(prefix + owner.id(), "", PING_TIMEOUT);
     }
 
@@ -106,11 +103,4 @@ final class SessionPeers {
                 : state.owner;
     }
 
-    /** A nats-server that shares the streams would not notice that its sessions were removed, so it keeps them even while it is out of reach. */
-    private boolean wasSeen(SessionOwner natsServer) {
-        if (InternalClient.hasSubscriber(account, "$MQTT.JSA." + natsServer.id() + ".>")) {
-            seenNatsServers.add(natsServer);
-        }
-        return seenNatsServers.contains(natsServer);
-    }
 }

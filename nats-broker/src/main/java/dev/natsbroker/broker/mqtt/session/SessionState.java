@@ -4,6 +4,7 @@ import dev.natsbroker.broker.config.MqttOptions;
 import dev.natsbroker.broker.json.JavaJson;
 import dev.natsbroker.broker.json.JsonStruct;
 import dev.natsbroker.broker.json.OmitEmpty;
+import dev.natsbroker.broker.mqtt.legacy.LegacyRecord;
 import dev.natsbroker.broker.mqtt.message.TopicFilter;
 import io.netty.buffer.ByteBufUtil;
 import java.util.ArrayList;
@@ -151,8 +152,7 @@ final class SessionState {
     /** The filters of its subscriptions, also of a record of nats-server that is not converted yet. */
     Stream<TopicFilter> topicFilters() {
         Stream<String> texts = format == 0 && legacy != null
-                ? legacy.subscriptions().keySet().stream()
-                        .flatMap(subject -> Stream.ofNullable(LegacyRecord.filterOf(subject)))
+                ? legacy.filters()
                 : subscriptions.keySet().stream();
         return texts.map(text -> Objects.requireNonNull(TopicFilter.parse(text)));
     }

@@ -15,11 +15,11 @@ public final class AccountStores {
     public final RetainedStore retained;
 
     /** Subscribes to the responses of JetStream. Called on the loop. */
-    public AccountStores(MqttLoop loop, Account account, StoreDomain domain) {
+    public AccountStores(MqttLoop loop, Account account, StoreDomain domain, MqttStreams.RetainedUpgrade upgrade) {
         this.loop = loop;
         this.client = new InternalClient(loop, account);
         this.jetStream = new StoreClient(loop, client, domain, this::checkStreams);
-        this.streams = new MqttStreams(loop, jetStream, domain);
+        this.streams = new MqttStreams(loop, jetStream, domain, upgrade);
         this.records = new RecordStore(loop, jetStream, domain);
         this.messages = new MessageStore(loop, client, jetStream);
         this.retained = new RetainedStore(loop, jetStream);

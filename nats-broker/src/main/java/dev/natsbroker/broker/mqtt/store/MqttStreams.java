@@ -17,19 +17,25 @@ import tools.jackson.databind.node.ObjectNode;
 public final class MqttStreams {
 
     static final String SESSIONS = MqttAssets.SESSIONS;
-    static final String MESSAGES = MqttAssets.MESSAGES;
-    static final String RETAINED = "$MQTT_rmsgs";
+    public static final String MESSAGES = MqttAssets.MESSAGES;
+    public static final String RETAINED = "$MQTT_rmsgs";
     static final String MESSAGE_PREFIX = "$MQTT.msgs.";
-    static final String RETAINED_PREFIX = "$MQTT.rmsgs.";
+    public static final String RETAINED_PREFIX = "$MQTT.rmsgs.";
 
     /** How long a device has to repeat a QoS 2 message that was stored just before its server failed. */
     private static final Duration DUPLICATE_WINDOW = Duration.ofDays(1);
 
     private static final int REPLICAS_MAX = 3;
 
-    private final MqttLoop loop;
+    /** Gives each message its own subject, in a stream of retained messages that has no limit for each subject. */
+public interface RetainedUpgrade {
+CompletableFuture<?> run(StoreClient store);
+}
+
+private final MqttLoop loop;
     private final StoreClient store;
     private final StoreDomain domain;
+private final RetainedUpgrade retainedUpgrade;
     private @Nullable CompletableFuture<Void> check;
 
     /** The limits that this loop has last given to the stream of messages, or is giving to it. */
@@ -38,10 +44,11 @@ public final class MqttStreams {
     /** A cluster takes seconds to reject a placement, so the streams of one check do not each try it. */
     private int lastReplicas;
 
-    MqttStreams(MqttLoop loop, StoreClient store, StoreDomain domain) {
+    MqttStreams(MqttLoop loop, StoreClient store, StoreDomain domain, RetainedUpgrade retainedUpgrade) {
         this.loop = loop;
         this.store = store;
         this.domain = domain;
+this.retainedUpgrade = retainedUpgrade;
     }
 
     /** Completes when the streams exist. */
@@ -175,7 +182,7 @@ public final class MqttStreams {
             // The limit comes last: it would remove the messages that still share a subject, and it marks the move as
             // complete.
             return write("UPDATE", upgraded.set("subjects", wanted.path("subjects")))
-                    .thenCompose(updated -> new LegacyRetained(store).move())
+                    .thenCompose(updated -> retainedUpgrade.run(store))
                     .thenCompose(moved ->
                             write("UPDATE", limit(upgraded, messages, wanted).put("max_msgs_per_subject", 1)));
         }

@@ -1,15 +1,12 @@
 package dev.natsbroker.broker.mqtt.store;
 
-import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.mqtt.message.MqttHeaders;
 import dev.natsbroker.broker.mqtt.message.Publication;
 import dev.natsbroker.broker.mqtt.message.Sparkplug;
 import dev.natsbroker.broker.mqtt.packet.PublishFlags;
-import java.util.Base64;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /** The retained messages of an account, in the format of nats-server. None is held in memory. Owned by an event loop. */
 public final class RetainedStore {
@@ -61,28 +58,24 @@ public final class RetainedStore {
         return store.page(MqttStreams.RETAINED, MqttStreams.RETAINED_PREFIX + subject, after);
     }
 
+    /** Whether an entry has its flags in a header, as all have that are written today. */
+    public static boolean hasFlags(MessageSnapshot entry) {
+        return MqttHeaders.value(entry.headers(), FLAGS) != null;
+    }
+
     /** The message in an entry; null if it marks a removal or is no retained message. */
     public static @Nullable Publication read(MessageSnapshot entry) {
-        String subject = entry.storedSubject().substring(MqttStreams.RETAINED_PREFIX.length());
-        String flags = MqttHeaders.value(entry.headers(), FLAGS);
         try {
-            if (flags != null) {
-                return of(subject, Integer.parseInt(flags, 16), entry.headers(), entry.payload());
-            }
-            JsonNode json = GoJson.tree(entry.payload()); // older versions of nats-server
-            return of(
-                    subject,
-                    json.path("flags").asInt(0),
-                    "",
-                    Base64.getDecoder().decode(json.path("msg").asString("")));
-        } catch (IllegalArgumentException | JacksonException e) {
+            int flags = Integer.parseInt(Objects.requireNonNullElse(MqttHeaders.value(entry.headers(), FLAGS), ""), 16);
+            return messageOf(entry, flags, entry.headers(), entry.payload());
+        } catch (NumberFormatException e) {
             return null;
         }
     }
 
-    private static @Nullable Publication of(String subject, int flags, String headers, byte[] payload) {
-        return flags < 0 || payload.length == 0
-                ? null
-                : new Publication(subject, PublishFlags.qos(flags), headers, payload);
+    /** The message with the topic of an entry; null if it marks a removal. */
+    public static @Nullable Publication messageOf(MessageSnapshot entry, int flags, String headers, byte[] payload) {
+        String subject = entry.storedSubject().substring(MqttStreams.RETAINED_PREFIX.length());
+        return flags < 0 || payload.length == 0 ? null : new Publication(subject, PublishFlags.qos(flags), headers, payload);
     }
 }

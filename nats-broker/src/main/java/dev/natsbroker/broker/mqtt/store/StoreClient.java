@@ -76,6 +76,11 @@ public final class StoreClient {
                 });
     }
 
+    /** Like {@link #call(String, Object)}, and picks a record from the response. */
+    public <T> CompletableFuture<T> call(String endpoint, @Nullable Object body, Class<T> type) {
+        return call(endpoint, body).thenApply(response -> GoJson.pick(response.toString(), type));
+    }
+
     /** Sends an API request whose responses go to {@code inbox}; returns whether anyone has accepted it. */
     boolean send(String endpoint, String inbox, String json) {
         return client.publish(domain.apiPrefix() + endpoint, inbox, "", json.getBytes(UTF_8));
@@ -125,7 +130,7 @@ public final class StoreClient {
     }
 
     /** Publishes to a stream, at once and in the order of the calls. */
-    CompletableFuture<Stored> store(String subject, String headers, byte[] payload, boolean isIdempotent) {
+    public CompletableFuture<Stored> store(String subject, String headers, byte[] payload, boolean isIdempotent) {
         return beginStore(subject, headers, payload, isIdempotent).result;
     }
 

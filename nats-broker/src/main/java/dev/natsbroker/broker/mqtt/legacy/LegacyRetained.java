@@ -1,32 +1,57 @@
-package dev.natsbroker.broker.mqtt.store;
+package dev.natsbroker.broker.mqtt.legacy;
 
 import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.mqtt.message.MqttHeaders;
+import dev.natsbroker.broker.mqtt.message.Publication;
+import dev.natsbroker.broker.mqtt.store.MessageSnapshot;
+import dev.natsbroker.broker.mqtt.store.MqttStreams;
+import dev.natsbroker.broker.mqtt.store.RetainedStore;
+import dev.natsbroker.broker.mqtt.store.Stages;
+import dev.natsbroker.broker.mqtt.store.StoreClient;
+import dev.natsbroker.broker.mqtt.store.StoreException;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import tools.jackson.core.JacksonException;
+import org.jspecify.annotations.Nullable;
 
-/** Moves the retained messages of nats-server 2.9, which share one subject, to a subject each. It can be repeated, also by several servers at once. */
-final class LegacyRetained {
+/** Retained messages as JSON, which older versions of nats-server store: those of 2.9 all on one subject. */
+public final class LegacyRetained {
 
     private static final String SUBJECT = "$MQTT.rmsgs";
     private static final String ONLY_IF_ABSENT = MqttHeaders.line("Nats-Expected-Last-Subject-Sequence", 0);
 
-    private final StoreClient store;
+    private record Stored(String subject, int flags, String msg) {}
+
+private final StoreClient store;
 
     /** A crash of nats-server can leave a replaced message behind. */
     private final Map<String, Long> newest = new HashMap<>();
 
-    LegacyRetained(StoreClient store) {
+    private LegacyRetained(StoreClient store) {
         this.store = store;
     }
 
-    CompletableFuture<?> move() {
-        return forEach(0, this::note)
-                .thenCompose(noted -> forEach(0, this::copy))
+    /** Moves the messages that share a subject to a subject each. It can be repeated, also by several servers at once. */
+    public static CompletableFuture<?> separate(StoreClient store) {
+        LegacyRetained old = new LegacyRetained(store);
+        return old.forEach(0, old::note)
+                .thenCompose(noted -> old.forEach(0, old::copy))
                 .thenCompose(copied -> store.call("STREAM.PURGE." + MqttStreams.RETAINED, Map.of("filter", SUBJECT)));
+    }
+
+    /** Like {@link RetainedStore#read}, for an entry in any form. */
+    public static @Nullable Publication read(MessageSnapshot entry) {
+        if (RetainedStore.hasFlags(entry)) {
+            return RetainedStore.read(entry);
+        }
+        Stored stored = GoJson.pick(entry.payload(), Stored.class);
+        try {
+            return RetainedStore.messageOf(entry, stored.flags, "", Base64.getDecoder().decode(stored.msg));
+        } catch (IllegalArgumentException notBase64) {
+            return null;
+        }
     }
 
     private CompletableFuture<Void> note(MessageSnapshot entry) {
@@ -45,15 +70,11 @@ final class LegacyRetained {
     }
 
     /** Empty if the entry is no retained message. */
-    private static String subjectOf(MessageSnapshot entry) {
-        try {
-            return GoJson.tree(entry.payload()).path("subject").asString("");
-        } catch (JacksonException e) {
-            return "";
-        }
-    }
+private static String subjectOf(MessageSnapshot entry) {
+return GoJson.pick(entry.payload(), Stored.class).subject;
+}
 
-    private CompletableFuture<Void> forEach(long after, Function<MessageSnapshot, CompletableFuture<Void>> step) {
+private CompletableFuture<Void> forEach(long after, Function<MessageSnapshot, CompletableFuture<Void>> step) {
         return store.page(MqttStreams.RETAINED, SUBJECT, after).thenCompose(page -> {
             long last = page.messages().stream()
                     .mapToLong(MessageSnapshot::storedSequence)

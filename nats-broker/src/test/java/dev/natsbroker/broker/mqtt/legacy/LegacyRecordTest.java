@@ -1,4 +1,4 @@
-package dev.natsbroker.broker.mqtt.session;
+package dev.natsbroker.broker.mqtt.legacy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,7 @@
+/** The sessions and retained messages that nats-server has stored, and what MQTT does for servers of release 0.3.0. */
+@API(status = API.Status.INTERNAL)
+@NullMarked
+package dev.natsbroker.broker.mqtt.legacy;
+
+import org.apiguardian.api.API;
+import org.jspecify.annotations.NullMarked;
