@@ -9,8 +9,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -183,7 +183,7 @@ final class JsonDecoder {
         if (type == List.class) {
             return new ArrayList<>();
         }
-        return type == Set.class ? new HashSet<>() : new TreeSet<>();
+        return type == Set.class ? new LinkedHashSet<>() : new TreeSet<>();
     }
 
     private Collection<@Nullable Object> readArray(

@@ -77,6 +77,26 @@ class MqttRestartTest {
         assertThat(take(device, 1)).containsExactly("2");
     }
 
+    /** MQTT-4.6.0-4. */
+    @ParameterizedTest
+    @EnumSource
+    void shouldResendReleasesInTheOrderOfTheirReceipts(Ending ending) {
+        MqttTestClient device = server.subscriber("device", "a", 2);
+        server.publish("a", 2, "1", "2", "3");
+        int first = device.receive().id();
+        int second = device.receive().id();
+        List<Integer> receipts = List.of(device.receive().id(), first, second);
+        for (int packetId : receipts) {
+            device.send(PUBREC, packetId);
+            device.expect(PUBREL);
+        }
+
+        server.restart(ending);
+
+        MqttTestClient back = server.resumeSession("device");
+        assertThat(Stream.generate(() -> back.expect(PUBREL).id()).limit(3)).containsExactlyElementsOf(receipts);
+    }
+
     @ParameterizedTest
     @EnumSource
     void shouldTellARepeatedPublishFromANewOneWithItsId(Ending ending) {
