@@ -5,7 +5,6 @@ import dev.natsbroker.broker.json.GoJson;
 import dev.natsbroker.broker.lane.LaneReceiver;
 import dev.natsbroker.broker.message.Message;
 import dev.natsbroker.broker.message.MessageSink;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Learns from the events of other servers how many clients each account has there, so that account limits apply across all servers. Owned by
@@ -13,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 record PeerAccounts(SystemContext context) implements LaneReceiver {
     private static final String CONNECTIONS = "$SYS.SERVER.ACCOUNT.*.CONNS";
-    /** @param acc null for a shutdown */
-    private record Event(Server server, @Nullable String acc, int conns, int leafnodes) {}
+
+    private record Event(Server server, String acc, int conns, int leafnodes) {}
 
     private record Server(String id) {}
 
@@ -27,18 +26,18 @@ record PeerAccounts(SystemContext context) implements LaneReceiver {
 
     @Override
     public void receive(Message message) {
+        if (message.subjectText().endsWith(".SHUTDOWN")) {
+            forget(GoJson.pick(message.copyPayload(), Server.class).id);
+            return;
+        }
         Event event = GoJson.pick(message.copyPayload(), Event.class);
         String server = event.server.id;
         if (server.isEmpty() || server.equals(context.view().serverId())) {
             return;
         }
-        if (event.acc != null) {
-            Account account = context.view().accounts().find(event.acc);
-            if (account != null) {
-                note(account, server, event.conns, event.leafnodes);
-            }
-        } else {
-            forget(server);
+        Account account = context.view().accounts().find(event.acc);
+        if (account != null) {
+            note(account, server, event.conns, event.leafnodes);
         }
     }
 

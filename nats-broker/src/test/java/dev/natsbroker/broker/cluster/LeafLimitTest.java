@@ -85,6 +85,21 @@ class LeafLimitTest {
     }
 
     @Test
+    void shouldForgetTheLeafNodesOfAServerThatHasShutDown() {
+        NatsBroker hub = servers.start("H", CONF + "cluster { name: C, listen: \"127.0.0.1:-1\" }");
+        String report = "{\"server\":{\"id\":\"NOTHER\"},\"acc\":\"A\",\"conns\":0,\"leafnodes\":1}";
+        String farewell = "{\"name\":\"other\",\"id\":\"NOTHER\"}";
+        try (RawClient other = LinkedServers.connect(hub, "\"user\":\"s\",\"pass\":\"p\"")) {
+            other.send("PUB $SYS.SERVER.ACCOUNT.A.CONNS " + report.length() + "\r\n" + report + "\r\n");
+            Await.until("news of the leaf node", () -> elsewhere(hub) == 1);
+
+            other.send("PUB $SYS.SERVER.NOTHER.SHUTDOWN " + farewell.length() + "\r\n" + farewell + "\r\n");
+
+            Await.until("the leaf node to be forgotten", () -> elsewhere(hub) == 0);
+        }
+    }
+
+    @Test
     void shouldForgetTheLeafNodesOfAServerThatHasFallenSilent() {
         NatsBroker hub = servers.start("H", CONF + "cluster { name: C, listen: \"127.0.0.1:-1\" }");
         String report = "{\"server\":{\"id\":\"NOTHER\"},\"acc\":\"A\",\"conns\":0,\"leafnodes\":1}";
